@@ -53,8 +53,7 @@ record ReceivedState(Path files, long index) {
 		}
 		catch (StorageException ex) {
 			logger.warn("The state that this member has received cannot be used, and is deleted: {}", ex.getMessage());
-			disk.list(this.files).forEach(disk::delete);
-			disk.delete(this.files);
+			disk.deleteTree(this.files);
 			return false;
 		}
 	}

@@ -207,7 +207,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 			}
 		}
 		catch (Throwable ex) {
-			reject(batch.subList(responded, outcomes.length));
+			LogEntry.rejectAll(batch.subList(responded, outcomes.length));
 			throw ex;
 		}
 	}
@@ -343,16 +343,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.awaitingRemoval.forEach((completion) -> completion.failed(EtcdError.STOPPED.exception()));
 		this.awaitingRemoval.clear();
 		for (List<LogEntry> batch = this.committed.poll(); batch != null; batch = this.committed.poll()) {
-			reject(batch);
-		}
-	}
-
-	private static void reject(List<LogEntry> batch) {
-		for (int i = 0; i < batch.size(); i++) {
-			Completion completion = batch.get(i).completion();
-			if (completion != null) {
-				completion.failed(EtcdError.STOPPED.exception());
-			}
+			LogEntry.rejectAll(batch);
 		}
 	}
 

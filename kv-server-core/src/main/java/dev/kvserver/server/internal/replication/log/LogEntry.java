@@ -1,5 +1,8 @@
 package dev.kvserver.server.internal.replication.log;
 
+import java.util.List;
+
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,16 @@ public record LogEntry(long index, long term, InternalRaftRequest request,
 	@Override
 	public InternalRaftRequest content() {
 		return this.request;
+	}
+
+	/** Tells the callers that wait for the entries that the server has stopped. */
+	public static void rejectAll(List<LogEntry> batch) {
+		for (int i = 0; i < batch.size(); i++) {
+			Completion waiting = batch.get(i).completion();
+			if (waiting != null) {
+				waiting.failed(EtcdError.STOPPED.exception());
+			}
+		}
 	}
 
 }

@@ -156,12 +156,7 @@ public final class LogLoop implements Agent, Proposer {
 			this.log.append(batch);
 		}
 		catch (Throwable ex) {
-			for (int i = 0; i < batch.size(); i++) {
-				Completion completion = batch.get(i).completion();
-				if (completion != null) {
-					refuse(completion, EtcdError.STOPPED);
-				}
-			}
+			LogEntry.rejectAll(batch);
 			onClose();
 			throw ex;
 		}

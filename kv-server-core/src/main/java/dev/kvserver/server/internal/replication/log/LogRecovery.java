@@ -5,8 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.Disk;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,21 +63,13 @@ final class LogRecovery {
 			return recover(paths);
 		}
 		finally {
-			for (int i = 0; i < this.readers.size(); i++) {
-				this.readers.get(i).close();
-			}
+			this.readers.forEach(SegmentReader::close);
 		}
 	}
 
 	/** The segment files of a directory, oldest first. */
 	static List<Path> segments(Disk disk, Path directory) {
-		List<Path> segments = new ArrayList<>();
-		for (Path path : disk.list(directory)) {
-			if (path.toString().endsWith(Segment.SUFFIX)) {
-				segments.add(path);
-			}
-		}
-		return segments;
+		return disk.list(directory).stream().filter((path) -> path.toString().endsWith(Segment.SUFFIX)).toList();
 	}
 
 	private RecoveredLog recover(List<Path> paths) {
@@ -167,10 +157,6 @@ final class LogRecovery {
 		return new RecoveredLog(this.sealed, reader.path(), reader.segment(), walk.end(), walk.chain(),
 				walk.firstIndex(), walk.lastIndex(), walk.term(), this.framesBytes + walk.framesBytes(),
 				walk.isSyncedLater());
-	}
-
-	static StorageException damaged(Path path, long offset, String what) {
-		return CorruptionErrors.ofServer("%s is damaged at offset %d: %s".formatted(path, offset, what));
 	}
 
 	/** A segment that no longer grows. */

@@ -20,9 +20,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogRetention implements Agent {
 
-	/** The default number of bytes that are appended between two flushes. */
-	public static final long FLUSH_AFTER_BYTES_DEFAULT = 64L << 20;
-
 	private static final Logger logger = LoggerFactory.getLogger(LogRetention.class);
 
 	private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

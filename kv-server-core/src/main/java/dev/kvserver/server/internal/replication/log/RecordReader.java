@@ -12,6 +12,8 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
+
 import static java.util.Objects.requireNonNull;
 
 /**
@@ -50,20 +52,16 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 		if (cursor == null) {
 			cursor = new Cursor(SegmentReader.open(this.log.disk(), path));
 		}
-		boolean read = false;
+		M message;
 		try {
-			M message = cursor.read(index);
-			read = true;
-			return message;
+			message = cursor.read(index);
 		}
-		finally {
-			if (read) {
-				keep(cursor);
-			}
-			else {
-				cursor.close();
-			}
+		catch (Throwable ex) {
+			cursor.close();
+			throw ex;
 		}
+		keep(cursor);
+		return message;
 	}
 
 	private void keep(Cursor cursor) {
@@ -166,7 +164,7 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 				next = this.reader.head(position);
 			}
 			if (next == null || !this.reader.isChained(next, this.chain)) {
-				throw LogRecovery.damaged(this.reader.path(), position, "entry %d is missing".formatted(index));
+				throw CorruptionErrors.atOffset(this.reader.path(), position, "entry %d is missing".formatted(index));
 			}
 			this.chain = next.chain();
 			this.frame = next;

@@ -8,6 +8,7 @@ import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.Disk;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,7 @@ final class RecordReplay<M extends MessageLite> {
 			@Nullable Frame frame = reader.head(Frame.SECTOR);
 			while (frame != null) {
 				if (!reader.isChained(frame, chain)) {
-					throw LogRecovery.damaged(path, frame.position(), "the checksum of the frame there is wrong");
+					throw CorruptionErrors.atOffset(path, frame.position(), "the checksum of the frame there is wrong");
 				}
 				frame(reader, frame);
 				chain = frame.chain();

@@ -67,20 +67,18 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 	 */
 	static Segment of(ByteBuffer sector, Path path) {
 		if (sector.limit() < Frame.SECTOR) {
-			throw CorruptionErrors
-				.ofServer("%s is damaged at offset %d: it ends within its header".formatted(path, sector.limit()));
+			throw CorruptionErrors.atOffset(path, sector.limit(), "it ends within its header");
 		}
 		Segment segment = new Segment(sector.getLong(8), sector.getLong(16), sector.getLong(24), sector.getLong(32),
 				sector.getInt(40));
 		boolean intact = sector.getLong(0) == MAGIC && sector.getInt(CHECK_AT) == Checksums.crc32c(sector, CHECK_AT)
 				&& FrameWriter.isBlank(sector, HEAD, Frame.SECTOR - HEAD);
 		if (!intact) {
-			throw CorruptionErrors.ofServer("%s is damaged at offset 0: its header is not valid".formatted(path));
+			throw CorruptionErrors.atOffset(path, 0, "its header is not valid");
 		}
 		if (!path.equals(segment.path(path.resolveSibling(".").normalize()))) {
-			throw CorruptionErrors
-				.ofServer("%s is damaged at offset 8: it is segment %d from index %d, not what its name says"
-					.formatted(path, segment.number, segment.firstIndex));
+			throw CorruptionErrors.atOffset(path, 8, "it is segment %d from index %d, not what its name says"
+				.formatted(segment.number, segment.firstIndex));
 		}
 		return segment;
 	}

@@ -189,16 +189,13 @@ public final class SegmentLog implements Log {
 	}
 
 	private void beginTerm() {
-		boolean begun = false;
 		try {
 			makeSpace(Frame.lengthWith(0));
 			mark();
-			begun = true;
 		}
-		finally {
-			if (!begun) {
-				this.file.close();
-			}
+		catch (Throwable ex) {
+			this.file.close();
+			throw ex;
 		}
 	}
 
@@ -343,16 +340,13 @@ public final class SegmentLog implements Log {
 				this.term);
 		Segment next = new Segment(this.active.number() + 1, nextIndex, this.term, sizeBytes, seal.chain());
 		DiskFile nextFile = this.spare.activateAs(next, this.directory);
-		boolean sealedNow = false;
 		try {
 			write(seal);
 			force();
-			sealedNow = true;
 		}
-		finally {
-			if (!sealedNow) {
-				nextFile.close();
-			}
+		catch (Throwable ex) {
+			nextFile.close();
+			throw ex;
 		}
 		this.file.close();
 		this.sealed.add(new SealedSegment(this.active.path(this.directory), this.lastIndex));

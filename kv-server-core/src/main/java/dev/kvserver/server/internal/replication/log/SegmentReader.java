@@ -79,15 +79,8 @@ final class SegmentReader implements AutoCloseable {
 	boolean isEnded(Frame frame) {
 		int at = load(frame.position(), (int) frame.length());
 		int bodyEnd = at + Frame.HEAD + frame.bodyLength();
-		if (this.window.getInt(bodyEnd) != Frame.END) {
-			return false;
-		}
-		for (int i = bodyEnd + Integer.BYTES; i < at + frame.length(); i++) {
-			if (this.window.get(i) != 0) {
-				return false;
-			}
-		}
-		return true;
+		return this.window.getInt(bodyEnd) == Frame.END
+				&& isBlankFrom(bodyEnd + Integer.BYTES, at + (int) frame.length());
 	}
 
 	/** Whether parts of a frame were never written: see {@link Frame}. */

@@ -188,11 +188,11 @@ final class SegmentWalk {
 		// created.
 		boolean mayBeShorter = !isSealed() && isSyncedLater() && segment.firstIndex() > this.nextIndex;
 		if (segment.firstIndex() != this.nextIndex && !mayBeShorter) {
-			throw LogRecovery.damaged(successor.path(), 0, "it begins at index %d, but %s ends before index %d"
+			throw CorruptionErrors.atOffset(successor.path(), 0, "it begins at index %d, but %s ends before index %d"
 				.formatted(segment.firstIndex(), this.reader.path(), this.nextIndex));
 		}
 		if (isSealed() && (segment.previousChain() != this.chain || segment.term() != this.term)) {
-			throw LogRecovery.damaged(successor.path(), 0, "it does not continue " + this.reader.path());
+			throw CorruptionErrors.atOffset(successor.path(), 0, "it does not continue " + this.reader.path());
 		}
 		if (!isSealed() && successor.firstWritten(Frame.SECTOR) >= 0) {
 			throw damaged(this.end, "the segment ends without a seal, though another one follows");
@@ -214,7 +214,7 @@ final class SegmentWalk {
 	}
 
 	private StorageException damaged(long offset, String what) {
-		return LogRecovery.damaged(this.reader.path(), offset, what);
+		return CorruptionErrors.atOffset(this.reader.path(), offset, what);
 	}
 
 	SegmentReader reader() {

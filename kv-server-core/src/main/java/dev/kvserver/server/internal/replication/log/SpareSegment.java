@@ -4,7 +4,6 @@ import java.nio.file.Path;
 
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The file that becomes the next segment. A background thread fills it with zeros. If it
@@ -76,17 +75,14 @@ final class SpareSegment {
 	private DiskFile create(long sizeBytes) {
 		this.disk.delete(this.path);
 		DiskFile file = this.disk.create(this.path);
-		@Nullable DiskFile unfinished = file;
 		try {
 			ZeroFill.extend(file, sizeBytes);
-			unfinished = null;
 			return file;
 		}
-		finally {
-			if (unfinished != null) {
-				unfinished.close();
-				this.disk.delete(this.path);
-			}
+		catch (Throwable ex) {
+			file.close();
+			this.disk.delete(this.path);
+			throw ex;
 		}
 	}
 

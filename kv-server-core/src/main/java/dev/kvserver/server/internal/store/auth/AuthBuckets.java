@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
 import dev.kvserver.server.failure.StorageException;
@@ -27,28 +28,25 @@ final class AuthBuckets {
 	}
 
 	static AuthState load(Storage storage) {
-		List<Role> roles = new ArrayList<>();
-		List<User> users = new ArrayList<>();
-		try (Storage.Scan scan = storage.scan(Bucket.AUTH_ROLES, new byte[0], null)) {
-			while (scan.next()) {
-				roles.add(Role.parseFrom(scan.value()));
-			}
-		}
-		catch (InvalidProtocolBufferException ex) {
-			throw new StorageException("authRoles bucket: an entry is not a role", ex);
-		}
-		try (Storage.Scan scan = storage.scan(Bucket.AUTH_USERS, new byte[0], null)) {
-			while (scan.next()) {
-				users.add(User.parseFrom(scan.value()));
-			}
-		}
-		catch (InvalidProtocolBufferException ex) {
-			throw new StorageException("authUsers bucket: an entry is not a user", ex);
-		}
+		List<Role> roles = read(storage, Bucket.AUTH_ROLES, Role.parser(), "authRoles bucket: an entry is not a role");
+		List<User> users = read(storage, Bucket.AUTH_USERS, User.parser(), "authUsers bucket: an entry is not a user");
 		byte[] revision = storage.get(Bucket.AUTH, REVISION);
 		byte[] enabled = storage.get(Bucket.AUTH, ENABLED);
 		return AuthState.of(enabled != null && enabled.length == 1 && enabled[0] == 1,
 				(revision != null) ? ByteBuffer.wrap(revision).getLong() : AuthState.EMPTY.revision(), users, roles);
+	}
+
+	private static <T> List<T> read(Storage storage, Bucket bucket, Parser<T> parser, String problem) {
+		List<T> values = new ArrayList<>();
+		try (Storage.Scan scan = storage.scan(bucket, new byte[0], null)) {
+			while (scan.next()) {
+				values.add(parser.parseFrom(scan.value()));
+			}
+		}
+		catch (InvalidProtocolBufferException ex) {
+			throw new StorageException(problem, ex);
+		}
+		return values;
 	}
 
 	static void putEnabled(WriteBatch batch, boolean enabled) {

@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.store.auth;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -268,9 +267,7 @@ public final class AuthState {
 	}
 
 	private static List<String> sorted(Map<String, ?> byName) {
-		List<String> names = new ArrayList<>(byName.keySet());
-		names.sort(NameOrder.ORDER);
-		return Collections.unmodifiableList(names);
+		return byName.keySet().stream().sorted(NameOrder.ORDER).toList();
 	}
 
 	static AuthState of(boolean enabled, long revision, List<User> users, List<Role> roles) {

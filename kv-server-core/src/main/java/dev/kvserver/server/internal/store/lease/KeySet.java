@@ -78,7 +78,8 @@ final class KeySet {
 		if (this.size == 1) {
 			return EMPTY;
 		}
-		return new KeySet((chunk.length == 1) ? drop(at) : replace(at, remove(chunk, found)), this.size - 1);
+		return new KeySet((chunk.length == 1) ? remove(this.chunks, at) : replace(at, remove(chunk, found)),
+				this.size - 1);
 	}
 
 	/** The keys in ascending order, in a new list. */
@@ -134,29 +135,21 @@ final class KeySet {
 	}
 
 	private byte[][][] split(int at, byte[][] chunk) {
-		byte[][][] copy = Arrays.copyOf(this.chunks, this.chunks.length + 1);
-		System.arraycopy(copy, at + 1, copy, at + 2, this.chunks.length - at - 1);
-		copy[at] = Arrays.copyOf(chunk, chunk.length / 2);
+		byte[][][] copy = insert(this.chunks, at, Arrays.copyOf(chunk, chunk.length / 2));
 		copy[at + 1] = Arrays.copyOfRange(chunk, chunk.length / 2, chunk.length);
 		return copy;
 	}
 
-	private byte[][][] drop(int at) {
-		byte[][][] copy = Arrays.copyOf(this.chunks, this.chunks.length - 1);
-		System.arraycopy(this.chunks, at + 1, copy, at, copy.length - at);
+	private static <T> T[] insert(T[] array, int at, T element) {
+		T[] copy = Arrays.copyOf(array, array.length + 1);
+		System.arraycopy(array, at, copy, at + 1, array.length - at);
+		copy[at] = element;
 		return copy;
 	}
 
-	private static byte[][] insert(byte[][] chunk, int at, byte[] key) {
-		byte[][] copy = Arrays.copyOf(chunk, chunk.length + 1);
-		System.arraycopy(chunk, at, copy, at + 1, chunk.length - at);
-		copy[at] = key;
-		return copy;
-	}
-
-	private static byte[][] remove(byte[][] chunk, int at) {
-		byte[][] copy = Arrays.copyOf(chunk, chunk.length - 1);
-		System.arraycopy(chunk, at + 1, copy, at, copy.length - at);
+	private static <T> T[] remove(T[] array, int at) {
+		T[] copy = Arrays.copyOf(array, array.length - 1);
+		System.arraycopy(array, at + 1, copy, at, copy.length - at);
 		return copy;
 	}
 

@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.store.lease;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -238,14 +237,7 @@ public final class LeaseExpiry implements Agent {
 		}
 
 		long[] ids() {
-			long[] ids = new long[this.leases.size() - this.firstLeft];
-			int count = 0;
-			for (int i = this.firstLeft; i < this.leases.size(); i++) {
-				if (!this.leases.get(i).isRemoved()) {
-					ids[count++] = this.leases.get(i).id();
-				}
-			}
-			return (count == ids.length) ? ids : Arrays.copyOf(ids, count);
+			return this.leases.stream().filter((lease) -> !lease.isRemoved()).mapToLong(Lease::id).toArray();
 		}
 
 	}

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -337,17 +338,13 @@ public final class Lessor {
 	 * @return the ids, the next one to expire first
 	 */
 	public long[] idsByRemaining(long nowNanos) {
-		List<Remaining> order = new ArrayList<>(this.published.size());
-		// Read only once, since renewals may change it during the sort.
-		for (Lease lease : this.published.values()) {
-			order.add(new Remaining(lease.id(), lease.remainingNanos(nowNanos)));
-		}
-		order.sort(null);
-		long[] ids = new long[order.size()];
-		for (int i = 0; i < ids.length; i++) {
-			ids[i] = order.get(i).id;
-		}
-		return ids;
+		// The time is read only once, since renewals may change it during the sort.
+		return this.published.values()
+			.stream()
+			.map((lease) -> new Remaining(lease.id(), lease.remainingNanos(nowNanos)))
+			.sorted(Comparator.comparingLong(Remaining::nanos).thenComparingLong(Remaining::id))
+			.mapToLong(Remaining::id)
+			.toArray();
 	}
 
 	public LeaseMetrics metrics() {
@@ -414,13 +411,7 @@ public final class Lessor {
 	}
 
 	/** A lease with its remaining time, for sorting. */
-	private record Remaining(long id, long nanos) implements Comparable<Remaining> {
-
-		@Override
-		public int compareTo(Remaining other) {
-			int order = Long.compare(this.nanos, other.nanos);
-			return (order != 0) ? order : Long.compare(this.id, other.id);
-		}
+	private record Remaining(long id, long nanos) {
 
 	}
 

@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.store.mvcc;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.DiskFile;
@@ -22,15 +21,12 @@ final class CheckpointReader {
 	 * @throws StorageException if the file is damaged or cannot be read
 	 */
 	@Nullable Checkpoint read() {
-		Path name = this.file.path().getFileName();
-		for (Path present : this.file.disk().list(this.file.directory())) {
-			if (present.getFileName().equals(name)) {
-				try (DiskFile open = this.file.disk().open(this.file.path())) {
-					return read(open);
-				}
-			}
+		if (!this.file.disk().exists(this.file.path())) {
+			return null;
 		}
-		return null;
+		try (DiskFile open = this.file.disk().open(this.file.path())) {
+			return read(open);
+		}
 	}
 
 	private Checkpoint read(DiskFile open) {

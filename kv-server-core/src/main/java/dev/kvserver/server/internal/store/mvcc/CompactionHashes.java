@@ -84,13 +84,7 @@ final class CompactionHashes {
 	 * The hash of the compaction at exactly this revision, or {@code null}. Any thread.
 	 */
 	@Nullable KvHash find(long revision) {
-		List<KvHash> hashes = this.newest;
-		for (int i = 0; i < hashes.size(); i++) {
-			if (hashes.get(i).revision() == revision) {
-				return hashes.get(i);
-			}
-		}
-		return null;
+		return this.newest.stream().filter((hash) -> hash.revision() == revision).findFirst().orElse(null);
 	}
 
 }

@@ -96,7 +96,7 @@ final class IndexLoader {
 							checkpoint.header().revision(), 0);
 				}
 			}
-			catch (StorageException | UnusableException ex) {
+			catch (StorageException ex) {
 				logger.warn("The checkpoint of the index in {} cannot be used and is deleted: {}", this.file.path(),
 						ex.getMessage());
 				delete(this.file);
@@ -107,18 +107,20 @@ final class IndexLoader {
 
 	private void check(CheckpointHeader header) {
 		if (header.revision() < this.marks.scheduled()) {
-			throw new UnusableException(
-					"its revision " + header.revision() + " is below the compact revision " + this.marks.scheduled());
+			throw new StorageException(
+					"its revision " + header.revision() + " is below the compact revision " + this.marks.scheduled(),
+					null);
 		}
 		// A compaction finds changes through the index. It would never remove a stored
 		// change that the checkpoint lacks, and a deleted key could return.
 		if (header.compactRevision() > this.marks.finished()) {
-			throw new UnusableException(
-					"the store has not finished its compaction, at revision " + header.compactRevision());
+			throw new StorageException(
+					"the store has not finished its compaction, at revision " + header.compactRevision(), null);
 		}
 		Integer lastChange = CheckpointWriter.lastChange(this.storage, header.revision());
 		if (lastChange == null || lastChange != header.lastChange()) {
-			throw new UnusableException("the store does not have its last change, at revision " + header.revision());
+			throw new StorageException("the store does not have its last change, at revision " + header.revision(),
+					null);
 		}
 	}
 
@@ -155,17 +157,6 @@ final class IndexLoader {
 	 */
 	record Loaded(TreeIndex index, long revision, CompactionMarks compactions, long checkpointRevision,
 			long changesRead) {
-	}
-
-	/** The checkpoint is intact, but does not match the store. */
-	private static final class UnusableException extends RuntimeException {
-
-		private static final long serialVersionUID = 1L;
-
-		UnusableException(String message) {
-			super(message, null, false, false);
-		}
-
 	}
 
 }

@@ -43,17 +43,7 @@ public final class KeySearch {
 	 */
 	public static SearchResponse search(MvccStore store, KeyRanges readable, SearchRequest request,
 			BooleanSupplier timeIsUp) {
-		while (true) {
-			StoreView view = store.view();
-			try {
-				return new KeySearch(view, readable, request).search(timeIsUp);
-			}
-			catch (StaleViewException ex) {
-				if (store.view() == view) {
-					throw new IllegalStateException("a value is missing at revision " + view.revision(), ex);
-				}
-			}
-		}
+		return store.readView((view) -> new KeySearch(view, readable, request).search(timeIsUp));
 	}
 
 	private SearchResponse search(BooleanSupplier timeIsUp) {

@@ -249,17 +249,15 @@ public final class MvccStore implements AutoCloseable {
 	 * @return the result
 	 */
 	public <T> T read(Function<TxnRead, T> reader) {
+		return readView((now) -> countingReads(new ReadTxn(now, now.values()), reader));
+	}
+
+	/** Reads the newest view, and again if a compaction removes its values meanwhile. */
+	<T> T readView(Function<StoreView, T> reader) {
 		while (true) {
 			StoreView now = this.view;
-			ReadTxn txn = new ReadTxn(now, now.values());
 			try {
-				T made = reader.apply(txn);
-				countReads(txn);
-				return made;
-			}
-			catch (EtcdException ex) {
-				countReads(txn);
-				throw ex;
+				return reader.apply(now);
 			}
 			catch (StaleViewException ex) {
 				if (this.view == now) {
@@ -278,18 +276,23 @@ public final class MvccStore implements AutoCloseable {
 	 * {@link #read}
 	 */
 	public <T> @Nullable T readInMemory(Function<TxnRead, T> reader) {
-		ReadTxn txn = new ReadTxn(this.view, this.valuesInMemory);
 		try {
-			T made = reader.apply(txn);
+			return countingReads(new ReadTxn(this.view, this.valuesInMemory), reader);
+		}
+		catch (NotInMemoryException ex) {
+			return null;
+		}
+	}
+
+	private <T> T countingReads(ReadTxn txn, Function<TxnRead, T> reader) {
+		try {
+			T result = reader.apply(txn);
 			countReads(txn);
-			return made;
+			return result;
 		}
 		catch (EtcdException ex) {
 			countReads(txn);
 			throw ex;
-		}
-		catch (NotInMemoryException ex) {
-			return null;
 		}
 	}
 

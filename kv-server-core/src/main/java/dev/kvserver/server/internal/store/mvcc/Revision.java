@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.store.mvcc;
 
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 
 /**
  * The position of a change in the history: the revision of its transaction, and its
@@ -12,10 +11,7 @@ import java.util.Comparator;
  * @param main the store's revision, from 1
  * @param sub the number of the change within the transaction, from 0
  */
-public record Revision(long main, long sub) implements Comparable<Revision> {
-
-	private static final Comparator<Revision> ORDER = Comparator.comparingLong(Revision::main)
-		.thenComparingLong(Revision::sub);
+public record Revision(long main, long sub) {
 
 	private static final int KEY_LENGTH = 17;
 
@@ -57,11 +53,6 @@ public record Revision(long main, long sub) implements Comparable<Revision> {
 	/** Returns the key that the stored change at this revision is about. */
 	public byte[] keyOf(byte[] stored) {
 		return KeyValues.decodeKey(this.main, this.sub, ByteBuffer.wrap(stored));
-	}
-
-	@Override
-	public int compareTo(Revision other) {
-		return ORDER.compare(this, other);
 	}
 
 }

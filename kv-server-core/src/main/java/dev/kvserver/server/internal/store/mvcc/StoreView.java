@@ -105,16 +105,6 @@ public final class StoreView {
 	}
 
 	/**
-	 * Reads one key at this view's revision.
-	 * @param key the key
-	 * @return the key value, or {@code null} if the key does not exist
-	 */
-	public @Nullable KeyValue get(byte[] key) {
-		KeyIndex found = live(key);
-		return (found != null) ? this.values.keyValue(found) : null;
-	}
-
-	/**
 	 * Reads one key as it was at an earlier revision.
 	 * @param key the key
 	 * @param atRevision the revision, at most this view's

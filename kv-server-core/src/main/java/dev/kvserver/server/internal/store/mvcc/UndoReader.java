@@ -49,17 +49,7 @@ public final class UndoReader {
 	 */
 	public static DifferenceResponse read(MvccStore store, KeyRanges readable, DifferenceRequest request,
 			Predicate<KeyValue> leaseExists, Instant now) {
-		while (true) {
-			StoreView view = store.view();
-			try {
-				return new UndoReader(view, readable).page(request, leaseExists, now);
-			}
-			catch (StaleViewException ex) {
-				if (store.view() == view) {
-					throw new IllegalStateException("a value is missing at revision " + view.revision(), ex);
-				}
-			}
-		}
+		return store.readView((view) -> new UndoReader(view, readable).page(request, leaseExists, now));
 	}
 
 	private DifferenceResponse page(DifferenceRequest request, Predicate<KeyValue> leaseExists, Instant now) {

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.store.storage;
 
+import java.nio.file.Path;
 import java.util.List;
 
 import dev.kvserver.server.failure.MembershipException;
@@ -34,6 +35,11 @@ public final class CorruptionErrors {
 	 */
 	public static StorageException ofServer(String problem) {
 		return new StorageException(problem + ". " + OF_SERVER, null);
+	}
+
+	/** Like {@link #ofServer}, for the damage at an offset of a file. */
+	public static StorageException atOffset(Path file, long offset, String problem) {
+		return ofServer("%s is damaged at offset %d: %s".formatted(file, offset, problem));
 	}
 
 	/**

@@ -62,14 +62,14 @@ final class MetaFile {
 	static Content read(Disk disk, Path file) {
 		String content = content(disk, file);
 		if (content.isEmpty()) {
-			throw damaged(file, 0, "it is empty");
+			throw CorruptionErrors.atOffset(file, 0, "it is empty");
 		}
 		if (!content.startsWith(FIRST_LINE)) {
-			throw damaged(file, 0, "its first line is not valid");
+			throw CorruptionErrors.atOffset(file, 0, "its first line is not valid");
 		}
 		int checkAt = content.length() - CHECK_LINE;
 		if (!content.endsWith(checkLine(content.substring(0, Math.max(0, checkAt))))) {
-			throw damaged(file, Math.max(0, checkAt), "its checksum is wrong");
+			throw CorruptionErrors.atOffset(file, Math.max(0, checkAt), "its checksum is wrong");
 		}
 		return parse(file, content);
 	}
@@ -112,7 +112,7 @@ final class MetaFile {
 		}
 		Matcher known = KNOWN.matcher(content);
 		if (!known.matches()) {
-			throw damaged(file, FIRST_LINE.length(), "its lines are not those of a known format");
+			throw CorruptionErrors.atOffset(file, FIRST_LINE.length(), "its lines are not those of a known format");
 		}
 		return new Content(Integer.parseInt(known.group(1)), new MemberIdentity(
 				Long.parseUnsignedLong(known.group(2), 16), Long.parseUnsignedLong(known.group(3), 16)));
@@ -128,10 +128,6 @@ final class MetaFile {
 
 	/** The content of a file. */
 	record Content(int format, MemberIdentity identity) {
-	}
-
-	private static StorageException damaged(Path file, int offset, String what) {
-		return CorruptionErrors.ofServer("%s is damaged at offset %d: %s".formatted(file, offset, what));
 	}
 
 }

@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.transport.http;
 
-import java.util.BitSet;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -38,7 +38,7 @@ final class HeadCheck {
 
 	private static final Refusal BAD_EXPECTATION = new Refusal(417, "");
 
-	private static final BitSet HOST_CHARACTERS = hostCharacters();
+	private static final Pattern HOST = Pattern.compile("[\\w!$%&'()*+,\\-.:;=\\[\\]~]*");
 
 	private HeadCheck() {
 	}
@@ -101,22 +101,12 @@ final class HeadCheck {
 		if (hosts.size() > 1) {
 			return BAD_REQUEST;
 		}
-		boolean wellFormed = hosts.get(0).chars().allMatch(HOST_CHARACTERS::get);
-		return wellFormed ? null : BAD_HOST;
+		return HOST.matcher(hosts.get(0)).matches() ? null : BAD_HOST;
 	}
 
 	private static boolean hasUnknownExpectation(HttpRequest request) {
 		String expected = request.headers().get(HttpHeaderNames.EXPECT);
 		return expected != null && !expected.isEmpty() && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expected);
-	}
-
-	private static BitSet hostCharacters() {
-		BitSet characters = new BitSet();
-		characters.set('a', 'z' + 1);
-		characters.set('A', 'Z' + 1);
-		characters.set('0', '9' + 1);
-		"!$%&'()*+,-.:;=[]_~".chars().forEach(characters::set);
-		return characters;
 	}
 
 	/**

@@ -44,7 +44,7 @@ record RequestTarget(String escapedPath, String path, String query) {
 	 * @return the target, or {@code null} if it is malformed
 	 */
 	static @Nullable RequestTarget parse(String uri) {
-		String rest = isAbsolute(uri) ? withoutAuthority(uri) : uri;
+		String rest = withoutAuthority(uri);
 		int mark = rest.indexOf('?');
 		String escaped = (mark < 0) ? rest : rest.substring(0, mark);
 		String path = decode(escaped, false);
@@ -134,15 +134,12 @@ record RequestTarget(String escapedPath, String path, String query) {
 	}
 
 	private static String withoutAuthority(String uri) {
-		for (int i = uri.indexOf("//") + 2; i < uri.length(); i++) {
-			if (uri.charAt(i) == '/') {
-				return uri.substring(i);
-			}
-			if (uri.charAt(i) == '?') {
-				return '/' + uri.substring(i);
-			}
+		String authority = authority(uri);
+		if (authority == null) {
+			return uri;
 		}
-		return "/";
+		String rest = uri.substring(uri.indexOf("//") + 2 + authority.length());
+		return rest.startsWith("/") ? rest : '/' + rest;
 	}
 
 	private static String clean(String path) {

@@ -83,8 +83,8 @@ class ResponseBuilderTests {
 
 	private void assertApplied() {
 		assertThat(this.store.view().revision()).isEqualTo(3);
-		assertThat(this.store.view().get("key".getBytes(StandardCharsets.UTF_8))).isNull();
-		assertThat(this.store.view().get("keykey".getBytes(StandardCharsets.UTF_8))).isNotNull();
+		assertThat(this.store.view().getAt("key".getBytes(StandardCharsets.UTF_8), Long.MAX_VALUE)).isNull();
+		assertThat(this.store.view().getAt("keykey".getBytes(StandardCharsets.UTF_8), Long.MAX_VALUE)).isNotNull();
 	}
 
 	@Test

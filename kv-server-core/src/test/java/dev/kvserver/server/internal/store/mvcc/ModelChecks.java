@@ -12,6 +12,7 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.store.key.KeyRange;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares a store with its {@link ReferenceStore}: each event, and the whole state. */
@@ -140,7 +141,7 @@ final class ModelChecks implements EventSink {
 		boolean overtaken = this.store.view().compactRevision() > old.revision();
 		for (KeyValue kv : this.reference.at(old.revision()).values()) {
 			try {
-				assertThat(old.get(kv.getKey().toByteArray())).isEqualTo(kv);
+				assertThat(old.values().keyValue(requireNonNull(old.live(kv.getKey().toByteArray())))).isEqualTo(kv);
 			}
 			catch (StaleViewException ex) {
 				assertThat(overtaken).isTrue();
@@ -153,7 +154,7 @@ final class ModelChecks implements EventSink {
 		StoreView view = this.store.view();
 		byte[] key = name.toByteArray();
 		KeyValue now = this.reference.now().get(name);
-		assertThat(view.get(key)).isEqualTo(now);
+		assertThat(view.getAt(key, view.revision())).isEqualTo(now);
 		assertThat(view.count(KeyRange.single(key))).isEqualTo((now != null) ? 1 : 0);
 		assertThat(view.count(KeyRange.between(key, null))).isEqualTo(this.reference.now().tailMap(name).size());
 		assertThat(view.getAt(key, Math.min(atRevision, view.revision()))).as("%s at %s", name, atRevision)

@@ -69,7 +69,7 @@ class MvccStoreTests {
 		commit();
 		assertThat(copy.getValue().toStringUtf8()).isEqualTo("e".repeat(1 << 20));
 		assertThat(copy.getVersion()).isEqualTo(2);
-		assertThat(this.store.view().get(bytes("e"))).isEqualTo(copy);
+		assertThat(this.store.view().getAt(bytes("e"), Long.MAX_VALUE)).isEqualTo(copy);
 		assertThat(this.store.takeEvents()).isEmpty();
 	}
 
@@ -155,7 +155,7 @@ class MvccStoreTests {
 		this.store.compact(3, null);
 		commit();
 		finishCompaction();
-		assertThat(before.get(bytes("k"))).isNotNull();
+		assertThat(before.getAt(bytes("k"), before.revision())).isNotNull();
 		assertThat(this.store.cache().bytes()).isZero();
 	}
 
@@ -391,7 +391,7 @@ class MvccStoreTests {
 	}
 
 	private @Nullable String value(String key) {
-		KeyValue kv = this.store.view().get(bytes(key));
+		KeyValue kv = this.store.view().getAt(bytes(key), Long.MAX_VALUE);
 		return (kv != null) ? kv.getValue().toStringUtf8() : null;
 	}
 

@@ -97,7 +97,7 @@ public class DurablePutBenchmark {
 		this.writer = new LoopThread("log", started, DurablePutBenchmark::fail);
 		started.onProposed(this.writer::wakeUp);
 		this.retention = new LoopThread("retention", new LogRetention(opened, openedStorage, () -> this.stored,
-				LogRetention.FLUSH_AFTER_BYTES_DEFAULT, FlushPolicy.DEFAULTS), DurablePutBenchmark::fail);
+				SegmentLog.SEGMENT_BYTES_DEFAULT, FlushPolicy.DEFAULTS), DurablePutBenchmark::fail);
 		this.writer.start();
 		this.retention.start();
 	}

@@ -79,7 +79,7 @@ public class LogBenchmark {
 		SegmentLog opened = SegmentLog.open(new FileDisk(), this.directory, SegmentLog.SEGMENT_BYTES_DEFAULT, true);
 		this.log = opened;
 		this.retention = new LoopThread("retention", new LogRetention(opened, new MemoryStorage(), opened::lastIndex,
-				LogRetention.FLUSH_AFTER_BYTES_DEFAULT, FlushPolicy.DEFAULTS), (failure) -> {
+				SegmentLog.SEGMENT_BYTES_DEFAULT, FlushPolicy.DEFAULTS), (failure) -> {
 					throw new IllegalStateException(failure);
 				});
 		this.retention.start();
