@@ -29,7 +29,7 @@ import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
 
 /** The members, and the statistics that name the leader. */
-final class ClusterEndpoint {
+record ClusterEndpoint(KvHttpRequest request, UserCalls caller) {
 
 	private static final Gson GSON = new Gson();
 
@@ -38,15 +38,6 @@ final class ClusterEndpoint {
 	/** These are not measured, but clients expect the fields. */
 	private static final Map<String, Object> FOLLOWER = Map.of("counts", Map.of("success", 0, "fail", 0), "latency",
 			Map.of("current", 0, "average", 0, "standardDeviation", 0, "minimum", 0, "maximum", 0));
-
-	private final KvHttpRequest request;
-
-	private final UserCalls caller;
-
-	ClusterEndpoint(KvHttpRequest request, UserCalls caller) {
-		this.request = request;
-		this.caller = caller;
-	}
 
 	KvHttpResponse machines() {
 		Replies.requireMethod(this.request, "GET", "HEAD");

@@ -20,23 +20,11 @@ import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 
 /** Loads the replicated state as it was last stored. The log can have later entries. */
-final class StateLoader {
+record StateLoader(KvServerOptions options, OpenedData data, EngineResources resources) {
 
 	private static final Logger logger = LoggerFactory.getLogger(StateLoader.class);
 
 	private static final Pattern BEFORE_3_6 = Pattern.compile("([0-2]|3\\.[0-5])\\..*");
-
-	private final KvServerOptions options;
-
-	private final OpenedData data;
-
-	private final EngineResources resources;
-
-	StateLoader(KvServerOptions options, OpenedData data, EngineResources resources) {
-		this.options = options;
-		this.data = data;
-		this.resources = resources;
-	}
 
 	/** Blocks on the disk. */
 	ReplicatedState load(Executor background) {

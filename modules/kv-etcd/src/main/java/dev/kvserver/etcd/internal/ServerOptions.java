@@ -48,7 +48,7 @@ import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.tls.TlsOptions;
 
 /** Converts etcd's flags to the options of the server, and lists those that set none. */
-final class ServerOptions {
+record ServerOptions(FlagValues values, EtcdDirectories directories) {
 
 	/**
 	 * The release of etcd that this command replaces.
@@ -64,15 +64,6 @@ final class ServerOptions {
 
 	/** The pause of etcd if the flag is 0, which is its default. */
 	private static final Duration COMPACTION_PAUSE_DEFAULT = Duration.ofMillis(10);
-
-	private final FlagValues values;
-
-	private final EtcdDirectories directories;
-
-	private ServerOptions(FlagValues values, EtcdDirectories directories) {
-		this.values = values;
-		this.directories = directories;
-	}
 
 	/**
 	 * Creates the options.

@@ -7,15 +7,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs the failures of an agent and runs it again, so that they do not end its thread.
  */
-final class RetryingAgent implements Agent {
+record RetryingAgent(Agent agent) implements Agent {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(RetryingAgent.class));
-
-	private final Agent agent;
-
-	RetryingAgent(Agent agent) {
-		this.agent = agent;
-	}
 
 	@Override
 	public int doWork() {

@@ -17,8 +17,13 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.transport.http.HealthCheck;
 
-/** The health of an engine for the health endpoints. */
-final class EngineHealth implements HealthCheck {
+/**
+ * The health of an engine for the health endpoints.
+ *
+ * @param engine the engine
+ * @param starting whether the application is still starting
+ */
+record EngineHealth(Engine engine, BooleanSupplier starting) implements HealthCheck {
 
 	static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder()
 		.setKey(ByteString.copyFromUtf8("health"))
@@ -27,20 +32,6 @@ final class EngineHealth implements HealthCheck {
 		.build();
 
 	private static final RangeRequest SERIALIZABLE = LINEARIZABLE.toBuilder().setSerializable(true).build();
-
-	private final Engine engine;
-
-	private final BooleanSupplier starting;
-
-	/**
-	 * Creates an instance.
-	 * @param engine the engine
-	 * @param starting whether the application is still starting
-	 */
-	EngineHealth(Engine engine, BooleanSupplier starting) {
-		this.engine = engine;
-		this.starting = starting;
-	}
 
 	@Override
 	public boolean isStarting() {

@@ -13,13 +13,7 @@ import io.grpc.health.v1.HealthGrpc;
 /**
  * Rejects all calls except health checks while the state of the server may be wrong.
  */
-public final class FailureInterceptor implements ServerInterceptor {
-
-	private final BooleanSupplier broken;
-
-	FailureInterceptor(BooleanSupplier broken) {
-		this.broken = broken;
-	}
+public record FailureInterceptor(BooleanSupplier broken) implements ServerInterceptor {
 
 	@Override
 	public <Q, S> ServerCall.Listener<Q> interceptCall(ServerCall<Q, S> call, Metadata headers,

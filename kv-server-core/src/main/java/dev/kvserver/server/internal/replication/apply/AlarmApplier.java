@@ -10,16 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Rejects requests while an alarm is active: all changes with CORRUPT, and those that
  * need space with NOSPACE. Alarms can always be disarmed (etcd-contract section 2.12).
  */
-final class AlarmApplier implements Applier {
-
-	private final AlarmStore alarms;
-
-	private final Applier next;
-
-	AlarmApplier(AlarmStore alarms, Applier next) {
-		this.alarms = alarms;
-		this.next = next;
-	}
+record AlarmApplier(AlarmStore alarms, Applier next) implements Applier {
 
 	@Override
 	public Message.@Nullable Builder apply(InternalRaftRequest request, ResponseBuilder reply) {

@@ -12,16 +12,7 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import static java.util.Objects.requireNonNull;
 
 /** Adds the ids of cluster and member and the term to response headers. */
-final class AppliedHeaders {
-
-	private final long clusterId;
-
-	private final long memberId;
-
-	AppliedHeaders(long clusterId, long memberId) {
-		this.clusterId = clusterId;
-		this.memberId = memberId;
-	}
+record AppliedHeaders(long clusterId, long memberId) {
 
 	Message complete(Message.Builder response, long term) {
 		if (response instanceof PutResponse.Builder put) {

@@ -6,16 +6,7 @@ import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import org.jspecify.annotations.Nullable;
 
 /** Rejects requests that must not be logged, with etcd's errors and counters. */
-final class ProposalAdmission {
-
-	private final LogLimits limits;
-
-	private final ProposalMetrics metrics;
-
-	ProposalAdmission(LogLimits limits, ProposalMetrics metrics) {
-		this.limits = limits;
-		this.metrics = metrics;
-	}
+record ProposalAdmission(LogLimits limits, ProposalMetrics metrics) {
 
 	/** Creates a proposal. If the request is rejected, fails it and returns null. */
 	@Nullable Proposal admit(InternalRaftRequest request, Completion completion) {

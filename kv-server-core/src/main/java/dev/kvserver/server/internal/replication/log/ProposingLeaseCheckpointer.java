@@ -10,18 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs the remaining time of leases, with many leases per entry.
+ *
+ * @param proposer accepts the entries
  */
-public final class ProposingLeaseCheckpointer implements LeaseCheckpointer {
-
-	private final Proposer proposer;
-
-	/**
-	 * Creates a checkpointer.
-	 * @param proposer accepts the entries
-	 */
-	public ProposingLeaseCheckpointer(Proposer proposer) {
-		this.proposer = proposer;
-	}
+public record ProposingLeaseCheckpointer(Proposer proposer) implements LeaseCheckpointer {
 
 	@Override
 	public void checkpoint(long[] ids, long[] remainingSeconds, Consumer<@Nullable Throwable> outcome) {

@@ -10,20 +10,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Revokes expired leases through the log, with many leases per entry.
+ *
+ * @param proposer accepts the entries
  */
-public final class ProposingLeaseRevoker implements LeaseRevoker {
+public record ProposingLeaseRevoker(Proposer proposer) implements LeaseRevoker {
 
 	private static final Logger logger = LoggerFactory.getLogger(ProposingLeaseRevoker.class);
-
-	private final Proposer proposer;
-
-	/**
-	 * Creates a revoker.
-	 * @param proposer accepts the entries
-	 */
-	public ProposingLeaseRevoker(Proposer proposer) {
-		this.proposer = proposer;
-	}
 
 	@Override
 	public boolean revoke(long[] ids) {

@@ -32,8 +32,16 @@ import dev.kvserver.server.internal.store.auth.SimpleTokens;
  * Delays calls until a member of a cluster has the state that they need: after its start,
  * and if another member has just issued their token. The latter corresponds to etcd's
  * {@code isValidSimpleToken}. While declared auth is not enabled, no call passes.
+ * <p>
+ * It must be called before the interceptor that identifies callers.
+ *
+ * @param gate opens when the member has caught up after its start
+ * @param auth whether auth is enabled
+ * @param barrier runs a call when all committed entries have been applied
+ * @param appliedIndex the index of the last applied entry; called on any thread
  */
-public final class CatchUpInterceptor implements ServerInterceptor {
+public record CatchUpInterceptor(StartGate gate, AuthStore auth, ReadBarrier barrier,
+		LongSupplier appliedIndex) implements ServerInterceptor {
 
 	/** Methods that may bypass the gate, to diagnose a member that does not catch up. */
 	private static final Set<String> STATUS = Set.of(MaintenanceGrpc.getStatusMethod().getFullMethodName(),
@@ -45,29 +53,6 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 	 */
 	private static final Executor AFTER_STATUS_DELAY = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS,
 			Runnable::run);
-
-	private final StartGate gate;
-
-	private final AuthStore auth;
-
-	private final ReadBarrier barrier;
-
-	private final LongSupplier appliedIndex;
-
-	/**
-	 * Creates the interceptor, which must be called before the one that identifies
-	 * callers.
-	 * @param gate opens when the member has caught up after its start
-	 * @param auth whether auth is enabled
-	 * @param barrier runs a call when all committed entries have been applied
-	 * @param appliedIndex the index of the last applied entry; called on any thread
-	 */
-	public CatchUpInterceptor(StartGate gate, AuthStore auth, ReadBarrier barrier, LongSupplier appliedIndex) {
-		this.gate = gate;
-		this.auth = auth;
-		this.barrier = barrier;
-		this.appliedIndex = appliedIndex;
-	}
 
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

@@ -8,16 +8,7 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
  * Passes the outcome on together with the memory of the response, which is released when
  * it is no longer needed.
  */
-final class CountedCompletion implements Completion {
-
-	private final Completion completion;
-
-	private final ResponseMemory memory;
-
-	CountedCompletion(Completion completion, ResponseMemory memory) {
-		this.completion = completion;
-		this.memory = memory;
-	}
+record CountedCompletion(Completion completion, ResponseMemory memory) implements Completion {
 
 	@Override
 	public void done(Message response) {
@@ -32,11 +23,6 @@ final class CountedCompletion implements Completion {
 		finally {
 			this.memory.release();
 		}
-	}
-
-	@Override
-	public ResponseMemory memory() {
-		return this.memory;
 	}
 
 	@Override

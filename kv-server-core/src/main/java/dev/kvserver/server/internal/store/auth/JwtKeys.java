@@ -20,22 +20,10 @@ import org.jspecify.annotations.Nullable;
  * The keys that sign and verify tokens. With only a public key, tokens are verified but
  * not issued.
  */
-final class JwtKeys {
+record JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @Nullable SecretKey secret) {
 
 	/** Signed at the start to check that the two keys belong together. */
 	private static final byte[] PROBE = new byte[1];
-
-	private final @Nullable PrivateKey privateKey;
-
-	private final @Nullable PublicKey publicKey;
-
-	private final @Nullable SecretKey secret;
-
-	private JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @Nullable SecretKey secret) {
-		this.privateKey = privateKey;
-		this.publicKey = publicKey;
-		this.secret = secret;
-	}
 
 	/**
 	 * Reads keys as etcd does: from PEM, or as raw bytes for HMAC.
@@ -101,18 +89,6 @@ final class JwtKeys {
 
 	private static String unreadable(String option, JwtAlgorithm algorithm) {
 		return "auth.token " + option + " (expected: a PEM file with a key for " + algorithm + ")";
-	}
-
-	@Nullable PrivateKey privateKey() {
-		return this.privateKey;
-	}
-
-	@Nullable PublicKey publicKey() {
-		return this.publicKey;
-	}
-
-	@Nullable SecretKey secret() {
-		return this.secret;
 	}
 
 	boolean canSign() {

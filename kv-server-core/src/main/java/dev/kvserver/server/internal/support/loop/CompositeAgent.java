@@ -2,22 +2,11 @@ package dev.kvserver.server.internal.support.loop;
 
 /**
  * Runs two agents on one thread. In each turn, the second one runs after the first.
+ *
+ * @param first the agent that runs first in each turn
+ * @param second the agent that runs after it
  */
-public final class CompositeAgent implements Agent {
-
-	private final Agent first;
-
-	private final Agent second;
-
-	/**
-	 * Creates an agent.
-	 * @param first the agent that runs first in each turn
-	 * @param second the agent that runs after it
-	 */
-	public CompositeAgent(Agent first, Agent second) {
-		this.first = first;
-		this.second = second;
-	}
+public record CompositeAgent(Agent first, Agent second) implements Agent {
 
 	@Override
 	public int doWork() throws Exception {

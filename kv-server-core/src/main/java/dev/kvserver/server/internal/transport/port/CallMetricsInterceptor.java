@@ -11,14 +11,7 @@ import io.grpc.ServerInterceptor;
  * Counts the calls of the JSON gateway, which etcd includes in its metrics. The port
  * counts its own calls. Thread-safe.
  */
-public final class CallMetricsInterceptor implements ServerInterceptor {
-
-	private final CallMetrics calls;
-
-	/** Creates the interceptor. */
-	public CallMetricsInterceptor(CallMetrics calls) {
-		this.calls = calls;
-	}
+public record CallMetricsInterceptor(CallMetrics calls) implements ServerInterceptor {
 
 	@Override
 	public <Q, S> ServerCall.Listener<Q> interceptCall(ServerCall<Q, S> call, Metadata headers,

@@ -45,7 +45,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  * there is only TLS or only HTTP/1, the sniffer removes itself at once.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
-final class PortServer {
+record PortServer(EventLoops loops, Connections connections, PortOptions options, @Nullable PortTls tls) {
 
 	private static final Logger logger = LoggerFactory.getLogger(PortServer.class);
 
@@ -56,21 +56,6 @@ final class PortServer {
 
 	/** What a handshake needs in addition, mainly for an incomplete message. */
 	private static final int HANDSHAKE_BYTES = 32 << 10;
-
-	private final EventLoops loops;
-
-	private final Connections connections;
-
-	private final PortOptions options;
-
-	private final @Nullable PortTls tls;
-
-	PortServer(EventLoops loops, Connections connections, PortOptions options, @Nullable PortTls tls) {
-		this.loops = loops;
-		this.connections = connections;
-		this.options = options;
-		this.tls = tls;
-	}
 
 	/**
 	 * Starts to listen. Blocks until the socket is open.

@@ -14,16 +14,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 /**
  * A pending call to the leader. The kinds of requests and errors are sent by their names.
  */
-final class PendingLeaderCall implements PeerCallback {
-
-	private final LeaderCall call;
-
-	private final Completion completion;
-
-	PendingLeaderCall(LeaderCall call, Completion completion) {
-		this.call = call;
-		this.completion = completion;
-	}
+record PendingLeaderCall(LeaderCall call, Completion completion) implements PeerCallback {
 
 	static Any request(LeaderCall call, Message request) {
 		return Any.newBuilder().setTypeUrl(call.name()).setValue(request.toByteString()).build();
