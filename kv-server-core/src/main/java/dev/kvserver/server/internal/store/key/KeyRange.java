@@ -5,7 +5,7 @@ import java.util.Arrays;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.extension.KvKeyRange;
+import dev.kvserver.api.internal.Keys;
 
 /**
  * A half-open range of keys {@code [start, end)} in unsigned byte order. Created from the
@@ -67,8 +67,8 @@ public final class KeyRange {
 
 	/** Creates the range of the keys with a prefix; of all keys if it is empty. */
 	public static KeyRange prefix(byte[] prefix) {
-		KvKeyRange range = KvKeyRange.ofPrefix(Bytes.wrap(prefix));
-		return of(range.key(), range.rangeEnd());
+		ByteString key = Bytes.wrap(prefix);
+		return of(key, Keys.prefixEnd(key));
 	}
 
 	public static KeyRange all() {
