@@ -40,6 +40,8 @@ import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
+import dev.kvserver.server.internal.support.tls.TlsContext;
+import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress.Serves;
@@ -140,18 +142,22 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
-	 * Loads the keys and certificates of options, as the start of a server does. Blocks.
+	 * Loads the keys for JSON web tokens, as the start of a server does. Blocks.
 	 * @param options the options
-	 * @throws IllegalArgumentException if a key for JSON web tokens cannot be used
-	 * @throws dev.kvserver.server.tls.TlsException if a key, certificate or revocation
-	 * list for TLS cannot be used
+	 * @throws IllegalArgumentException if a key cannot be used
 	 */
-	public static void verifyKeys(KvServerOptions options) {
-		TokenProvider.of(options.auth(), 0, () -> 0);
-		TlsOptions tls = options.port().tls();
-		if (tls != null) {
-			tls.tryOut();
-		}
+	public static void verifyKeys(AuthOptions options) {
+		TokenProvider.of(options, 0, () -> 0);
+	}
+
+	/**
+	 * Loads the keys and certificates for TLS, as the start of a server does. Blocks.
+	 * @param options the options
+	 * @throws dev.kvserver.server.failure.TlsException if a key, certificate or
+	 * revocation list cannot be used
+	 */
+	public static void verifyKeys(TlsOptions options) {
+		TlsContext.open(options);
 	}
 
 	/**
@@ -404,8 +410,8 @@ public final class KvServer implements AutoCloseable {
 	 * Reloads keys and certificates for new connections. Existing connections are not
 	 * affected. Has no effect if the port is closed, since they are loaded when it is
 	 * opened, or if it does not use TLS.
-	 * @throws dev.kvserver.server.tls.TlsException if they cannot be used; the current
-	 * ones stay in use
+	 * @throws dev.kvserver.server.failure.TlsException if they cannot be used; the
+	 * current ones stay in use
 	 */
 	public void reloadTls() {
 		try {

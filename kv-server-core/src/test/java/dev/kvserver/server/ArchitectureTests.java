@@ -39,9 +39,9 @@ class ArchitectureTests {
 			"service.coordination", "service.interceptor", "service.cluster", "service.maintenance", "service.lease",
 			"service.kv", "service.watch.grpc", "service.auth", "service.rpc", "service.watch", "replication.compact",
 			"replication.journal", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",
-			"store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "extension",
-			"options", "backup", "tls", "support.loop", "support.memory", "support.metrics", "support.pem",
-			"support.url", "report", "failure", "flags");
+			"store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "support.tls",
+			"extension", "options", "backup", "tls", "support.loop", "support.memory", "support.metrics",
+			"support.crypto", "support.url", "report", "failure", "flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a

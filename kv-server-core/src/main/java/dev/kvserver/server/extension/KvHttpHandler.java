@@ -1,6 +1,7 @@
 package dev.kvserver.server.extension;
 
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * An HTTP handler of the application on the client port, like etcd's user handlers. It
@@ -10,7 +11,7 @@ import java.util.Set;
  * If several handlers match, the one with the longest path is called. Paths of the
  * server, such as {@code /version}, cannot be used.
  */
-public interface KvHttpHandler extends HttpHandler {
+public interface KvHttpHandler {
 
 	/**
 	 * Returns the path of the handler.
@@ -18,6 +19,13 @@ public interface KvHttpHandler extends HttpHandler {
 	 * called for all paths below it
 	 */
 	String path();
+
+	/**
+	 * Handles a request.
+	 * @param request the request
+	 * @return the response; a failure results in status 500
+	 */
+	CompletionStage<KvHttpResponse> handle(KvHttpRequest request);
 
 	/**
 	 * Returns the HTTP methods of the handler. Requests with other methods get status

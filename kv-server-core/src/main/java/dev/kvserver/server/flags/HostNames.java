@@ -16,6 +16,8 @@ import io.netty.util.NetUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.GoText;
+
 /**
  * Resolves the host names of URLs to compare them, since the flags and the list of
  * members can contain the name of a host and its address.

@@ -1,6 +1,6 @@
 /**
  * The syntax of values that etcd's flags and the properties of the starter share: URLs,
- * lists of members and durations.
+ * lists of members and host names.
  * <p>
  * Public: applications may use these types.
  */

@@ -29,6 +29,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import io.netty.handler.ssl.util.SimpleTrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.CertificateNames;
+
 /**
  * Mutual TLS between members that share a secret, without a certificate authority.
  * Thread-safe.

@@ -17,7 +17,9 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-import dev.kvserver.server.internal.support.pem.PemKeys;
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.KeyChecks;
+import dev.kvserver.server.internal.support.crypto.PemKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +72,7 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 		List<X509Certificate> chain = certificates(this.certificate);
 		KeyManagerFactory factory = keys(alias, key(this.key, chain.get(0)), chain);
 		X509ExtendedKeyManager keys = (X509ExtendedKeyManager) factory.getKeyManagers()[0];
-		TlsContext.requireKey(keys);
+		KeyChecks.requireKey(keys);
 		return keys;
 	}
 

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.FileVersion;
+
 /**
  * The key and the certificate of a server, which are read again at the next handshake
  * after their files have changed, as in etcd. If the new files cannot be used, for

@@ -25,8 +25,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-import dev.kvserver.server.internal.support.pem.Der;
-import dev.kvserver.server.internal.support.pem.PemKeys;
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.Der;
+import dev.kvserver.server.internal.support.crypto.PemKeys;
 import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,15 +2,15 @@ package dev.kvserver.server.tls;
 
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.CertificateException;
 import java.util.List;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 
 import dev.kvserver.api.internal.tls.ServerTrustManager;
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.CipherSuites;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,7 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 				"at least " + minVersion);
 		require(ciphers.isEmpty() || minVersion != TlsVersion.TLS1_3, "ciphers", ciphers,
 				"none, since those of TLS 1.3 cannot be configured");
-		CipherSuites.jdkNames(ciphers, provider);
+		CipherSuites.jdkNames(ciphers, provider == TlsProvider.OPENSSL);
 	}
 
 	private static void require(boolean valid, String option, @Nullable Object value, String expected) {
@@ -126,28 +126,6 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 		catch (GeneralSecurityException ex) {
 			throw new IllegalStateException("Each JDK supports TLS", ex);
 		}
-	}
-
-	/**
-	 * Checks another member that this one has connected to, before it takes requests from
-	 * it. Its certificate must have an allowed name and must not be revoked, like that of
-	 * a client. Blocks to read the revocation list.
-	 * @param session the session, in which the certificate was verified
-	 * @throws CertificateException if the member is not allowed
-	 * @throws TlsException if the revocation list cannot be read
-	 */
-	public void checkMember(SSLSession session) throws CertificateException {
-		if (this.clientAuth != ClientAuthentication.NONE) {
-			ClientCertificates.open(this).check(ClientCertificates.of(session));
-		}
-	}
-
-	/**
-	 * Loads keys and certificates to check that they can be used. Blocks.
-	 * @throws TlsException if they cannot be used
-	 */
-	public void tryOut() {
-		TlsContext.open(this);
 	}
 
 	/**

@@ -1,5 +1,7 @@
 package dev.kvserver.server.tls;
 
+import dev.kvserver.server.failure.TlsException;
+
 /**
  * Provides keys and certificates. Called when a port opens, and each time it reloads
  * them.

@@ -15,7 +15,7 @@ public enum TlsVersion {
 	}
 
 	/** The name in the JDK. */
-	String protocol() {
+	public String protocol() {
 		return this.protocol;
 	}
 

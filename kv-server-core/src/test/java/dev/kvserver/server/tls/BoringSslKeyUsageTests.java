@@ -4,6 +4,9 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Test;
 
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.tls.TlsContext;
+
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 

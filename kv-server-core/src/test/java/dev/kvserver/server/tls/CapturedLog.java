@@ -11,6 +11,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.server.internal.support.tls.RejectedConnections;
+
 /**
  * Captures the events of a logger, which are not printed meanwhile.
  */

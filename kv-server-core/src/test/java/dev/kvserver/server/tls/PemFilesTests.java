@@ -19,6 +19,9 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.tls.TlsContext;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -84,7 +87,7 @@ class PemFilesTests {
 		for (UnaryOperator<CertificateBuilder> type : List.of(UnaryOperator.<CertificateBuilder>identity(), rsa)) {
 			X509Bundle server = CERTIFICATES.issue("CN=server", type);
 			X509Bundle other = CERTIFICATES.issue("CN=other", type);
-			assertThatCode(TlsOptions.builder(files(server, server.getPrivateKeyPEM())).build()::tryOut)
+			assertThatCode(() -> TlsContext.open(TlsOptions.builder(files(server, server.getPrivateKeyPEM())).build()))
 				.doesNotThrowAnyException();
 			assertThatExceptionOfType(TlsException.class).isThrownBy(files(server, other.getPrivateKeyPEM())::load)
 				.withMessage("The private key does not match the certificate of CN=server");

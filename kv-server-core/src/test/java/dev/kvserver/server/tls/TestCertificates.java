@@ -72,7 +72,7 @@ public final class TestCertificates {
 
 	/** A certificate with names that the builder does not know, such as wildcards. */
 	@SuppressWarnings("JavaUtilDate") // what the builder takes
-	X509Certificate withNames(GeneralName... names) {
+	public X509Certificate withNames(GeneralName... names) {
 		X500Name name = new X500Name("CN=name");
 		return call(() -> new JcaX509CertificateConverter().getCertificate(new JcaX509v3CertificateBuilder(name,
 				BigInteger.ONE, new Date(), new Date(), name, this.authority.getKeyPair().getPublic())

@@ -14,6 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.CipherSuites;
+import dev.kvserver.server.internal.support.tls.TlsContext;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -54,11 +58,10 @@ class TlsOptionsTests {
 	void ciphersCanHaveTheNamesOfTheJdkOrOfGo() {
 		List<String> names = List.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305",
 				"TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256");
-		assertThat(CipherSuites.jdkNames(names, TlsProvider.JDK)).containsExactly(
-				"TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
-				"TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256");
-		assertThat(CipherSuites.enabled(names, TlsProvider.JDK)).startsWith("TLS_AES_128_GCM_SHA256")
-			.doesNotHaveDuplicates();
+		assertThat(CipherSuites.jdkNames(names, false)).containsExactly("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+				"TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256", "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+				"TLS_AES_128_GCM_SHA256");
+		assertThat(CipherSuites.enabled(names, false)).startsWith("TLS_AES_128_GCM_SHA256").doesNotHaveDuplicates();
 	}
 
 	@Test
@@ -68,7 +71,7 @@ class TlsOptionsTests {
 		KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
 		keys.init(empty, new char[0]);
 		assertThatExceptionOfType(TlsException.class)
-			.isThrownBy(() -> TlsOptions.builder(() -> TlsMaterial.of(keys, null)).build().tryOut())
+			.isThrownBy(() -> TlsContext.open(TlsOptions.builder(() -> TlsMaterial.of(keys, null)).build()))
 			.withMessage("There is no private key with a certificate");
 	}
 
@@ -76,9 +79,9 @@ class TlsOptionsTests {
 	void clientCertificatesRequireTrustedAuthorities() {
 		TlsMaterial material = TlsMaterial.of(this.certificates.material(this.certificates.server()).keys(), null);
 		TlsOptions.Builder builder = TlsOptions.builder(() -> material);
-		assertThatCode(builder.build()::tryOut).doesNotThrowAnyException();
+		assertThatCode(() -> TlsContext.open(builder.build())).doesNotThrowAnyException();
 		assertThatExceptionOfType(TlsException.class)
-			.isThrownBy(builder.clientAuth(ClientAuthentication.OPTIONAL).build()::tryOut)
+			.isThrownBy(() -> TlsContext.open(builder.clientAuth(ClientAuthentication.OPTIONAL).build()))
 			.withMessageContaining("no trusted CA certificates");
 	}
 
@@ -87,14 +90,16 @@ class TlsOptionsTests {
 		TlsMaterial plain = this.certificates.material(this.certificates.server());
 		TlsMaterial old = new TlsMaterial(plain.keys(), plain.trust(), List.of("TLSv1.2"), List.of());
 		TlsOptions.Builder builder = TlsOptions.builder(() -> old);
-		assertThatCode(builder.build()::tryOut).doesNotThrowAnyException();
-		assertThatExceptionOfType(TlsException.class).isThrownBy(builder.minVersion(TlsVersion.TLS1_3).build()::tryOut)
+		assertThatCode(() -> TlsContext.open(builder.build())).doesNotThrowAnyException();
+		assertThatExceptionOfType(TlsException.class)
+			.isThrownBy(() -> TlsContext.open(builder.minVersion(TlsVersion.TLS1_3).build()))
 			.withMessageContaining("No TLS version is enabled");
 		TlsMaterial chosen = new TlsMaterial(plain.keys(), plain.trust(), List.of(), List.of("TLS_ROT13"));
-		assertThatExceptionOfType(TlsException.class).isThrownBy(TlsOptions.builder(() -> chosen).build()::tryOut)
+		assertThatExceptionOfType(TlsException.class)
+			.isThrownBy(() -> TlsContext.open(TlsOptions.builder(() -> chosen).build()))
 			.withMessageContaining("TLS_ROT13");
 		assertThatExceptionOfType(TlsException.class)
-			.isThrownBy(TlsOptions.builder(() -> chosen).minVersion(TlsVersion.TLS1_3).build()::tryOut)
+			.isThrownBy(() -> TlsContext.open(TlsOptions.builder(() -> chosen).minVersion(TlsVersion.TLS1_3).build()))
 			.withMessageContaining("cannot be configured");
 	}
 
@@ -105,13 +110,16 @@ class TlsOptionsTests {
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.revocationList(list)
 			.build();
-		assertThatExceptionOfType(TlsException.class).isThrownBy(options::tryOut).withMessageContaining("list.crl");
+		assertThatExceptionOfType(TlsException.class).isThrownBy(() -> TlsContext.open(options))
+			.withMessageContaining("list.crl");
 		Files.writeString(list, "");
-		assertThatExceptionOfType(TlsException.class).isThrownBy(options::tryOut).withMessageContaining("empty");
+		assertThatExceptionOfType(TlsException.class).isThrownBy(() -> TlsContext.open(options))
+			.withMessageContaining("empty");
 		Files.writeString(list, "something else");
-		assertThatExceptionOfType(TlsException.class).isThrownBy(options::tryOut).withMessageContaining("list.crl");
+		assertThatExceptionOfType(TlsException.class).isThrownBy(() -> TlsContext.open(options))
+			.withMessageContaining("list.crl");
 		this.certificates.revoke(list);
-		assertThatCode(options::tryOut).doesNotThrowAnyException();
+		assertThatCode(() -> TlsContext.open(options)).doesNotThrowAnyException();
 	}
 
 }

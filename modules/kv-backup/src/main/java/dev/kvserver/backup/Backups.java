@@ -161,7 +161,7 @@ public final class Backups implements AutoCloseable {
 	/**
 	 * Gives the keys with a prefix in a running store the values that they had in a
 	 * state, and deletes those that did not exist, except for the keys that
-	 * {@link dev.kvserver.server.backup.RestoreRule} leaves alone. These are ordinary
+	 * {@link dev.kvserver.api.internal.RestoreRule} leaves alone. These are ordinary
 	 * writes, one for each key that differs, so watchers receive them. They begin when
 	 * the whole state was read and checked. If they fail half-way, the call can be
 	 * repeated.

@@ -18,8 +18,10 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.SkipReason;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -28,8 +30,6 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvSnapshotFiles;
-import dev.kvserver.server.backup.RestoreRule;
-import dev.kvserver.server.backup.SkipReason;
 
 /**
  * Returns the keys with a prefix in a running store to those in a file, as far as

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 
 import com.google.protobuf.ByteString;
 
-import dev.kvserver.server.backup.SkipReason;
+import dev.kvserver.api.SkipReason;
 
 /**
  * The result of the restore of a prefix.

@@ -19,12 +19,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.api.SkipReason;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.backup.SkipReason;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.testing.Waiting;
 

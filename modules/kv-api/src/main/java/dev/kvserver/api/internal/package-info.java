@@ -1,5 +1,5 @@
 /**
- * What the server and the client share. Internal.
+ * What the server, the client and the other modules share. Internal.
  */
 @NullMarked
 package dev.kvserver.api.internal;

@@ -40,8 +40,11 @@ public record S3Location(String bucket, String prefix, @Nullable URI endpoint, @
 		}
 	}
 
-	/** Errors never quote the text, since a URL may contain credentials. */
-	static S3Location parse(String text) {
+	/**
+	 * Parses {@code s3://bucket/prefix}. Errors never quote the text, since a URL may
+	 * contain credentials.
+	 */
+	public static S3Location parse(String text) {
 		Matcher parts = FORM.matcher(text);
 		if (!parts.matches() || (parts.group(2) + "/").matches(".*/\\.\\.?/.*")) {
 			throw new IllegalArgumentException("expected s3://bucket/prefix, without credentials. Name another server "

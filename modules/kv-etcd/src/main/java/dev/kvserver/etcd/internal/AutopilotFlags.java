@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.GoText;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;

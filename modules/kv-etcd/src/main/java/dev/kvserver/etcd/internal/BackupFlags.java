@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
+import dev.kvserver.api.internal.GoText;
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
@@ -16,7 +17,6 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.GoFiles;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.GoText;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,11 +10,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.SkipReason;
+import dev.kvserver.api.internal.GoText;
 import dev.kvserver.backup.RestoredPrefix;
 import dev.kvserver.backup.RestoredState;
 import dev.kvserver.backup.TimelineSummary;
-import dev.kvserver.server.backup.SkipReason;
-import dev.kvserver.server.flags.GoText;
 
 /** The results of {@code etcd backup} as text. Times are valid for {@code --time}. */
 final class BackupOutput {

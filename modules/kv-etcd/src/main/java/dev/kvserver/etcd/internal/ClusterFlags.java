@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FeatureGates;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.GoText;
 import dev.kvserver.server.flags.HostNames;
 import dev.kvserver.server.options.DnsMembers;
 import dev.kvserver.server.options.PeerOptions;

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.GoDuration;
+import dev.kvserver.api.internal.GoText;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FeatureGates;
@@ -19,8 +21,6 @@ import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.GoDuration;
-import dev.kvserver.server.flags.GoText;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionOptions;

@@ -32,6 +32,7 @@ import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.engine.autopilot.ClusterView.PollFailure;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.internal.support.tls.ClientCertificates;
 import dev.kvserver.server.tls.TlsOptions;
 
 /**
@@ -122,7 +123,7 @@ final class ReplicaClient implements AutoCloseable {
 			ReplicaState state = ClientCalls.futureUnaryCall(call, DescribeRequest.getDefaultInstance()).get();
 			SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
 			if (this.tls != null && session != null) {
-				this.tls.checkMember(session);
+				ClientCertificates.checkMember(this.tls, session);
 			}
 			this.serving = state.getServing();
 			this.failure = Failure.none();

@@ -23,7 +23,7 @@ public final class LargeResponses {
 
 	private final Executor readers;
 
-	/** Delayed requests continue on the threads of the readers. */
+	/** Takes the memory from a budget, and runs reads on the given threads. */
 	public LargeResponses(MemoryBudget budget, Executor readers) {
 		this.budget = budget;
 		this.readers = readers;

@@ -13,7 +13,7 @@ import java.security.spec.RSAPublicKeySpec;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-import dev.kvserver.server.internal.support.pem.PemKeys;
+import dev.kvserver.server.internal.support.crypto.PemKeys;
 import org.jspecify.annotations.Nullable;
 
 /**

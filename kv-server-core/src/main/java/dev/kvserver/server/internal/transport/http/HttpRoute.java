@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.server.extension.HttpHandler;
 import dev.kvserver.server.extension.KvHttpResponse;
 
 /**

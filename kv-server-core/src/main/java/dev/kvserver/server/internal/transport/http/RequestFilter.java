@@ -3,8 +3,8 @@ package dev.kvserver.server.internal.transport.http;
 import java.net.InetSocketAddress;
 
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.options.HttpAccess;
-import dev.kvserver.server.tls.TlsContext;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.ssl.SslHandler;

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.extension.HttpHandler;
 import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.transport.http.HttpHandler;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 import dev.kvserver.server.internal.transport.http.Json;

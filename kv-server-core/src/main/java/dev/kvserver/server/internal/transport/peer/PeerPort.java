@@ -81,7 +81,8 @@ public final class PeerPort implements AutoCloseable {
 	 * @return the port
 	 * @throws dev.kvserver.server.failure.PortException if it cannot listen; the message
 	 * names the address and the reason
-	 * @throws dev.kvserver.server.tls.TlsException if keys or certificates cannot be used
+	 * @throws dev.kvserver.server.failure.TlsException if keys or certificates cannot be
+	 * used
 	 */
 	public static PeerPort open(PortOptions options, MemoryPlan plan) {
 		PeerPort opened = new PeerPort(options, plan);
@@ -130,8 +131,8 @@ public final class PeerPort implements AutoCloseable {
 
 	/**
 	 * Loads keys and certificates again. New connections use them.
-	 * @throws dev.kvserver.server.tls.TlsException if they cannot be used; the port then
-	 * keeps the previous ones
+	 * @throws dev.kvserver.server.failure.TlsException if they cannot be used; the port
+	 * then keeps the previous ones
 	 */
 	public void reloadTls() {
 		this.port.reloadTls();

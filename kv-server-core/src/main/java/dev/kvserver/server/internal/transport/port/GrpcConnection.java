@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
+import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.internal.transport.http.HttpOptions;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Head;
 import dev.kvserver.server.internal.transport.http2.Http2Requests;
 import dev.kvserver.server.internal.transport.http2.Http2Stream;
-import dev.kvserver.server.tls.TlsContext;
 
 /**
  * Creates the streams for the requests of an HTTP/2 connection. Confined to its event

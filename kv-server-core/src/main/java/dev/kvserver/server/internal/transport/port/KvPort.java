@@ -167,7 +167,8 @@ public final class KvPort implements AutoCloseable {
 	 * Opens the port. Blocks until it accepts connections.
 	 * @throws PortException if it cannot be opened; the message contains the address and
 	 * the reason
-	 * @throws dev.kvserver.server.tls.TlsException if keys or certificates cannot be used
+	 * @throws dev.kvserver.server.failure.TlsException if keys or certificates cannot be
+	 * used
 	 * @throws IllegalStateException if it was started before
 	 */
 	public void start() {
@@ -237,8 +238,8 @@ public final class KvPort implements AutoCloseable {
 	/**
 	 * Reloads keys and certificates. Open connections keep theirs. Does nothing if the
 	 * port is not open or does not use TLS. Blocks.
-	 * @throws dev.kvserver.server.tls.TlsException if they cannot be used; the previous
-	 * ones are kept
+	 * @throws dev.kvserver.server.failure.TlsException if they cannot be used; the
+	 * previous ones are kept
 	 */
 	public void reloadTls() {
 		Running current = this.running;

@@ -9,12 +9,12 @@ import javax.net.ssl.SSLSession;
 
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
+import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.internal.transport.http.HttpConnection;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.TlsContext;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -189,9 +189,9 @@ record PortServer(EventLoops loops, Connections connections, PortOptions options
 				return;
 			}
 			account.keep(TLS_BYTES + HANDSHAKE_BYTES);
-			TlsContext.Protocols inside = this.grpc ? TlsContext.Protocols.GRPC : TlsContext.Protocols.HTTP;
-			settings.addAfter(context, (this.grpc && this.http != null) ? TlsContext.Protocols.GRPC_AND_HTTP : inside,
-					this::secured);
+			TlsContext.Protocols protocols = this.grpc ? TlsContext.Protocols.GRPC : TlsContext.Protocols.HTTP;
+			settings.addAfter(context,
+					(this.grpc && this.http != null) ? TlsContext.Protocols.GRPC_AND_HTTP : protocols, this::secured);
 			context.pipeline().remove(this);
 		}
 

@@ -7,9 +7,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.server.tls.RejectedConnections;
-import dev.kvserver.server.tls.TlsContext;
-import dev.kvserver.server.tls.TlsException;
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.tls.RejectedConnections;
+import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.tls.TlsOptions;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -89,14 +89,14 @@ final class PortTls implements AutoCloseable {
 	/**
 	 * Adds the handlers for TLS to a connection. Called on its event loop.
 	 * @param before the handler after which they are added
-	 * @param inside the protocols that are offered to the client
+	 * @param protocols the protocols that are offered to the client
 	 * @param next called after the handshake
 	 */
-	void addAfter(ChannelHandlerContext before, TlsContext.Protocols inside, TlsHandshakeHandler.Secured next) {
+	void addAfter(ChannelHandlerContext before, TlsContext.Protocols protocols, TlsHandshakeHandler.Secured next) {
 		TlsContext current = this.context;
 		before.channel().config().setAllocator(BUFFERS);
 		Executor tasks = untilClosed(before.channel(), this.handshakes);
-		SslHandler handler = current.netty(inside).newHandler(before.alloc(), tasks);
+		SslHandler handler = current.netty(protocols).newHandler(before.alloc(), tasks);
 		handler.setHandshakeTimeout(this.handshakeNanos, TimeUnit.NANOSECONDS);
 		TlsHandshakeHandler stage = new TlsHandshakeHandler(handler, current, this.rejected, next, tasks,
 				this.handshakeNanos);

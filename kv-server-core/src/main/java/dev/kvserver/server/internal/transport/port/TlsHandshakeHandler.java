@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLSession;
 
-import dev.kvserver.server.tls.RejectedConnections;
-import dev.kvserver.server.tls.TlsContext;
+import dev.kvserver.server.internal.support.tls.RejectedConnections;
+import dev.kvserver.server.internal.support.tls.TlsContext;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.ApplicationProtocolNames;

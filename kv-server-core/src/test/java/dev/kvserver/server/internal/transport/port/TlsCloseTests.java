@@ -2,9 +2,9 @@ package dev.kvserver.server.internal.transport.port;
 
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.TestCertificates;
-import dev.kvserver.server.tls.TlsContext;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLSocket;
 
+import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.PemFiles;
 import dev.kvserver.server.tls.TestCertificates;
-import dev.kvserver.server.tls.TlsException;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsProvider;

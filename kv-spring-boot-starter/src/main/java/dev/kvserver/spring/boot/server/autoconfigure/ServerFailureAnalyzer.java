@@ -10,7 +10,7 @@ import dev.kvserver.server.failure.NativeLibraryException;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.tls.TlsException;
+import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;

@@ -10,7 +10,6 @@ import java.util.Map;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
-import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationUnit;
@@ -142,7 +141,7 @@ public class AuthProperties {
 
 	/** Reads the key files, so that an error is reported with the property. */
 	private static AuthOptions verified(AuthOptions options) {
-		KvServer.verifyKeys(KvServerOptions.builder().auth(options).build());
+		KvServer.verifyKeys(options);
 		return options;
 	}
 

@@ -8,8 +8,8 @@ import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.GoText;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.GoText;
 import dev.kvserver.v2.KvV2Api;
 
 import static dev.kvserver.etcd.internal.flags.FlagGroup.AUTH;

@@ -11,8 +11,9 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
+import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.tls.TlsException;
+import dev.kvserver.server.internal.support.tls.ClientCertificates;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,7 +85,7 @@ final class PeerCredentials {
 	void requireAllowed(Socket socket) throws IOException {
 		if (this.tls != null && socket instanceof SSLSocket secure) {
 			try {
-				this.tls.checkMember(secure.getSession());
+				ClientCertificates.checkMember(this.tls, secure.getSession());
 			}
 			catch (CertificateException ex) {
 				throw new SSLException(ex);

@@ -3,12 +3,11 @@ package dev.kvserver.spring.boot.server.internal.options;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.TlsException;
 import dev.kvserver.server.tls.TlsOptions;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-
 import org.springframework.boot.ssl.SslBundles;
 
 /**

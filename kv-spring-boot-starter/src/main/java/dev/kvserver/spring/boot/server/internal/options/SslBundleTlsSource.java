@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.server.internal.options;
 
 import java.util.List;
 
-import dev.kvserver.server.tls.TlsException;
+import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsSource;
 import org.jspecify.annotations.Nullable;

@@ -9,11 +9,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.internal.DefaultHost;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.SelfSigned;
-import dev.kvserver.server.tls.TlsException;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsSource;
 import dev.kvserver.spring.boot.server.properties.PeerTlsProperties;
@@ -36,13 +37,13 @@ final class TlsOptionsMapper {
 
 	private final TlsOptions.Builder options;
 
-	private final boolean triesOut;
+	private final boolean verifiesKeys;
 
-	private TlsOptionsMapper(String prefix, TlsProperties properties, TlsSource source, boolean triesOut) {
+	private TlsOptionsMapper(String prefix, TlsProperties properties, TlsSource source, boolean verifiesKeys) {
 		this.prefix = prefix;
 		this.properties = properties;
 		this.options = TlsOptions.builder(source);
-		this.triesOut = triesOut;
+		this.verifiesKeys = verifiesKeys;
 	}
 
 	/**
@@ -148,8 +149,8 @@ final class TlsOptionsMapper {
 		try {
 			option.accept(value);
 			TlsOptions built = this.options.build();
-			if (this.triesOut) {
-				built.tryOut();
+			if (this.verifiesKeys) {
+				KvServer.verifyKeys(built);
 			}
 		}
 		catch (IllegalArgumentException | TlsException | NoSuchSslBundleException ex) {

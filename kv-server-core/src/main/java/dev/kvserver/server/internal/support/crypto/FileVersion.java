@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.crypto;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,10 +9,10 @@ import java.nio.file.attribute.FileTime;
 import org.jspecify.annotations.Nullable;
 
 /** The attributes of a file that show whether it has changed. */
-record FileVersion(FileTime modified, long sizeBytes, @Nullable Object file) {
+public record FileVersion(FileTime modified, long sizeBytes, @Nullable Object file) {
 
 	/** Reads the attributes of a file, or of the file that a link points to. */
-	static FileVersion of(Path file) throws IOException {
+	public static FileVersion of(Path file) throws IOException {
 		BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
 		return new FileVersion(attributes.lastModifiedTime(), attributes.size(), attributes.fileKey());
 	}

@@ -1,4 +1,4 @@
-package dev.kvserver.server.backup;
+package dev.kvserver.api.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -9,8 +9,7 @@ import java.util.regex.Pattern;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.internal.DeadlineLeases;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.SkipReason;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
 

@@ -1,4 +1,4 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.api.internal;
 
 import java.math.BigDecimal;
 import java.time.Duration;

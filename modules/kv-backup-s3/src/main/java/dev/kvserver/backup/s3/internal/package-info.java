@@ -1,9 +1,9 @@
 /**
- * Reads keys and certificates from PEM files.
+ * Registers S3 as a kind of backup location.
  * <p>
  * Internal: may change in every release.
  */
 @NullMarked
-package dev.kvserver.server.internal.support.pem;
+package dev.kvserver.backup.s3.internal;
 
 import org.jspecify.annotations.NullMarked;

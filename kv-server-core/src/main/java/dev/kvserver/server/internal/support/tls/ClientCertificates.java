@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.tls;
 
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
@@ -11,13 +11,18 @@ import javax.net.ssl.SSLSession;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.CertificateNames;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsOptions;
+
 /**
  * Checks whether a client with a trusted certificate is allowed to connect. This happens
  * during the handshake, so that the client receives an alert, and again after it, since a
  * client that resumes a session sends no certificate, and may have been revoked.
  * Thread-safe.
  */
-final class ClientCertificates {
+public final class ClientCertificates {
 
 	private final List<String> commonNames;
 
@@ -25,14 +30,25 @@ final class ClientCertificates {
 
 	private final @Nullable RevocationList revoked;
 
-	private ClientCertificates(TlsOptions options) {
+	ClientCertificates(TlsOptions options) {
 		this.commonNames = options.allowedCommonNames();
 		this.hostnames = options.allowedHostnames();
 		this.revoked = (options.revocationList() != null) ? RevocationList.open(options.revocationList()) : null;
 	}
 
-	static ClientCertificates open(TlsOptions options) {
-		return new ClientCertificates(options);
+	/**
+	 * Checks another member that this one has connected to, before it takes requests from
+	 * it. Its certificate must have an allowed name and must not be revoked, like that of
+	 * a client. Blocks to read the revocation list.
+	 * @param options the options of the peer port
+	 * @param session the session, in which the certificate was verified
+	 * @throws CertificateException if the member is not allowed
+	 * @throws TlsException if the revocation list cannot be read
+	 */
+	public static void checkMember(TlsOptions options, SSLSession session) throws CertificateException {
+		if (options.clientAuth() != ClientAuthentication.NONE) {
+			new ClientCertificates(options).check(of(session));
+		}
 	}
 
 	/**

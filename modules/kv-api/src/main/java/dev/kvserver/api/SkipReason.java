@@ -1,4 +1,4 @@
-package dev.kvserver.server.backup;
+package dev.kvserver.api;
 
 /** Why the restore of a prefix, or an undo, leaves a key as it is. */
 public enum SkipReason {

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.support.pem;
+package dev.kvserver.server.internal.support.crypto;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;

@@ -1,6 +1,7 @@
-package dev.kvserver.backup.s3;
+package dev.kvserver.backup.s3.internal;
 
 import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.backup.s3.S3Location;
 
 /** Lets {@link BackupLocation#of} parse locations in S3. */
 public final class S3LocationProvider implements BackupLocation.Provider {

@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.tls;
 
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;

@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.tls;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -6,6 +6,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+
+import dev.kvserver.server.internal.support.crypto.CertificateNames;
 
 /**
  * Checks whether the certificate of a client is for its address, as etcd does for other

@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.crypto;
 
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
@@ -12,12 +12,14 @@ import javax.net.ssl.SSLContext;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.OpenSsl;
 
+import dev.kvserver.server.failure.TlsException;
+
 /**
  * Translates names of cipher suites. Go, and therefore etcd, mostly uses the same names
  * as the JDK, but omits the hash after ChaCha20, and uses {@code TLS_} for some names
  * with {@code SSL_}.
  */
-final class CipherSuites {
+public final class CipherSuites {
 
 	private static final Map<String, String> GO_NAMES = Map.of("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305",
 			"TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256", "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305",
@@ -33,29 +35,29 @@ final class CipherSuites {
 	/**
 	 * Returns the cipher suites to enable.
 	 * @param chosen the configured ones, or none for those that HTTP/2 recommends
-	 * @param provider the TLS implementation
+	 * @param openSsl whether OpenSSL is used instead of the JDK
 	 * @return the JDK's names, including those of TLS 1.3; some may not be supported
 	 */
-	static List<String> enabled(List<String> chosen, TlsProvider provider) {
+	public static List<String> enabled(List<String> chosen, boolean openSsl) {
 		if (chosen.isEmpty()) {
 			return Http2SecurityUtil.CIPHERS;
 		}
-		return Stream.concat(TLS_1_3.stream(), jdkNames(chosen, provider).stream()).distinct().toList();
+		return Stream.concat(TLS_1_3.stream(), jdkNames(chosen, openSsl).stream()).distinct().toList();
 	}
 
 	/**
 	 * Translates names to those of the JDK.
 	 * @param names names of the JDK or of Go
-	 * @param provider the TLS implementation, which has to support them
+	 * @param openSsl whether OpenSSL has to support them, instead of the JDK
 	 * @return the names in the same order
 	 * @throws IllegalArgumentException with the first name that is unknown, or disabled
 	 * because it is too weak
 	 */
-	static List<String> jdkNames(List<String> names, TlsProvider provider) {
+	public static List<String> jdkNames(List<String> names, boolean openSsl) {
 		if (names.isEmpty()) {
 			return List.of();
 		}
-		Set<String> supported = supported(provider);
+		Set<String> supported = supported(openSsl);
 		return names.stream().map((name) -> jdkName(name, supported)).toList();
 	}
 
@@ -72,8 +74,8 @@ final class CipherSuites {
 		throw new IllegalArgumentException("ciphers: " + name + " is not supported (supported: " + supported + ")");
 	}
 
-	private static Set<String> supported(TlsProvider provider) {
-		if (provider == TlsProvider.OPENSSL) {
+	private static Set<String> supported(boolean openSsl) {
+		if (openSsl) {
 			return OpenSsl.availableJavaCipherSuites();
 		}
 		try {

@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.failure;
 
 /**
  * Thrown if keys, certificates or a revocation list cannot be used. The message contains

@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.tls;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +17,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.FileVersion;
 
 /**
  * The serial numbers in a file of certificate revocation lists. As in etcd, a certificate

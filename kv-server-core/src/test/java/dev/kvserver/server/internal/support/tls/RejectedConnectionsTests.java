@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.tls;
 
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLHandshakeException;
 
 import dev.kvserver.server.internal.support.metrics.LogLimit;
+import dev.kvserver.server.tls.CapturedLog;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.util.NetUtil;

@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.crypto;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -7,6 +7,8 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.kvserver.server.tls.TestCertificates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,25 +1,19 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.tls;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -30,8 +24,20 @@ import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.CertificateNames;
+import dev.kvserver.server.internal.support.crypto.CipherSuites;
+import dev.kvserver.server.internal.support.crypto.KeyChecks;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.PemFiles;
+import dev.kvserver.server.tls.TlsMaterial;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.server.tls.TlsProvider;
+import dev.kvserver.server.tls.TlsVersion;
 
 /**
  * The TLS configuration that the connections of a port share. It is replaced as a whole
@@ -40,9 +46,6 @@ import org.jspecify.annotations.Nullable;
  * list, and those of {@link PemFiles}. Thread-safe.
  */
 public final class TlsContext {
-
-	/** The types of keys that a server can have. */
-	private static final List<String> KEY_TYPES = List.of("EC", "RSA", "EdDSA", "Ed25519", "RSASSA-PSS", "DSA");
 
 	private final Map<Protocols, SslContext> contexts;
 
@@ -65,28 +68,28 @@ public final class TlsContext {
 	 */
 	public static TlsContext open(TlsOptions options) {
 		TlsMaterial material = options.source().load();
-		requireKey(material.keys().getKeyManagers());
+		KeyChecks.requireKey(material.keys().getKeyManagers());
 		ClientCertificates clients = (options.clientAuth() != ClientAuthentication.NONE)
-				? ClientCertificates.open(options) : null;
+				? new ClientCertificates(options) : null;
 		if (clients != null && options.provider() == TlsProvider.OPENSSL) {
-			requireSigningUsage(material.clientKeys().getKeyManagers());
+			KeyChecks.requireSigningUsage(material.clientKeys().getKeyManagers());
 		}
 		Map<Protocols, SslContext> contexts = new EnumMap<>(Protocols.class);
-		for (Protocols inside : Protocols.values()) {
-			contexts.put(inside, open(options, material, clients, inside));
+		for (Protocols protocols : Protocols.values()) {
+			contexts.put(protocols, open(options, material, clients, protocols));
 		}
 		return new TlsContext(contexts, clients, options.clientAddress());
 	}
 
 	private static SslContext open(TlsOptions options, TlsMaterial material, @Nullable ClientCertificates clients,
-			Protocols inside) {
+			Protocols protocols) {
 		try {
+			boolean openSsl = options.provider() == TlsProvider.OPENSSL;
 			SslContextBuilder builder = SslContextBuilder.forServer(material.keys())
-				.sslProvider(options.provider().netty())
+				.sslProvider(openSsl ? SslProvider.OPENSSL : SslProvider.JDK)
 				.protocols(protocols(options, material))
-				.ciphers(CipherSuites.enabled(ciphers(options, material), options.provider()),
-						SupportedCipherSuiteFilter.INSTANCE)
-				.applicationProtocolConfig(protocols(inside));
+				.ciphers(CipherSuites.enabled(ciphers(options, material), openSsl), SupportedCipherSuiteFilter.INSTANCE)
+				.applicationProtocolConfig(protocols(protocols));
 			if (clients != null) {
 				builder.clientAuth(clientAuth(options.clientAuth()))
 					.trustManager(new CheckingTrustManager(issuers(material.trust()), clients));
@@ -95,69 +98,6 @@ public final class TlsContext {
 		}
 		catch (SSLException | IllegalArgumentException ex) {
 			throw new TlsException("Invalid TLS configuration: " + ex.getMessage(), ex);
-		}
-	}
-
-	/** Without these checks, the server would start, but all handshakes would fail. */
-	static void requireKey(KeyManager... managers) {
-		boolean found = false;
-		for (KeyManager manager : managers) {
-			if (manager instanceof X509KeyManager x509) {
-				for (String alias : aliases(x509)) {
-					requireMatch(x509.getPrivateKey(alias), x509.getCertificateChain(alias)[0]);
-					found = true;
-				}
-			}
-		}
-		if (!found) {
-			throw new TlsException("There is no private key with a certificate");
-		}
-	}
-
-	/**
-	 * Checks the local certificate, since peers usually have the same key usage.
-	 */
-	private static void requireSigningUsage(KeyManager... managers) {
-		for (KeyManager manager : managers) {
-			if (manager instanceof X509KeyManager keys && aliases(keys).stream()
-				.map((alias) -> keys.getCertificateChain(alias)[0].getKeyUsage())
-				.anyMatch((usage) -> usage != null && !usage[0])) {
-				throw new TlsException("The certificate lacks the key usage digitalSignature, and BoringSSL "
-						+ "refuses clients and members with such certificates. Set the 'provider' of "
-						+ "'kv.server.tls' or 'kv.cluster.tls' to 'jdk'");
-			}
-		}
-	}
-
-	private static List<String> aliases(X509KeyManager keys) {
-		return KEY_TYPES.stream()
-			.map((type) -> keys.getServerAliases(type, null))
-			.filter(Objects::nonNull)
-			.flatMap(Arrays::stream)
-			.toList();
-	}
-
-	private static void requireMatch(PrivateKey key, X509Certificate certificate) {
-		String algorithm = switch (key.getAlgorithm()) {
-			case "RSA" -> "SHA256withRSA";
-			case "EC" -> "SHA256withECDSA";
-			default -> null;
-		};
-		try {
-			if (algorithm == null) {
-				return;
-			}
-			Signature signature = Signature.getInstance(algorithm);
-			signature.initSign(key);
-			byte[] signed = signature.sign();
-			signature.initVerify(certificate.getPublicKey());
-			if (!signature.verify(signed)) {
-				throw new TlsException(
-						"The private key does not match the certificate of " + certificate.getSubjectX500Principal());
-			}
-		}
-		catch (GeneralSecurityException ex) {
-			throw new TlsException("The private key cannot be used: " + ex, ex);
 		}
 	}
 
@@ -188,8 +128,8 @@ public final class TlsContext {
 	}
 
 	/** As in etcd, HTTP/2 is preferred. */
-	private static ApplicationProtocolConfig protocols(Protocols inside) {
-		List<String> names = switch (inside) {
+	private static ApplicationProtocolConfig protocols(Protocols protocols) {
+		List<String> names = switch (protocols) {
 			case GRPC_AND_HTTP -> List.of(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1);
 			case GRPC -> List.of(ApplicationProtocolNames.HTTP_2);
 			case HTTP -> List.of(ApplicationProtocolNames.HTTP_1_1);
@@ -214,11 +154,11 @@ public final class TlsContext {
 
 	/**
 	 * Returns Netty's context for new connections.
-	 * @param inside the protocols to offer
+	 * @param protocols the protocols to offer
 	 * @return Netty's context
 	 */
-	public SslContext netty(Protocols inside) {
-		return Objects.requireNonNull(this.contexts.get(inside));
+	public SslContext netty(Protocols protocols) {
+		return Objects.requireNonNull(this.contexts.get(protocols));
 	}
 
 	/**

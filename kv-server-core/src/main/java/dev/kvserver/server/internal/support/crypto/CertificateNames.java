@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.crypto;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -15,7 +15,7 @@ import dev.kvserver.api.internal.tls.ServerTrustManager;
 import io.netty.util.NetUtil;
 
 /** Reads the names in a certificate. */
-final class CertificateNames {
+public final class CertificateNames {
 
 	private static final int DNS_NAME = 2;
 
@@ -25,7 +25,7 @@ final class CertificateNames {
 	}
 
 	/** The common name of the subject (the last one of several), or an empty string. */
-	static String commonName(X509Certificate certificate) {
+	public static String commonName(X509Certificate certificate) {
 		try {
 			LdapName subject = new LdapName(certificate.getSubjectX500Principal().getName());
 			// getName() and LdapName each reverse the order, so this finds the last CN.
@@ -50,7 +50,7 @@ final class CertificateNames {
 	 * names are used, and {@code *} can replace the first label.
 	 * @param host a name or an IP address
 	 */
-	static boolean isFor(X509Certificate certificate, String host) throws CertificateException {
+	public static boolean isFor(X509Certificate certificate, String host) throws CertificateException {
 		byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
 		if (address == null) {
 			return hosts(certificate).stream().anyMatch((name) -> ServerTrustManager.matches(name, host));
@@ -60,12 +60,12 @@ final class CertificateNames {
 	}
 
 	/** Whether a certificate contains IP addresses. */
-	static boolean hasAddresses(X509Certificate certificate) throws CertificateException {
+	public static boolean hasAddresses(X509Certificate certificate) throws CertificateException {
 		return !names(certificate, IP_ADDRESS).isEmpty();
 	}
 
 	/** The host names for which a certificate is valid; they can start with {@code *}. */
-	static List<String> hosts(X509Certificate certificate) throws CertificateException {
+	public static List<String> hosts(X509Certificate certificate) throws CertificateException {
 		return names(certificate, DNS_NAME);
 	}
 

@@ -1,4 +1,4 @@
-package dev.kvserver.server.tls;
+package dev.kvserver.server.internal.support.tls;
 
 import java.net.Socket;
 import java.security.cert.CertificateException;

@@ -1,0 +1,9 @@
+/**
+ * Reads and checks keys, certificates and the names of cipher suites.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.server.internal.support.crypto;
+
+import org.jspecify.annotations.NullMarked;

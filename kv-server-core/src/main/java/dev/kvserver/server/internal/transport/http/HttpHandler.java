@@ -1,0 +1,17 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.util.concurrent.CompletionStage;
+
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
+
+/**
+ * Handles the requests of a route.
+ */
+@FunctionalInterface
+public interface HttpHandler {
+
+	/** Must not block. The result can complete on any thread; a failure is status 500. */
+	CompletionStage<KvHttpResponse> handle(KvHttpRequest request);
+
+}
