@@ -22,7 +22,6 @@ import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.CompactionOptions;
-import dev.kvserver.server.options.FlushPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.LogOptions;
@@ -147,8 +146,7 @@ class DurabilityOptionsTests {
 
 	private KvServer open(FaultyDisk disk, int writesMax) {
 		SyncPolicy policy = new SyncPolicy.Interval(Duration.ofMillis(100), writesMax);
-		return KvServer.open(options().log(new LogOptions(policy, FlushPolicy.DEFAULTS)).build(),
-				new DiskOptions(disk, 64 << 10));
+		return KvServer.open(options().log(LogOptions.of(policy)).build(), new DiskOptions(disk, 64 << 10));
 	}
 
 	/** Returns the failure, if there is one. */
@@ -160,8 +158,7 @@ class DurabilityOptionsTests {
 	/** RocksDB has no tables before the first flush. */
 	@Test
 	void storeIsFlushedAfterTheConfiguredNumberOfEntries() throws Exception {
-		try (KvServer server = KvServer
-			.open(options().log(new LogOptions(SyncPolicy.ALWAYS, new FlushPolicy(40, 0))).build())) {
+		try (KvServer server = KvServer.open(options().log(new LogOptions(SyncPolicy.ALWAYS, 40, 0)).build())) {
 			assertThat(tablesAfterPuts(server, 20)).isZero();
 			assertThat(tablesAfterPuts(server, 20)).isPositive();
 		}

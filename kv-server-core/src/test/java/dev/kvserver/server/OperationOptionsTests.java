@@ -40,7 +40,6 @@ import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
 import dev.kvserver.server.internal.service.kv.KvService;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.options.AuthOptions;
-import dev.kvserver.server.options.FlushPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.OptionalServices;
@@ -98,7 +97,7 @@ class OperationOptionsTests {
 	void writesAreSyncedUnlessDisabled(boolean sync, @TempDir Path directory) {
 		FaultyDisk disk = new FaultyDisk();
 		KvServerOptions durable = options().dataDirectory(directory.resolve("data"))
-			.log(new LogOptions(sync ? SyncPolicy.ALWAYS : SyncPolicy.NEVER, FlushPolicy.DEFAULTS))
+			.log(LogOptions.of(sync ? SyncPolicy.ALWAYS : SyncPolicy.NEVER))
 			.build();
 		KvServer server = KvServer.open(durable, new DiskOptions(disk, 64 << 10));
 		try (server) {

@@ -1,5 +1,7 @@
 package dev.kvserver.server.options;
 
+import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +16,13 @@ import org.jspecify.annotations.Nullable;
  * not support
  * @param debugVars {@code /debug/vars}
  * @param pprof the paths below {@code /debug/pprof/}
- * @param logLevels sets the log level for {@code /config/local/log}; {@code null} to
- * disable this path
+ * @param logLevels sets the level of the root logger ({@code TRACE} to {@code ERROR}), on
+ * any thread and without blocking, for {@code /config/local/log}; {@code null} to disable
+ * this path
  */
 public record HttpEndpoints(boolean gateway, boolean version, boolean health, boolean metrics,
 		MetricsLevel metricsLevel, boolean openMetrics, boolean debugVars, boolean pprof,
-		@Nullable LogLevels logLevels) {
+		@Nullable Consumer<String> logLevels) {
 
 	/** The defaults of etcd. */
 	public static final HttpEndpoints DEFAULTS = builder().build();
@@ -51,7 +54,7 @@ public record HttpEndpoints(boolean gateway, boolean version, boolean health, bo
 
 		private boolean pprof;
 
-		private @Nullable LogLevels logLevels;
+		private @Nullable Consumer<String> logLevels;
 
 		private Builder() {
 		}
@@ -105,7 +108,7 @@ public record HttpEndpoints(boolean gateway, boolean version, boolean health, bo
 		}
 
 		/** Sets {@link HttpEndpoints#logLevels()}. */
-		public Builder logLevels(@Nullable LogLevels value) {
+		public Builder logLevels(@Nullable Consumer<String> value) {
 			this.logLevels = value;
 			return this;
 		}

@@ -26,7 +26,6 @@ import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
-import dev.kvserver.server.options.FlushPolicy;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KeepaliveOptions;
@@ -116,8 +115,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 				.compaction(CompactionOptions.DEFAULTS.withPolicy(compaction())
 					.withBatchLimit(batchLimit())
 					.withPause(compactionPause()))
-				.log(new LogOptions(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS,
-						flushes()))
+				.log(logOptions())
 				.lease(leases())
 				.onFailure(new FailurePolicy(FailurePolicy.Action.EXIT, FailurePolicy.DEFAULT.recoveryTimeout()))
 				.requestLog(RequestLogOptions.DEFAULTS.withSlowApply(notZero(EtcdFlag.WARNING_APPLY_DURATION))
@@ -221,8 +219,8 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 	}
 
 	/** Unless the flag is set, only the size of the log matters. */
-	private FlushPolicy flushes() {
-		return FlushPolicy.DEFAULTS
+	private LogOptions logOptions() {
+		return LogOptions.of(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS)
 			.withEntriesMax(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? snapshotCount(this.values) : 0)
 			.withFilesMax(number(EtcdFlag.MAX_WALS));
 	}

@@ -29,11 +29,11 @@ class ServerOptionsTests {
 
 	@Test
 	void snapshotCountOfZeroIsTheDefaultOfEtcd() throws FlagException {
-		assertThat(options().log().flush().entriesMax()).as("no limit without the flag").isZero();
+		assertThat(options().log().entriesMax()).as("no limit without the flag").isZero();
 		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "0");
-		assertThat(options().log().flush().entriesMax()).isEqualTo(10_000);
+		assertThat(options().log().entriesMax()).isEqualTo(10_000);
 		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "7");
-		assertThat(options().log().flush().entriesMax()).isEqualTo(7);
+		assertThat(options().log().entriesMax()).isEqualTo(7);
 	}
 
 	@Test

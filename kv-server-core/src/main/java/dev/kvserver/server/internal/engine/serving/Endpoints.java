@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.serving;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import dev.kvserver.server.internal.engine.Engine;
@@ -18,7 +19,6 @@ import dev.kvserver.server.internal.transport.http.ProfileRoutes;
 import dev.kvserver.server.internal.transport.http.VersionRoute;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.LogLevels;
 
 /** The HTTP routes besides the JSON gateway. */
 final class Endpoints {
@@ -63,7 +63,7 @@ final class Endpoints {
 		if (wanted.pprof()) {
 			this.routes.addAll(ProfileRoutes.of(this.engine.workers().readers()));
 		}
-		LogLevels levels = wanted.logLevels();
+		Consumer<String> levels = wanted.logLevels();
 		if (levels != null) {
 			this.routes.add(LogLevelRoute.of(levels));
 		}

@@ -83,8 +83,9 @@ public final class ConsensusOpener {
 				this.options.cluster().peerUrls(), new SecureRandom().nextLong());
 		log.append(entries);
 		this.apply.apply(entries);
-		Agent retention = this.data.durable() ? new LogRetention(log, this.data.storage(), this.appliedIndex,
-				segmentBytes, this.options.log().flush()) : null;
+		Agent retention = this.data.durable()
+				? new LogRetention(log, this.data.storage(), this.appliedIndex, segmentBytes, this.options.log())
+				: null;
 		return new StandaloneConsensus(log, this.apply, this.data.memberId(), this.limits, this.options.log().sync(),
 				this.options.clock(), retention, leaderCalls, scheduler);
 	}

@@ -6,13 +6,13 @@ import java.util.function.LongSupplier;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.options.FlushPolicy;
+import dev.kvserver.server.options.LogOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Limits the size of the log, on a thread of its own. When enough was appended since the
- * last flush, or the {@link FlushPolicy} requires it, it flushes the store and truncates
+ * last flush, or the {@link LogOptions} require it, it flushes the store and truncates
  * the log. It also prepares the log's next segment.
  * <p>
  * If the store cannot be flushed, {@link #doWork()} throws, which ends the loop. If a
@@ -35,7 +35,7 @@ public final class LogRetention implements Agent {
 
 	private final long flushAfterBytes;
 
-	private final FlushPolicy policy;
+	private final LogOptions options;
 
 	/** The size of the log at the last flush. */
 	private long flushedBytes;
@@ -52,14 +52,14 @@ public final class LogRetention implements Agent {
 	 * @param storedIndex returns the index of the last entry that was written to the
 	 * store
 	 * @param flushAfterBytes how many bytes may be appended before the store is flushed
-	 * @param policy when the store is flushed earlier
+	 * @param options when the store is flushed earlier
 	 */
-	public LogRetention(Log log, Storage storage, LongSupplier storedIndex, long flushAfterBytes, FlushPolicy policy) {
+	public LogRetention(Log log, Storage storage, LongSupplier storedIndex, long flushAfterBytes, LogOptions options) {
 		this.log = log;
 		this.storage = storage;
 		this.storedIndex = storedIndex;
 		this.flushAfterBytes = flushAfterBytes;
-		this.policy = policy;
+		this.options = options;
 	}
 
 	@Override
@@ -79,8 +79,8 @@ public final class LogRetention implements Agent {
 	}
 
 	private boolean isDue(long entries) {
-		int entriesMax = this.policy.entriesMax();
-		int filesMax = this.policy.filesMax();
+		int entriesMax = this.options.entriesMax();
+		int filesMax = this.options.filesMax();
 		return (entriesMax > 0 && entries >= entriesMax)
 				|| (filesMax > 0 && entries > 0 && this.log.fileCount() > filesMax);
 	}

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.transport.http;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -10,7 +11,6 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.server.extension.KvHttpResponse;
-import dev.kvserver.server.options.LogLevels;
 
 /**
  * {@code PUT /config/local/log} with {@code {"Level":"DEBUG"}}, which etcd had up to 3.4,
@@ -34,12 +34,12 @@ public final class LogLevelRoute {
 	 * @param levels sets the level
 	 * @return the route
 	 */
-	public static HttpRoute of(LogLevels levels) {
+	public static HttpRoute of(Consumer<String> levels) {
 		return new HttpRoute("PUT", "/config/local/log", BODY_BYTES_MAX,
 				(query) -> CompletableFuture.completedFuture(respond(levels, query.body())));
 	}
 
-	private static KvHttpResponse respond(LogLevels levels, ByteString body) {
+	private static KvHttpResponse respond(Consumer<String> levels, ByteString body) {
 		String wanted = "";
 		try {
 			Struct.Builder json = Struct.newBuilder();
@@ -57,7 +57,7 @@ public final class LogLevelRoute {
 		if (level == null) {
 			return refusal("Invalid log level " + wanted);
 		}
-		levels.set(level);
+		levels.accept(level);
 		return new KvHttpResponse(204, Map.of(), ByteString.EMPTY);
 	}
 

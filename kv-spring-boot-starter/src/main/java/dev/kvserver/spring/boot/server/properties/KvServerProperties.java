@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.server.options.FailurePolicy;
-import dev.kvserver.server.options.FlushPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.LogOptions;
@@ -234,7 +233,7 @@ public class KvServerProperties implements KvPropertyGroup {
 		this.lifecycle.applyTo(server, this.onFailure);
 		server.auth(this.auth.options())
 			.store(this.store.options())
-			.log(new LogOptions(this.store.syncPolicy(), flushPolicy()))
+			.log(logOptions())
 			.compaction(this.compaction.options())
 			.lease(leaseOptions())
 			.requestLog(requestLogOptions())
@@ -243,10 +242,10 @@ public class KvServerProperties implements KvPropertyGroup {
 				.withLock(this.lock.enabled));
 	}
 
-	private FlushPolicy flushPolicy() {
-		return OptionsMapper.of(PREFIX, FlushPolicy.DEFAULTS)
-			.set("snapshot.count", this.snapshot.count, FlushPolicy::withEntriesMax)
-			.set("snapshot.max-wals", this.snapshot.maxWals, FlushPolicy::withFilesMax)
+	private LogOptions logOptions() {
+		return OptionsMapper.of(PREFIX, LogOptions.of(this.store.syncPolicy()))
+			.set("snapshot.count", this.snapshot.count, LogOptions::withEntriesMax)
+			.set("snapshot.max-wals", this.snapshot.maxWals, LogOptions::withFilesMax)
 			.get();
 	}
 

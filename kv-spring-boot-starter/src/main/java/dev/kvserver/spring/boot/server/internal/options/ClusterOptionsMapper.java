@@ -41,7 +41,7 @@ final class ClusterOptionsMapper {
 		this.properties = properties;
 		this.name = known.name();
 		this.store = known.store();
-		this.snapshotEntries = known.log().flush().entriesMax();
+		this.snapshotEntries = known.log().entriesMax();
 	}
 
 	private Map<String, List<String>> self() {

@@ -18,9 +18,9 @@ import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
-import dev.kvserver.server.options.FlushPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
+import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
@@ -206,8 +206,9 @@ class ServerOptionsMapperTests {
 				new Case("store.discard-history", "5f3a9c01d2e4b687-29", List.of("5f3a9c01d2e4b687-29"),
 						(options) -> options.store().discardedBranches()),
 				new Case("store.quota", "7MB", 7_340_032L, (options) -> options.store().quotaBytes()),
-				new Case("snapshot.count", "100", new FlushPolicy(100, 5), (options) -> options.log().flush()),
-				new Case("snapshot.max-wals", "1", new FlushPolicy(0, 1), (options) -> options.log().flush()),
+				new Case("snapshot.count", "100", new LogOptions(SyncPolicy.ALWAYS, 100, 5),
+						(options) -> options.log()),
+				new Case("snapshot.max-wals", "1", new LogOptions(SyncPolicy.ALWAYS, 0, 1), (options) -> options.log()),
 				new Case("compaction.mode", "revision", new CompactionPolicy.Revisions(30),
 						(options) -> options.compaction().policy(), Map.of("compaction.retention", "30")),
 				new Case("compaction.retention", "30m", new CompactionPolicy.Periodic(Duration.ofMinutes(30)),
