@@ -1,6 +1,8 @@
 /**
  * Backups of a server. {@link dev.kvserver.backup.BackupOptions} turns them on, and
  * {@link dev.kvserver.backup.Backups} lists, verifies and restores them.
+ * <p>
+ * Public: applications may use these types.
  */
 @NullMarked
 package dev.kvserver.backup;

@@ -15,7 +15,7 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 /**
  * A key with the companion keys in which the v2 API stores its TTL. They are only valid
  * at the same revision as the key, so one transaction restores them all. The classes
- * {@code Layout} and {@code Meta} of {@code kv-v2} define their format.
+ * {@code KeyLayout} and {@code NodeMetadata} of {@code kv-v2} define their format.
  *
  * @param stored the key, {@code null} if it does not exist
  * @param meta the description of its last change, {@code null} for none

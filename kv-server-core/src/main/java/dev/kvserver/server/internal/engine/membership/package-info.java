@@ -1,6 +1,6 @@
 /**
- * What a server does as a member: forming or joining a cluster, and the duties of its
- * leader.
+ * What a server does as a member: forming or joining a cluster, and the periodic tasks of
+ * its leader.
  * <p>
  * Internal: may change in every release.
  */

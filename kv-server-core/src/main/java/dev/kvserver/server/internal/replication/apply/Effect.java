@@ -46,7 +46,7 @@ public final class Effect {
 	private static final ByteString DIRECTORY_META = ByteString.copyFromUtf8("/\0.meta");
 
 	/**
-	 * Matches v2 metadata without a TTL, as written by the class {@code Meta}.
+	 * Matches v2 metadata without a TTL, as written by the class {@code NodeMetadata}.
 	 */
 	private static final Pattern WITHOUT_TTL = Pattern
 		.compile("\\{\"action\":\"\\w+\",\"time\":\\d+,\"ttl\":-\\d,\"createdIndex\":\\d+,\"refresh\":\\w+}");

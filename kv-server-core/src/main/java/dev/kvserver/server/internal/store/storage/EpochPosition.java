@@ -4,7 +4,7 @@ import dev.kvserver.proto.replicapb.EpochState;
 import dev.kvserver.server.backup.EpochHistory;
 
 /**
- * A {@link EpochHistory} in the form that is cheap to update with each write.
+ * An {@link EpochHistory} in the form that is cheap to update with each write.
  *
  * @param state the epochs that have ended, and the id of the open one
  * @param revision the revision of the keys

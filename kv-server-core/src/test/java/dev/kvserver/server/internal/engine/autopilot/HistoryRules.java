@@ -13,7 +13,7 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * The invariants of a {@link ClusterSimulation}. They count the writes themselves, and do
- * not rely on a {@link EpochHistory}.
+ * not rely on an {@link EpochHistory}.
  */
 final class HistoryRules {
 

@@ -70,7 +70,7 @@ class ClientMemoryLimiterTests {
 		this.loginRequired = true;
 		MemoryAccount proxy = connect("proxy", "host", 5_000);
 		for (int i = 0; i < 1_000; i++) {
-			stream(proxy, "stranger", 3_000);
+			stream(proxy, "anonymous", 3_000);
 			if (i % 5 == 0) {
 				MemoryAccount user = proxy.newStream((int) ++this.now, () -> this.evicted.add("user"));
 				user.open();
@@ -78,7 +78,7 @@ class ClientMemoryLimiterTests {
 				user.logIn();
 			}
 		}
-		assertThat(this.evicted).containsOnly("stranger");
+		assertThat(this.evicted).containsOnly("anonymous");
 		assertThat(this.memoryLimiter.bytes() - 200 * 3_000).isBetween(LIMIT / 8L, LIMIT / 4L + 10_000);
 	}
 
@@ -94,10 +94,10 @@ class ClientMemoryLimiterTests {
 	void atTheLimitOfConnectionsOnlyAnonymousClientsMakeRoom() {
 		this.memoryLimiter = new ClientMemoryLimiter(LIMIT, 2, () -> true);
 		this.loop = this.memoryLimiter.newLoop(this.tasks::add, () -> true);
-		connect("stranger", "host", 1);
+		connect("anonymous", "host", 1);
 		connect("first user", "host", 1).logIn();
 		connect("second user", "host", 1).logIn();
-		assertThat(this.evicted).containsExactly("stranger");
+		assertThat(this.evicted).containsExactly("anonymous");
 		assertThat(this.loop.connect("host", () -> this.evicted.add("refused"))).isNull();
 	}
 
@@ -121,7 +121,7 @@ class ClientMemoryLimiterTests {
 		ClientMemoryLimiter.Loop busy = this.memoryLimiter.newLoop(new ArrayDeque<Runnable>()::add, () -> true);
 		connect("user", "host", 5_000).logIn();
 		for (int i = 0; i < 100; i++) {
-			requireNonNull(busy.connect("host", () -> this.evicted.add("stranger"))).keep(LIMIT / 50);
+			requireNonNull(busy.connect("host", () -> this.evicted.add("anonymous"))).keep(LIMIT / 50);
 		}
 		MemoryAccount late = requireNonNull(this.loop.connect("host", () -> this.evicted.add("late user")));
 		late.logIn();

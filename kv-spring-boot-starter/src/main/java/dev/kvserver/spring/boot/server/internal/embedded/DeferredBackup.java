@@ -17,7 +17,7 @@ import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.report.KvBackupStatus;
 
 /**
- * The backups of an {@link DefaultBootstrapServer}, which write nothing until the
+ * The backups of a {@link DefaultBootstrapServer}, which write nothing until the
  * application context has confirmed them. The file of a profile can still name another
  * location or keys, and ahead-of-time processing imports configuration during a build.
  * Opening the server without backups would discard the changes that it has kept for them.

@@ -69,9 +69,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
 @Tag("stress")
-class HoldingTests {
+class OpenConnectionsTests {
 
-	private static final Logger LOGGER = LoggerFactory.getLogger(HoldingTests.class);
+	private static final Logger LOGGER = LoggerFactory.getLogger(OpenConnectionsTests.class);
 
 	/** For each kind of holders. */
 	private static final Duration TIME = Duration.ofSeconds(Long.getLong("kv.hold.seconds", 3))
@@ -155,7 +155,7 @@ class HoldingTests {
 				sendAtOnce(server, sockets, calls.toBytes());
 				List<SocketChannel> silent = new ArrayList<>(sockets);
 				await("responses on most sockets").until(() -> {
-					silent.removeIf(HoldingTests::hasResponse);
+					silent.removeIf(OpenConnectionsTests::hasResponse);
 					return silent.size() < sockets.size() / 2;
 				});
 				bystander.check();
