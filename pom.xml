@@ -51,6 +51,7 @@
 		<module>modules/kv-spring-cache</module>
 		<module>modules/kv-spring-cloud</module>
 		<module>modules/kv-spring-session</module>
+		<module>tests/kv-client-only</module>
 		<module>tests/kv-coexistence</module>
 		<module>tests/kv-own-jraft</module>
 		<module>tests/kv-security</module>

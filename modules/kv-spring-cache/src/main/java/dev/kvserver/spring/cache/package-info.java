@@ -1,6 +1,6 @@
 /**
- * Spring's cache abstraction, with a copy in each instance that is invalidated through
- * the store.
+ * Public: Spring's cache abstraction, with a copy in each instance that is invalidated
+ * through the store.
  */
 @NullMarked
 package dev.kvserver.spring.cache;

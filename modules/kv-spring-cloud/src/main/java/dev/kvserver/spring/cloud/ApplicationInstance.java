@@ -12,7 +12,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
  * The registration of this application's web server. The host and port are unknown until
  * the application is ready, since the port can be chosen at the start.
  */
-public final class ApplicationInstance implements Registration {
+final class ApplicationInstance implements Registration {
 
 	private final String service;
 

@@ -9,7 +9,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 /**
  * Finds services as {@link KvDiscoveryClient} does, without blocking.
  */
-public final class KvReactiveDiscoveryClient implements ReactiveDiscoveryClient {
+final class KvReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
 	private final HttpServices services;
 

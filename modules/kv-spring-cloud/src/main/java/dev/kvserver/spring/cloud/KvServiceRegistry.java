@@ -16,7 +16,7 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
  * {@code OUT_OF_SERVICE}, which can be set by {@code /actuator/serviceregistry}, it is
  * not registered until the status is {@code UP} again.
  */
-public final class KvServiceRegistry implements ServiceRegistry<ApplicationInstance> {
+final class KvServiceRegistry implements ServiceRegistry<ApplicationInstance> {
 
 	private static final String UP = "UP";
 

@@ -1,5 +1,5 @@
 /**
- * Service discovery, service registration and refresh for Spring Cloud.
+ * Public: service discovery, service registration and refresh for Spring Cloud.
  */
 @NullMarked
 package dev.kvserver.spring.cloud;

@@ -1,5 +1,5 @@
 /**
- * Repositories of Spring Session that keep HTTP sessions in the store.
+ * Public: repositories of Spring Session that keep HTTP sessions in the store.
  */
 @NullMarked
 package dev.kvserver.spring.session;

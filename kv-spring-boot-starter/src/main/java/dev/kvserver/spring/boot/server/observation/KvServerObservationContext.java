@@ -21,6 +21,7 @@ public final class KvServerObservationContext extends ReceiverContext<Metadata> 
 
 	private volatile @Nullable Status status;
 
+	/** Creates the context of a call that has arrived with these headers. */
 	public KvServerObservationContext(ServerCall<?, ?> call, Metadata headers) {
 		super(KvServerObservationContext::header, Kind.SERVER);
 		this.call = call;
@@ -51,6 +52,7 @@ public final class KvServerObservationContext extends ReceiverContext<Metadata> 
 		return this.status;
 	}
 
+	/** Records the status with which the call has ended. */
 	public void setStatus(Status status) {
 		this.status = status;
 	}

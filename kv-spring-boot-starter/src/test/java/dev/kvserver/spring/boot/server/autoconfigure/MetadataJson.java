@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import com.jayway.jsonpath.JsonPath;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 
 /**
@@ -26,9 +27,9 @@ public final class MetadataJson {
 	}
 
 	/** The classes of the tests have metadata of their own. */
-	private static URL ofTheStarter() throws IOException {
-		String classes = KvServerProperties.class.getProtectionDomain().getCodeSource().getLocation().getPath();
-		return Collections.list(KvServerProperties.class.getClassLoader().getResources(PATH))
+	private static URL ofStarterWith(Class<?> type) throws IOException {
+		String classes = type.getProtectionDomain().getCodeSource().getLocation().getPath();
+		return Collections.list(type.getClassLoader().getResources(PATH))
 			.stream()
 			.filter((url) -> url.getPath().contains(classes))
 			.findFirst()
@@ -38,12 +39,14 @@ public final class MetadataJson {
 	/** Returns the metadata of all properties by name. */
 	public static SortedMap<String, Map<String, @Nullable Object>> properties() {
 		SortedMap<String, Map<String, @Nullable Object>> properties = new TreeMap<>();
-		try (InputStream stream = ofTheStarter().openStream()) {
-			List<Map<String, @Nullable Object>> list = JsonPath.parse(stream).read("$.properties");
-			list.forEach((property) -> properties.put(String.valueOf(property.get("name")), property));
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
+		for (Class<?> type : List.of(KvClientProperties.class, KvServerProperties.class)) {
+			try (InputStream stream = ofStarterWith(type).openStream()) {
+				List<Map<String, @Nullable Object>> list = JsonPath.parse(stream).read("$.properties");
+				list.forEach((property) -> properties.put(String.valueOf(property.get("name")), property));
+			}
+			catch (IOException ex) {
+				throw new UncheckedIOException(ex);
+			}
 		}
 		return properties;
 	}

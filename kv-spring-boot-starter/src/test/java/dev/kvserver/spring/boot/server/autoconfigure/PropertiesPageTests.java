@@ -27,7 +27,8 @@ class PropertiesPageTests {
 			Set them in `application.yml`, on the command line (`--kv.server.store.data-dir=data`) or as environment
 			variables (`KV_SERVER_STORE_DATA_DIR=data`), as for any Spring Boot application. An unknown property
 			in one of the `kv` groups below fails the start with the nearest known name; an unknown environment
-			variable is logged as a warning.
+			variable is logged as a warning. The groups `kv.server`, `kv.cluster`, `kv.backup` and `kv.console`
+			are not part of the [client starter](application.md#only-the-client).
 
 			Write durations and sizes with their unit: `10s`, `5m`, `64KB`. Without one, a duration is in seconds,
 			or in milliseconds or days where its default value is, and a size is in bytes.

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-/** The dependencies of the starter. */
+/** The dependencies of both starters. */
 class StarterArchitectureTests {
 
 	private static final JavaClasses CLASSES = new ClassFileImporter()
@@ -23,6 +23,37 @@ class StarterArchitectureTests {
 	@Test
 	void internalPackagesOfTheServerAreNotUsed() {
 		noClasses().should().dependOnClassesThat().resideInAPackage("dev.kvserver.server.internal..").check(CLASSES);
+	}
+
+	@Test
+	void nothingDependsOnTheAutoConfigurations() {
+		noClasses().that()
+			.resideOutsideOfPackage("..autoconfigure")
+			.should()
+			.dependOnClassesThat()
+			.resideInAPackage("dev.kvserver..autoconfigure")
+			.check(CLASSES);
+	}
+
+	@Test
+	void apiAndPropertiesAreBelowTheImplementation() {
+		noClasses().that()
+			.resideOutsideOfPackages("..autoconfigure", "..internal..")
+			.should()
+			.dependOnClassesThat()
+			.haveNameMatching("dev.kvserver.spring.*internal.(?!support).*")
+			.check(CLASSES);
+	}
+
+	@Test
+	void autoconfigurePackagesOnlyConfigure() {
+		noClasses().that()
+			.resideInAPackage("..autoconfigure..")
+			.and()
+			.areTopLevelClasses()
+			.should()
+			.haveNameNotMatching(".*(AutoConfiguration|Condition|FailureAnalyzer|RuntimeHints|package-info)")
+			.check(CLASSES);
 	}
 
 }

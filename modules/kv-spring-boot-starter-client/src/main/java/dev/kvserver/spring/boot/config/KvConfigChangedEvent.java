@@ -18,6 +18,7 @@ public final class KvConfigChangedEvent extends ApplicationEvent {
 
 	private final TreeSet<String> names;
 
+	/** Creates the event for the names of the changed properties. */
 	public KvConfigChangedEvent(Object source, Set<String> names) {
 		super(source);
 		this.names = new TreeSet<>(names);

@@ -27,6 +27,7 @@ public final class KvClientObservationContext extends SenderContext<Metadata> {
 
 	private volatile long revision;
 
+	/** Creates the context of a request, whose trace is written to the headers. */
 	public KvClientObservationContext(MethodDescriptor<?, ?> method, Message request, Metadata headers) {
 		super(KvClientObservationContext::put, Kind.CLIENT);
 		this.method = method;

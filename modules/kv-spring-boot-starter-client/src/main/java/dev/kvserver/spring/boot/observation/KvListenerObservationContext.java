@@ -12,6 +12,7 @@ public final class KvListenerObservationContext extends Observation.Context {
 
 	private final List<KvEvent> events;
 
+	/** Creates the context of a call with at least one event. */
 	public KvListenerObservationContext(String listenerName, List<KvEvent> events) {
 		this.listenerName = listenerName;
 		this.events = events;

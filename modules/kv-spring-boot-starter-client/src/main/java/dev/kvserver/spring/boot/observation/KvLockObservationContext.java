@@ -35,6 +35,7 @@ public final class KvLockObservationContext extends Observation.Context {
 
 	private volatile Outcome outcome = Outcome.NONE;
 
+	/** Creates the context of a wait for a lock, or for a leadership. */
 	public KvLockObservationContext(String lockName, boolean leadership) {
 		this.lockName = lockName;
 		this.leadership = leadership;

@@ -1,17 +1,23 @@
 package dev.kvserver.spring.boot.test;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.DefaultPropertiesPropertySource;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 
 /**
  * Replaces properties of the application by the settings of
@@ -45,6 +51,10 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 		}
 		if (!replace) {
 			IsolationDefaults.remove(environment.getPropertySources());
+			if (configuresOnlyAClient(environment)) {
+				DefaultPropertiesPropertySource.addOrMerge(Map.of("kv.server.mode", "external"),
+						environment.getPropertySources());
+			}
 			return;
 		}
 		Transport transport = environment.getProperty(TRANSPORT, Transport.class);
@@ -62,6 +72,18 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 		// One thread is enough for a test, and starts and stops faster than several.
 		properties.put("kv.server.grpc.event-loop-threads", "1");
 		environment.getPropertySources().addFirst(new MapPropertySource(NAME, properties));
+	}
+
+	/**
+	 * An application with the client starter only has a server because of this module.
+	 */
+	private static boolean configuresOnlyAClient(ConfigurableEnvironment environment) {
+		MutablePropertySources configured = new MutablePropertySources(environment.getPropertySources());
+		configured.remove(DefaultPropertiesPropertySource.NAME);
+		Binder binder = new Binder(ConfigurationPropertySources.from(configured));
+		return !binder.bind("kv.client.endpoints", Bindable.listOf(String.class)).orElseGet(List::of).isEmpty()
+				&& Stream.of("kv.server", "kv.cluster")
+					.noneMatch((group) -> binder.bind(group, Bindable.mapOf(String.class, String.class)).isBound());
 	}
 
 	@Override

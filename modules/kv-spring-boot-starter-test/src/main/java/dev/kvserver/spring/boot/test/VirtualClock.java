@@ -16,7 +16,7 @@ import dev.kvserver.api.Clock;
  * <p>
  * Tests should use {@link TestKv#advance}, which also waits for the server.
  */
-public final class VirtualClock implements Clock {
+final class VirtualClock implements Clock {
 
 	private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 

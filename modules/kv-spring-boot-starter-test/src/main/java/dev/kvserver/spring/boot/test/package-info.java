@@ -1,5 +1,5 @@
 /**
- * Support for tests that need a server.
+ * Public: support for tests that need a server.
  */
 @NullMarked
 package dev.kvserver.spring.boot.test;

@@ -35,7 +35,7 @@ public final class KvSnapshotWebEndpoint {
 		this(server, Path.of(System.getProperty("java.io.tmpdir")));
 	}
 
-	public KvSnapshotWebEndpoint(KvServer server, Path temporary) {
+	KvSnapshotWebEndpoint(KvServer server, Path temporary) {
 		this.server = server;
 		this.temporary = temporary;
 	}

@@ -19,6 +19,7 @@ public final class ManagedServer implements AutoCloseable {
 		PeerSecurity.report(this.server);
 	}
 
+	/** Returns the open server. */
 	public KvServer server() {
 		return this.server;
 	}

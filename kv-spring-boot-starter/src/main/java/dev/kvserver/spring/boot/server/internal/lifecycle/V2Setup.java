@@ -23,6 +23,7 @@ public record V2Setup(List<KvHttpApi> apis, Runnable onClose) implements AutoClo
 
 	private static final String ENABLED = "kv.server.v2.enabled";
 
+	/** Creates the v2 API if the properties enable it. */
 	public static V2Setup of(V2Properties properties, KvServer server, @Nullable ClassLoader loader) {
 		if (!properties.isEnabled()) {
 			return new V2Setup(List.of(), () -> {

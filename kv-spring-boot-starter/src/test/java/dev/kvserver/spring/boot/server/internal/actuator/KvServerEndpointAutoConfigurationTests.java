@@ -187,7 +187,8 @@ class KvServerEndpointAutoConfigurationTests {
 			});
 		this.contextRunner.withConfiguration(COORDINATION)
 			.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.enabled=false")
-			.run((context) -> assertThat(context.getBean(KvClientEndpoint.class).kv().coordination().locks())
+			.run((context) -> assertThat(
+					requireNonNull(context.getBean(KvClientEndpoint.class).kv().coordination()).locks())
 				.isEmpty());
 	}
 

@@ -57,6 +57,7 @@ public final class ClientFactory {
 		this.bundles = bundles;
 	}
 
+	/** Returns a builder of a client of the store, with the properties applied. */
 	public KvClientBuilder client(KvStore store) {
 		KvClientBuilder builder = KvClient.builder(store);
 		builder.namespace(Objects.requireNonNullElse(this.properties.getNamespace(), ""));
@@ -86,6 +87,7 @@ public final class ClientFactory {
 		}
 	}
 
+	/** Returns a builder of the connection, with the properties applied. */
 	public GrpcKvStoreBuilder channel() {
 		GrpcKvStoreBuilder builder = withEndpoints(() -> GrpcKvStore.builder(endpoints()));
 		String username = this.details.getUsername();
@@ -125,6 +127,7 @@ public final class ClientFactory {
 				(longest) -> builder.retry(retry.getMaxAttempts(), retry.getBackoff(), longest));
 	}
 
+	/** Creates the store, without waiting for a connection. */
 	public GrpcKvStore connect(GrpcKvStoreBuilder builder) {
 		return withEndpoints(builder::build);
 	}

@@ -33,6 +33,7 @@ public final class JetcdClientFactory {
 		this.source = new ClientFactory(properties, details, bundles);
 	}
 
+	/** Creates a client of the external servers. */
 	public Client remote() {
 		SslContext tls = this.source.tls();
 		String scheme = (tls != null) ? "https://" : "http://";

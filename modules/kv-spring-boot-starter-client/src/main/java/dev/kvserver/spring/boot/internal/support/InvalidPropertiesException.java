@@ -19,10 +19,12 @@ public class InvalidPropertiesException extends RuntimeException {
 		this.action = action;
 	}
 
+	/** Returns what is wrong. */
 	public String problem() {
 		return this.problem;
 	}
 
+	/** Returns how to correct it. */
 	public String action() {
 		return this.action;
 	}

@@ -65,6 +65,7 @@ public final class OptionsMapper<O> {
 		return this;
 	}
 
+	/** Returns the options with all values that were set. */
 	public O get() {
 		return this.options;
 	}
