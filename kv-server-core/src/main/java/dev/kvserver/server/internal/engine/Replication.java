@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.engine.membership.CorruptionCheck;
-import dev.kvserver.server.internal.engine.membership.LeaderTasks;
+import dev.kvserver.server.internal.engine.membership.LeaderAgent;
 import dev.kvserver.server.internal.engine.startup.ConsensusOpener;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
@@ -75,9 +75,9 @@ final class Replication {
 
 	private final LeaderInterceptor leaderInterceptor;
 
-	private final LeaderTasks leaderTasks;
+	private final LeaderAgent leaderAgent;
 
-	private final AgentRunner dutiesRunner;
+	private final AgentRunner leaderRunner;
 
 	/**
 	 * Opens the consensus, and replays the log of a single server. Nothing else is
@@ -119,8 +119,8 @@ final class Replication {
 				options.clock());
 		this.leaderInterceptor = new LeaderInterceptor(this.consensus.leadership(), state.membership(), options.clock(),
 				cluster.electionTimeout().toNanos());
-		this.leaderTasks = new LeaderTasks(options, this.consensus, state, this.leaderInterceptor);
-		this.dutiesRunner = resources.scheduler().shared(this.leaderTasks);
+		this.leaderAgent = new LeaderAgent(options, this.consensus, state, this.leaderInterceptor);
+		this.leaderRunner = resources.scheduler().shared(this.leaderAgent);
 	}
 
 	/** Breaks the circular dependency between the consensus and its call handler. */
@@ -144,7 +144,7 @@ final class Replication {
 		this.apply.publishTo(events);
 		this.apply.onSpaceUsed(space.quota()::stored);
 		AgentRunner spaceRunner = this.options.compaction().early() ? compactEarly(events, sentRevision, space) : null;
-		LeaderTasks.wake(this.dutiesRunner::wakeUp, this.consensus, this.state);
+		LeaderAgent.wake(this.leaderRunner::wakeUp, this.consensus, this.state);
 		if (this.declaredRunner != null) {
 			this.declared.onWork(this.declaredRunner::wakeUp);
 			this.declaredRunner.start();
@@ -158,7 +158,7 @@ final class Replication {
 		else if (!this.check.hasPassed()) {
 			this.resources.scheduler().blocking("kv-start-check", this.check).start();
 		}
-		this.dutiesRunner.start();
+		this.leaderRunner.start();
 		if (this.declaredRunner == null) {
 			this.declared.complete();
 		}
@@ -218,8 +218,8 @@ final class Replication {
 	}
 
 	void advertise(List<String> clientUrls) {
-		this.leaderTasks.advertise(clientUrls);
-		this.dutiesRunner.wakeUp();
+		this.leaderAgent.advertise(clientUrls);
+		this.leaderRunner.wakeUp();
 	}
 
 	Consensus consensus() {

@@ -123,7 +123,7 @@ public final class Forwarder implements AutoCloseable {
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(this.slowCalls);
-		return new InterceptorChain(interceptors);
+		return new CompositeInterceptor(interceptors);
 	}
 
 	/**

@@ -138,14 +138,14 @@ public final class Services {
 		return LeaseLookup.of(engine.lessor(), engine.barrier());
 	}
 
-	private static InterceptorChain ofEmbedder(Engine engine) {
-		return new InterceptorChain(List.of(new FailureInterceptor(engine.failure()::isBroken),
+	private static CompositeInterceptor ofEmbedder(Engine engine) {
+		return new CompositeInterceptor(List.of(new FailureInterceptor(engine.failure()::isBroken),
 				engine.leaderInterceptor().forStreams(), AuthInterceptor.ofEmbedder()));
 	}
 
-	private static InterceptorChain ofForwarded(Engine engine) {
-		return new InterceptorChain(List.of(new ResponseSizeInterceptor(), RevocationCondition::provide,
-				new InterceptorChain(ofMember(engine)), ReportedCaller.interceptor(engine.auth().store())));
+	private static CompositeInterceptor ofForwarded(Engine engine) {
+		return new CompositeInterceptor(List.of(new ResponseSizeInterceptor(), RevocationCondition::provide,
+				new CompositeInterceptor(ofMember(engine)), ReportedCaller.interceptor(engine.auth().store())));
 	}
 
 	/** Returns the descriptors of the services in {@link #bind()}. */
@@ -207,7 +207,8 @@ public final class Services {
 			interceptors.add(auth.first());
 			interceptors.add(leaseLookup(engine));
 			interceptors.add(new Choice((call, headers) -> mayBlock || LeaseLookup.isNeededBy(call),
-					new InterceptorChain(engine.workers().extensions().around(added)), new InterceptorChain(added)));
+					new CompositeInterceptor(engine.workers().extensions().around(added)),
+					new CompositeInterceptor(added)));
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(engine.metrics().slowCalls());
@@ -262,8 +263,8 @@ public final class Services {
 	}
 
 	/** Chooses one of two chains for each call. */
-	private record Choice(BiPredicate<ServerCall<?, ?>, Metadata> condition, InterceptorChain then,
-			InterceptorChain otherwise) implements ServerInterceptor {
+	private record Choice(BiPredicate<ServerCall<?, ?>, Metadata> condition, CompositeInterceptor then,
+			CompositeInterceptor otherwise) implements ServerInterceptor {
 
 		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

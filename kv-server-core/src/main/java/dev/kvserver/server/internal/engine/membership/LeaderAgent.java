@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The periodic work of a member. The leader revokes expired leases, writes their
  * checkpoints and updates the version of the cluster. All members remove expired tokens.
  */
-public final class LeaderTasks implements Agent {
+public final class LeaderAgent implements Agent {
 
 	private final LeaderTerm term;
 
@@ -38,7 +38,7 @@ public final class LeaderTasks implements Agent {
 	/** Only used in a cluster. */
 	private final Agent clusterChecks;
 
-	public LeaderTasks(KvServerOptions options, Consensus consensus, ReplicatedState state,
+	public LeaderAgent(KvServerOptions options, Consensus consensus, ReplicatedState state,
 			LeaderInterceptor interceptor) {
 		this.term = new LeaderTerm(consensus);
 		this.expiry = new LeaseExpiry(state.lessor(), options.clock(), new ProposingLeaseRevoker(this.term));
