@@ -30,6 +30,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
+import dev.kvserver.testing.KeyLayoutPage;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,6 +56,12 @@ class ArchiveTests extends BackupFixture {
 		assertThat(restored(RestorePoint.at(revision))).isEqualTo(before);
 		assertThat(before.leases()).containsOnly(7L);
 		assertThat(before.users()).containsOnly("alice");
+	}
+
+	@Test
+	void keysAreThoseOfTheKeyLayoutPage() throws Exception {
+		archive(startVerified(null), "a", "1");
+		KeyLayoutPage.assertDescribes("Backups", List.copyOf(this.location.written));
 	}
 
 	@Test

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.client.concurrency.KvCounters;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.queue.KvClaim;
@@ -62,8 +61,7 @@ class FullStoreTests {
 
 	@Test
 	void newRequestsFailAndWaitingOnesAreGranted() throws Exception {
-		KvLocks locks = new KvLocks(this.client, "", LONG, new KvLockListener() {
-		});
+		KvLocks locks = new KvLocks(this.client, "", LONG);
 		KvOwnership permit = locks.semaphore("a", 1).acquire();
 		CompletableFuture<KvOwnership> waiting = locks.semaphore("a", 1).acquireAsync();
 		await().until(() -> this.client.getAll("a/").size() == 2);

@@ -14,7 +14,6 @@ import java.util.function.UnaryOperator;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
@@ -90,8 +89,7 @@ public final class TwoInstances implements AutoCloseable {
 	}
 
 	public KvLocks locks(KvClient client) {
-		return new KvLocks(client, "", LONG, new KvLockListener() {
-		});
+		return new KvLocks(client, "", LONG);
 	}
 
 	public <T> Future<T> start(Callable<T> task) {

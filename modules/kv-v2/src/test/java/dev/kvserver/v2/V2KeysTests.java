@@ -1,7 +1,5 @@
 package dev.kvserver.v2;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,6 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,10 +30,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.testing.KeyLayoutPage;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -45,6 +48,19 @@ class V2KeysTests {
 
 	@AutoClose
 	private final V2Server v2 = new V2Server();
+
+	@Test
+	void keysAreThoseOfTheKeyLayoutPage() throws Exception {
+		this.v2.run("PUT /a?dir=true&ttl=9", "POST /a?ttl=9", "PUT /a/b?value=1", "DELETE /a/b?prevValue=1");
+		KeyLayoutPage.assertDescribes("The v2 API",
+				this.v2.server.store()
+					.range(Requests.prefix(Keys.of("")).build())
+					.get()
+					.getKvsList()
+					.stream()
+					.map((pair) -> pair.getKey().toStringUtf8().replace("old/", "/v2/"))
+					.toList());
+	}
 
 	@Test
 	void eachChangeIsOneRevisionWithItsAction() {

@@ -167,8 +167,9 @@ class EditingTests {
 
 	@Test
 	void releasingALockShowsItsKeyAndLetsTheNextOneIn() throws InterruptedException {
-		new KvLocks(this.kv.client).acquire("report");
-		CompletableFuture<KvOwnership> next = new KvLocks(this.kv.client).acquireAsync("report");
+		new KvLocks(this.kv.client, "", Duration.ofSeconds(10)).acquire("report");
+		CompletableFuture<KvOwnership> next = new KvLocks(this.kv.client, "", Duration.ofSeconds(10))
+			.acquireAsync("report");
 		expect(this.tab.show("locks").row("waits")).isVisible();
 		this.tab.press("Release");
 		expect(this.tab.dialog()).containsText("deletes its 1 key");

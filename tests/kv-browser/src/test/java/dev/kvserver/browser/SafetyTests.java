@@ -1,5 +1,6 @@
 package dev.kvserver.browser;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -233,7 +234,7 @@ class SafetyTests {
 	private static void addMarkup(ConsoleServer kv, Tab tab) {
 		kv.client.put("config/application/" + MARKUP, MARKUP);
 		new KvServices(kv.client).register(MARKUP, KvServiceInstance.of("a:1").withMetadata(Map.of(MARKUP, MARKUP)));
-		KvElection.join(kv.client, MARKUP, MARKUP, (leadership) -> {
+		KvElection.join(kv.client, "", MARKUP, MARKUP, Duration.ofSeconds(10), Duration.ofSeconds(20), (leadership) -> {
 		});
 		tab.show("access").press("Add role");
 		tab.field("Name").fill(MARKUP);

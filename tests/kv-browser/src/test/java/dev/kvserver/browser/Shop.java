@@ -12,7 +12,6 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
@@ -90,9 +89,8 @@ final class Shop {
 	@SuppressWarnings("FutureReturnValueIgnored") // some wait until the client is closed
 	private static void coordinate(KvClient client) {
 		for (int i = 0; i < 3; i++) {
-			KvLocks locks = new KvLocks(client, "locks/", MINUTE, new KvLockListener() {
-			});
-			KvElection.join(client, "leaders/checkout/scheduler", "checkout-" + i, MINUTE, MINUTE, (leadership) -> {
+			KvLocks locks = new KvLocks(client, "locks/", MINUTE);
+			KvElection.join(client, "leaders/checkout/", "scheduler", "checkout-" + i, MINUTE, MINUTE, (leadership) -> {
 			});
 			locks.semaphore("exports", 2).acquireAsync();
 			if (i < 2) {

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.api.KvEntry;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.value.KvCodec;
@@ -33,8 +32,7 @@ class UndoTests {
 	@AutoClose
 	private final ConsoleServer kv = new ConsoleServer();
 
-	private final KvLocks locks = new KvLocks(this.kv.client, "orders/", HOUR, new KvLockListener() {
-	});
+	private final KvLocks locks = new KvLocks(this.kv.client, "orders/", HOUR);
 
 	private final Tab tab = new Tab(this.kv.url());
 
@@ -79,8 +77,7 @@ class UndoTests {
 		first.close();
 		List.of("orders/revoked", "orders/ended").forEach((key) -> this.kv.client.revokeAsync(lease(key)).join());
 		this.kv.client.deleteAll("orders/");
-		KvOwnership second = new KvLocks(this.kv.client, "orders/", HOUR, new KvLockListener() {
-		}).acquire("lock");
+		KvOwnership second = new KvLocks(this.kv.client, "orders/", HOUR).acquire("lock");
 		this.tab.mayFail("kv/txn").show("keys?prefix=orders/&revision=" + first.token()).press("Return to this state");
 		expect(this.tab.dialog()).containsText("This creates 4 keys");
 		expect(this.tab.dialog().locator("summary small"))

@@ -26,7 +26,7 @@ class KvBackend implements Backend {
 
 	KvBackend(KvClient client, ObjectProvider<KvServer> server) {
 		this.values = KvValues.of(client, "values/", KvCodec.text());
-		this.counters = new KvCounters(client, "counters/");
+		this.counters = new KvCounters(client);
 		this.server = server;
 	}
 

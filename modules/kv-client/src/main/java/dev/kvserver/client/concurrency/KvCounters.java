@@ -24,6 +24,14 @@ public final class KvCounters {
 	private final Map<String, KvCounter> counters = new LinkedHashMap<>(16, 0.75f, true);
 
 	/**
+	 * Creates counters with the prefix {@code counters/}.
+	 * @param client the client
+	 */
+	public KvCounters(KvClient client) {
+		this(client, "counters/");
+	}
+
+	/**
 	 * Creates counters without sending a request.
 	 * @param client the client
 	 * @param prefix the prefix of the keys of all counters, such as {@code counters/};

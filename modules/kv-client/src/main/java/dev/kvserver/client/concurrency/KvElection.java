@@ -33,15 +33,18 @@ import dev.kvserver.client.watch.KvWatchRequest;
  * A candidate in an election until it is closed. After it has lost the leadership, it
  * joins the election again. Candidates lead in the order in which they joined. Elections
  * are shared with all clients of the same server, including {@code etcdctl elect}, etcd's
- * Election service and the {@code concurrency} package of etcd's Go client. As in etcd,
- * the candidates of {@code a} also wait for those of {@code a/b}.
+ * Election service and the {@code concurrency} package of etcd's Go client. For those,
+ * the prefix is a part of the name, and a slash after it is {@code %2F}.
  * <p>
  * To make a leader step down from outside, delete its key, which is the oldest one below
- * {@code <name>/}.
+ * {@code <prefix><name>/}.
  * <p>
  * Thread-safe.
  */
 public final class KvElection implements AutoCloseable {
+
+	/** How long a leader's work may delay the next leader, unless a time is given. */
+	public static final Duration DEFAULT_HAND_OVER_TIMEOUT = Duration.ofSeconds(20);
 
 	private static final Logger logger = LoggerFactory.getLogger(KvElection.class);
 
@@ -99,8 +102,8 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	/**
-	 * Joins an election with a time to live of 10 seconds and a hand-over timeout of 20
-	 * seconds.
+	 * Joins an election with the prefix {@code leaders/}, a time to live of 10 seconds
+	 * and a hand-over timeout of 20 seconds.
 	 * @param client the client; closing it also closes the candidate
 	 * @param name the name of the election, not empty
 	 * @param identity the name of this candidate, which others can read
@@ -108,12 +111,14 @@ public final class KvElection implements AutoCloseable {
 	 * @return the candidate
 	 */
 	public static KvElection join(KvClient client, String name, String identity, KvElectionListener listener) {
-		return join(client, name, identity, Duration.ofSeconds(10), Duration.ofSeconds(20), listener);
+		return join(client, "leaders/", name, identity, SessionPool.DEFAULT_TIME_TO_LIVE, DEFAULT_HAND_OVER_TIMEOUT,
+				listener);
 	}
 
 	/**
 	 * Joins an election.
 	 * @param client the client; closing it also closes the candidate
+	 * @param prefix the prefix of the keys of all elections; may be empty
 	 * @param name the name of the election, not empty
 	 * @param identity the name of this candidate, which others can read
 	 * @param timeToLive how long the leadership remains valid after the process has died
@@ -123,10 +128,10 @@ public final class KvElection implements AutoCloseable {
 	 * @param listener notified when it leads
 	 * @return the candidate
 	 */
-	public static KvElection join(KvClient client, String name, String identity, Duration timeToLive,
+	public static KvElection join(KvClient client, String prefix, String name, String identity, Duration timeToLive,
 			Duration handOverTimeout, KvElectionListener listener) {
-		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, Keys.checkName(name), name,
-				ByteString.copyFromUtf8(identity), 1);
+		String key = prefix + Keys.escape(Keys.checkName(name));
+		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, key, key, ByteString.copyFromUtf8(identity), 1);
 		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
 		election.start(ClientContext.of(client.store()));
 		return election;

@@ -32,9 +32,9 @@ import static java.util.Objects.requireNonNull;
 /**
  * Distributed locks, read-write locks and semaphores. Locks are shared with all clients
  * of the same server, including {@code etcdctl lock}, etcd's Lock service and the
- * {@code concurrency} package of etcd's Go client. Locks are granted in the order of the
- * requests, except that each client has only one request for a lock in the server's
- * queue.
+ * {@code concurrency} package of etcd's Go client, for which the prefix is a part of the
+ * name. Locks are granted in the order of the requests, except that each client has only
+ * one request for a lock in the server's queue.
  * <p>
  * As in etcd, a request for the lock {@code a} also waits for the holder of {@code a/b},
  * but not vice versa. Therefore, avoid names that extend another name after a slash. Use
@@ -66,11 +66,22 @@ public final class KvLocks implements AutoCloseable {
 	private final LockOwners owners;
 
 	/**
-	 * Creates locks without a prefix, with a time to live of 10 seconds.
+	 * Creates locks with the prefix {@code locks/} and a time to live of 10 seconds.
 	 * @param client the client
 	 */
 	public KvLocks(KvClient client) {
-		this(client, "", Duration.ofSeconds(10), new KvLockListener() {
+		this(client, "locks/", SessionPool.DEFAULT_TIME_TO_LIVE);
+	}
+
+	/**
+	 * Creates locks like {@link #KvLocks(KvClient, String, Duration, KvLockListener)},
+	 * without a listener.
+	 * @param client the client
+	 * @param prefix the prefix of the keys
+	 * @param timeToLive the time to live of the leases
+	 */
+	public KvLocks(KvClient client, String prefix, Duration timeToLive) {
+		this(client, prefix, timeToLive, new KvLockListener() {
 		});
 	}
 

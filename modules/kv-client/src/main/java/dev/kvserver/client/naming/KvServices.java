@@ -13,6 +13,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.watch.KvWatch;
 
 /**
@@ -59,7 +60,7 @@ public final class KvServices {
 	 * @param client the client
 	 */
 	public KvServices(KvClient client) {
-		this(client, Duration.ofSeconds(10));
+		this(client, SessionPool.DEFAULT_TIME_TO_LIVE);
 	}
 
 	/**

@@ -18,6 +18,9 @@ import dev.kvserver.client.value.KvCodec;
  */
 public final class KvQueues implements AutoCloseable {
 
+	/** The prefix of the keys, unless another one is given. */
+	public static final String DEFAULT_PREFIX = "queues/";
+
 	private static final int ATTEMPTS_MAX = 10;
 
 	private static final int IDLE_LEASES_MAX = 32;
@@ -34,6 +37,14 @@ public final class KvQueues implements AutoCloseable {
 
 	/** The workers that wait for an item or hold a claim. */
 	private final Set<QueueConsumer> consumers = ConcurrentHashMap.newKeySet();
+
+	/**
+	 * Creates queues with the default prefix and a time to live of 10 seconds.
+	 * @param client the client
+	 */
+	public KvQueues(KvClient client) {
+		this(client, DEFAULT_PREFIX, SessionPool.DEFAULT_TIME_TO_LIVE);
+	}
 
 	/**
 	 * Creates queues without sending a request.

@@ -38,9 +38,9 @@ class KvCounterTests {
 
 	private final KvClient client = this.instances.far;
 
-	private final KvCounter near = new KvCounters(this.instances.near, "counters/").counter("a");
+	private final KvCounter near = new KvCounters(this.instances.near).counter("a");
 
-	private final KvCounter far = new KvCounters(this.client, "counters/").counter("a");
+	private final KvCounter far = new KvCounters(this.client).counter("a");
 
 	@AfterEach
 	void stop() {

@@ -60,14 +60,15 @@ class KvElectionTests {
 	}
 
 	private KvElection blue() {
-		KvElection election = KvElection.join(this.near, "e", "blue", TTL, Duration.ofSeconds(20), this.blue);
+		KvElection election = KvElection.join(this.near, "", "e", "blue", TTL, Duration.ofSeconds(20), this.blue);
 		EventLog.next(this.blue.granted);
 		this.timer.advance(OwnKeyWatch.DELAY);
 		return election;
 	}
 
 	private KvElection green(int candidates) {
-		KvElection election = KvElection.join(this.far, "e", "green", this.green);
+		KvElection election = KvElection.join(this.far, "", "e", "green", Duration.ofSeconds(10),
+				Duration.ofSeconds(20), this.green);
 		EventLog.awaitKey(this.far, "e/", candidates);
 		return election;
 	}
@@ -137,7 +138,8 @@ class KvElectionTests {
 	@Test
 	void closingTheClientWaitsForTheWorkOfTheLeader() {
 		KvClient client = KvClient.builder(this.line).requestTimeout(Duration.ofMillis(500)).build();
-		KvElection election = KvElection.join(client, "e", "blue", this.blue);
+		KvElection election = KvElection.join(client, "", "e", "blue", Duration.ofSeconds(10), Duration.ofSeconds(20),
+				this.blue);
 		EventLog.next(this.blue.granted);
 		this.blue.work = new CompletableFuture<>();
 		CompletableFuture<Void> over = election.closeAsync();
@@ -153,10 +155,11 @@ class KvElectionTests {
 	void listenerCanCloseItsElection() {
 		CompletableFuture<KvElection> joined = new CompletableFuture<>();
 		CompletableFuture<Void> closed = new CompletableFuture<>();
-		joined.complete(KvElection.join(this.near, "e", "blue", (leadership) -> {
-			joined.join().close();
-			closed.complete(null);
-		}));
+		joined.complete(KvElection.join(this.near, "", "e", "blue", Duration.ofSeconds(10), Duration.ofSeconds(20),
+				(leadership) -> {
+					joined.join().close();
+					closed.complete(null);
+				}));
 		assertThat(closed).succeedsWithin(Duration.ofSeconds(30));
 	}
 
@@ -183,7 +186,8 @@ class KvElectionTests {
 		KvClient client = KvClient.builder(store).timer(this.timer).onClose(store::close).build();
 		client.put("a", "1");
 		client.put("a", "2");
-		KvElection election = KvElection.join(client, "e", "blue", this.blue);
+		KvElection election = KvElection.join(client, "", "e", "blue", Duration.ofSeconds(10), Duration.ofSeconds(20),
+				this.blue);
 		KvOwnership leadership = EventLog.next(this.blue.granted);
 		awaitCandidates(election, "blue");
 		before.close();
@@ -205,9 +209,9 @@ class KvElectionTests {
 		TestServer before = new TestServer((options) -> options.dataDirectory(data));
 		int port = before.server().port();
 		try (KvClient client = before.client()) {
-			KvElection first = KvElection.join(client, "e", "blue", ttl, ttl, this.blue);
+			KvElection first = KvElection.join(client, "", "e", "blue", ttl, ttl, this.blue);
 			KvOwnership leadership = EventLog.next(this.blue.granted);
-			KvElection second = KvElection.join(client, "e", "green", ttl, ttl, this.green);
+			KvElection second = KvElection.join(client, "", "e", "green", ttl, ttl, this.green);
 			EventLog.awaitKey(client, "e/", 2);
 			before.close();
 			try (TestServer after = new TestServer((options) -> options.dataDirectory(data), port)) {
@@ -243,7 +247,8 @@ class KvElectionTests {
 	@Test
 	void closedCandidateDoesNotJoinAgain() {
 		green(1);
-		KvElection waiting = KvElection.join(this.near, "e", "blue", this.blue);
+		KvElection waiting = KvElection.join(this.near, "", "e", "blue", Duration.ofSeconds(10), Duration.ofSeconds(20),
+				this.blue);
 		EventLog.awaitKey(this.far, "e/", 2);
 		waiting.close();
 		await().until(() -> this.timer.waiting() == 0);
@@ -275,12 +280,13 @@ class KvElectionTests {
 
 	@Test
 	void leaderWhoseListenerFailsHandsOver() {
-		KvElection.join(this.near, "e", "blue", (leadership) -> {
+		KvElection.join(this.near, "", "e", "blue", Duration.ofSeconds(10), Duration.ofSeconds(20), (leadership) -> {
 			this.blue.onGranted(leadership);
 			throw new AssertionError("on purpose");
 		});
 		EventLog.next(this.blue.granted);
-		KvElection second = KvElection.join(this.far, "e", "green", this.green);
+		KvElection second = KvElection.join(this.far, "", "e", "green", Duration.ofSeconds(10), Duration.ofSeconds(20),
+				this.green);
 		EventLog.next(this.green.granted);
 		second.close();
 		// It only joins again when time has passed.
@@ -294,7 +300,8 @@ class KvElectionTests {
 
 	@Test
 	void leaderThatClosesItsLeadershipJoinsAgain() {
-		KvElection election = KvElection.join(this.far, "e", "green", this.green);
+		KvElection election = KvElection.join(this.far, "", "e", "green", Duration.ofSeconds(10),
+				Duration.ofSeconds(20), this.green);
 		KvOwnership first = EventLog.next(this.green.granted);
 		first.close();
 		assertThat(EventLog.next(this.green.revoked)).isSameAs(first);
@@ -307,20 +314,21 @@ class KvElectionTests {
 	void interruptFlagOfOneCallOfTheListenerDoesNotReachTheNext() {
 		CompletableFuture<KvElection> joined = new CompletableFuture<>();
 		CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
-		joined.complete(KvElection.join(this.far, "e", "green", new KvElectionListener() {
+		joined.complete(KvElection.join(this.far, "", "e", "green", Duration.ofSeconds(10), Duration.ofSeconds(20),
+				new KvElectionListener() {
 
-			@Override
-			public void onGranted(KvOwnership leadership) {
-				joined.join().close();
-				Thread.currentThread().interrupt();
-			}
+					@Override
+					public void onGranted(KvOwnership leadership) {
+						joined.join().close();
+						Thread.currentThread().interrupt();
+					}
 
-			@Override
-			public void onRevoked(KvOwnership leadership) {
-				interrupted.complete(Thread.currentThread().isInterrupted());
-			}
+					@Override
+					public void onRevoked(KvOwnership leadership) {
+						interrupted.complete(Thread.currentThread().isInterrupted());
+					}
 
-		}));
+				}));
 		assertThat(interrupted).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(false);
 	}
 

@@ -51,9 +51,9 @@ class KvLocksTests {
 
 	private final KvClient far = this.server.client();
 
-	private final KvLocks locks = new KvLocks(this.near);
+	private final KvLocks locks = new KvLocks(this.near, "", Duration.ofSeconds(10));
 
-	private final KvLocks others = new KvLocks(this.far);
+	private final KvLocks others = new KvLocks(this.far, "", Duration.ofSeconds(10));
 
 	@AfterEach
 	void stop() {
@@ -127,7 +127,7 @@ class KvLocksTests {
 		assertThat(local.cancel(true)).isTrue();
 		KvClient last = this.server.client();
 		try (last) {
-			CompletableFuture<KvOwnership> waiting = new KvLocks(last).acquireAsync("a");
+			CompletableFuture<KvOwnership> waiting = new KvLocks(last, "", Duration.ofSeconds(10)).acquireAsync("a");
 			first.close();
 			get(waiting);
 			// The interrupted request can arrive late, and is undone then.
@@ -223,7 +223,7 @@ class KvLocksTests {
 	@Test
 	void closedLocksAreReleasedAndForgottenByTheClient() throws Exception {
 		int before = ClientContext.of(this.near.store()).closeActions().size();
-		KvLocks closed = new KvLocks(this.near);
+		KvLocks closed = new KvLocks(this.near, "", Duration.ofSeconds(10));
 		KvOwnership held = closed.acquire("a");
 		closed.close();
 		assertThat(held.isHeld()).isFalse();
@@ -236,7 +236,7 @@ class KvLocksTests {
 	void actionThatBlocksDoesNotBlockTheRelease() throws Exception {
 		CompletableFuture<Void> mayEnd = new CompletableFuture<Void>().orTimeout(30, TimeUnit.SECONDS);
 		try (KvClient client = this.server.client((builder) -> builder.requestTimeout(Duration.ofSeconds(3)))) {
-			KvLocks blocked = new KvLocks(client);
+			KvLocks blocked = new KvLocks(client, "", Duration.ofSeconds(10));
 			blocked.acquire("a").onLost(mayEnd::join);
 			blocked.releaseAll();
 			assertThat(blocked.tryAcquire("a")).isNull();
@@ -248,8 +248,7 @@ class KvLocksTests {
 	void waitHasNoLimitAndTimeToLiveMustBePositive() throws Exception {
 		assertThat(this.locks.tryAcquire("a", Duration.ofSeconds(Long.MAX_VALUE))).isNotNull();
 		assertThatExceptionOfType(IllegalArgumentException.class)
-			.isThrownBy(() -> new KvLocks(this.near, "", Duration.ZERO, new KvLockListener() {
-			}))
+			.isThrownBy(() -> new KvLocks(this.near, "", Duration.ZERO))
 			.withMessageContaining("timeToLive");
 	}
 
@@ -258,7 +257,7 @@ class KvLocksTests {
 	void allKeysAreDeletedWhenTheClientIsClosed() throws Exception {
 		for (int i = 0; i < 20; i++) {
 			try (KvClient client = this.server.client()) {
-				new KvLocks(client).acquire("a");
+				new KvLocks(client, "", Duration.ofSeconds(10)).acquire("a");
 			}
 			assertThat(this.near.getAll("a/")).isEmpty();
 		}
@@ -270,7 +269,7 @@ class KvLocksTests {
 		for (int i = 0; i < 2; i++) {
 			try (TestServer durable = new TestServer((options) -> options.dataDirectory(data));
 					KvClient client = durable.client()) {
-				KvOwnership hold = new KvLocks(client).acquire("a");
+				KvOwnership hold = new KvLocks(client, "", Duration.ofSeconds(10)).acquire("a");
 				assertThat(hold.token()).isGreaterThan(token);
 				token = hold.token();
 			}

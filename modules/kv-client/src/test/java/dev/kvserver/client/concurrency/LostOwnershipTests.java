@@ -54,8 +54,7 @@ class LostOwnershipTests {
 
 	});
 
-	private final KvLocks others = new KvLocks(this.other, "locks/", TTL, new KvLockListener() {
-	});
+	private final KvLocks others = new KvLocks(this.other, "locks/", TTL);
 
 	@AfterEach
 	void stop() {

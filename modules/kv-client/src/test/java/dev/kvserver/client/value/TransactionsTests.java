@@ -94,7 +94,7 @@ class TransactionsTests {
 
 	@Test
 	void formerHolderCannotWrite() {
-		KvOwnership hold = requireNonNull(new KvLocks(this.client).tryAcquire("import"));
+		KvOwnership hold = requireNonNull(new KvLocks(this.client, "", Duration.ofSeconds(10)).tryAcquire("import"));
 		assertThat(KvTxn.begin(this.client).ifHeld(hold).then().put(this.numbers, "a", 1).commit().succeeded())
 			.isTrue();
 		assertThatExceptionOfType(KvConflictException.class).isThrownBy(() -> KvStm.atomically(this.client, (stm) -> {

@@ -18,7 +18,6 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.queue.KvQueue;
@@ -106,8 +105,9 @@ class PrefixRestoreTests {
 		// This is how ShedLock's key looks after an extension.
 		put("/job/" + Long.toHexString(grant(0)), Instant.now().plus(HOUR).toString(), grant(0));
 		long with;
-		try (KvElection election = KvElection.join(this.client, "/election", "one", (leadership) -> {
-		})) {
+		try (KvElection election = KvElection.join(this.client, "/", "election", "one", Duration.ofSeconds(10),
+				Duration.ofSeconds(20), (leadership) -> {
+				})) {
 			await().until(() -> election.leadership() != null);
 			with = archive();
 			assertThat(restore(without, "")).contains("6 (lock or election)");
@@ -235,8 +235,7 @@ class PrefixRestoreTests {
 	}
 
 	private KvLocks locks() {
-		return new KvLocks(this.client, "/", HOUR, new KvLockListener() {
-		});
+		return new KvLocks(this.client, "/", HOUR);
 	}
 
 	private long grant(long id) {

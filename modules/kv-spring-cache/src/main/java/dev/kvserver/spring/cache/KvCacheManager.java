@@ -10,7 +10,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.spi.KvTimer;
@@ -77,8 +76,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.client = ClientContext.of(client.store());
 		this.properties = properties;
 		this.feed = new ChangeFeed(this.client, properties.getPrefix() + "changes", properties.getMaxStaleness());
-		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME, new KvLockListener() {
-		});
+		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME);
 		this.serialization = new KvSerialization("kv.cache.allowed-classes", properties.getAllowedClasses(), packages,
 				ClassUtils.getDefaultClassLoader());
 	}

@@ -20,7 +20,7 @@ public class KvCacheProperties implements KvPropertyGroup {
 	 * Prefix of the keys in the store. Applications with the same prefix share their
 	 * caches.
 	 */
-	private String prefix = "/caches/";
+	private String prefix = "caches/";
 
 	/**
 	 * Longest time for which an instance uses an entry after another one has evicted or

@@ -59,7 +59,7 @@ class CachingApplicationTests {
 		this.library.price(1, () -> "old");
 		this.kv.reset();
 		assertThat(this.library.price(1, () -> "new")).isEqualTo("new");
-		assertThat(this.kv.dump()).containsKey("/caches/values/prices/Long:1");
+		assertThat(this.kv.dump()).containsKey("caches/values/prices/Long:1");
 	}
 
 	@Test
@@ -77,7 +77,7 @@ class CachingApplicationTests {
 		this.library.ofNamedManager(1, () -> "not to be cached");
 		assertThat(this.library.ofNamedManager(1, () -> "not to be cached either")).endsWith("either");
 		this.library.update(1, "new");
-		assertThat(this.kv.dump()).containsEntry("/caches/changes", "put books Long:1");
+		assertThat(this.kv.dump()).containsEntry("caches/changes", "put books Long:1");
 		assertThat(this.library.book(1, () -> "loaded")).isEqualTo("new");
 	}
 
@@ -112,7 +112,7 @@ class CachingApplicationTests {
 		this.library.price(1, () -> "old");
 		this.kv.advance(Duration.ofMinutes(6));
 		assertThat(this.library.book(1, () -> "new")).isEqualTo("old");
-		assertThat(this.kv.dump()).containsOnlyKeys("/caches/values/prices/Long:1");
+		assertThat(this.kv.dump()).containsOnlyKeys("caches/values/prices/Long:1");
 		this.kv.advance(Duration.ofMinutes(4));
 		assertThat(this.library.book(1, () -> "new")).isEqualTo("new");
 		assertThat(this.library.price(1, () -> "new")).isEqualTo("old");

@@ -26,6 +26,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
+import dev.kvserver.testing.KeyLayoutPage;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
@@ -52,6 +53,20 @@ class SharedValuesTests {
 	private final String prefix = this.instances.properties().getPrefix();
 
 	record Book(String title, List<LocalDate> editions, Map<String, BigDecimal> prices) implements Serializable {
+	}
+
+	@Test
+	void keysAreThoseOfTheKeyLayoutPage() throws Exception {
+		this.one.cache().put("b", "two");
+		CompletableFuture<String> loaded = beginLoad(this.one);
+		KeyLayoutPage.assertDescribes("Caches",
+				this.one.client()
+					.getAll(this.prefix)
+					.stream()
+					.map(KvEntry::keyText)
+					.map((key) -> key.replace(this.prefix, new KvCacheProperties().getPrefix()))
+					.toList());
+		loaded.complete("one");
 	}
 
 	@Test

@@ -6,8 +6,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 
@@ -20,6 +22,8 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
@@ -27,6 +31,7 @@ import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.KvServerExtension;
 import dev.kvserver.spring.boot.test.TestKv;
+import dev.kvserver.testing.KeyLayoutPage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +71,19 @@ class EmbeddedSessionTests extends KvSessionContract {
 	@Override
 	void advance(Duration time) {
 		this.server.kv().advance(time);
+	}
+
+	@Test
+	void keysAreThoseOfTheKeyLayoutPage() throws Exception {
+		Set<String> written = ConcurrentHashMap.newKeySet();
+		client()
+			.watch(KvWatchRequest.prefix(""),
+					(events) -> written.addAll(events.stream().map(KvEvent::keyText).toList()))
+			.started()
+			.get();
+		saved(Map.of(PRINCIPAL, "ann"));
+		await().until(() -> written.size() >= 4);
+		KeyLayoutPage.assertDescribes("Sessions", written);
 	}
 
 	@Test

@@ -58,13 +58,14 @@ class KvCoordinationCasesTests {
 				KvClient client = KvClient.builder(store).build();
 				KvClient another = KvClient.builder(store).build()) {
 			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
-			KvOwnership first = new KvLocks(client).acquire("lock");
+			KvOwnership first = new KvLocks(client, "", Duration.ofSeconds(10)).acquire("lock");
 			try (CommandLine.Running second = etcdctl.start("lock", "lock")) {
 				etcdctl.awaitKeys("lock/", 2);
 				ListenableFuture<LockResponse> third = LockGrpc.newFutureStub(store.channel())
 					.lock(LockRequest.newBuilder().setName(name).build());
 				etcdctl.awaitKeys("lock/", 3);
-				CompletableFuture<KvOwnership> fourth = new KvLocks(another).acquireAsync("lock");
+				CompletableFuture<KvOwnership> fourth = new KvLocks(another, "", Duration.ofSeconds(10))
+					.acquireAsync("lock");
 				etcdctl.awaitKeys("lock/", 4);
 				first.close();
 				second.readUntil((line) -> line.startsWith("lock/"));
@@ -85,7 +86,7 @@ class KvCoordinationCasesTests {
 				GrpcKvStore store = store(server);
 				KvClient client = KvClient.builder(store).build()) {
 			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
-			KvReadWriteLock lock = new KvLocks(client).readWriteLock("rw");
+			KvReadWriteLock lock = new KvLocks(client, "", Duration.ofSeconds(10)).readWriteLock("rw");
 			KvOwnership reading = lock.acquireRead();
 			CompletableFuture<KvOwnership> writing;
 			try (CommandLine.Running reader = rwMutex("read", server)) {
@@ -121,7 +122,8 @@ class KvCoordinationCasesTests {
 		try (ServerUnderTest server = start(real);
 				GrpcKvStore store = store(server);
 				KvClient client = KvClient.builder(store).build();
-				KvElection first = KvElection.join(client, "election", "ours", terms::add)) {
+				KvElection first = KvElection.join(client, "", "election", "ours", Duration.ofSeconds(10),
+						Duration.ofSeconds(20), terms::add)) {
 			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
 			KvOwnership before = terms.poll(30, TimeUnit.SECONDS);
 			assertThat(before).isNotNull();
@@ -146,9 +148,9 @@ class KvCoordinationCasesTests {
 		try (EtcdProcess server = EtcdProcess.startFast(EtcdBinary.reference());
 				GrpcKvStore store = store(server);
 				KvClient client = KvClient.builder(store).build();
-				KvElection first = KvElection.join(client, "election", "a", Duration.ofSeconds(3),
+				KvElection first = KvElection.join(client, "", "election", "a", Duration.ofSeconds(3),
 						Duration.ofSeconds(1), terms::add);
-				KvElection second = KvElection.join(client, "election", "b", Duration.ofSeconds(3),
+				KvElection second = KvElection.join(client, "", "election", "b", Duration.ofSeconds(3),
 						Duration.ofSeconds(1), terms::add)) {
 			KvOwnership leader = terms.poll(30, TimeUnit.SECONDS);
 			CompletableFuture<Void> lost = new CompletableFuture<>();

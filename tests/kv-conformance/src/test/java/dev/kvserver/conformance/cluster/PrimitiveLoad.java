@@ -16,7 +16,6 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.concurrency.KvSemaphore;
 import dev.kvserver.client.lease.KvOwnership;
@@ -84,8 +83,8 @@ final class PrimitiveLoad implements AutoCloseable {
 			KvClient client = KvClient.builder(anyMember).requestTimeout(TIMEOUT).build();
 			this.clients.add(client);
 			KvCounter counter = new KvCounters(client, PrimitiveHistory.PREFIX).counter(PrimitiveHistory.COUNTER);
-			KvSemaphore semaphore = new KvLocks(client, PrimitiveHistory.PREFIX, TIMEOUT, new KvLockListener() {
-			}).semaphore(PrimitiveHistory.SEMAPHORE, PrimitiveHistory.PERMITS);
+			KvSemaphore semaphore = new KvLocks(client, PrimitiveHistory.PREFIX, TIMEOUT)
+				.semaphore(PrimitiveHistory.SEMAPHORE, PrimitiveHistory.PERMITS);
 			for (int thread = 0; thread < THREADS; thread++) {
 				threads.add(() -> repeat(this.counts, () -> count(counter)));
 				threads.add(() -> repeat(this.permits, () -> hold(client, semaphore)));

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
@@ -33,8 +32,7 @@ final class HolderMain {
 		long self = ProcessHandle.current().pid();
 		int writes = Integer.parseInt(args[2]);
 		GrpcKvStore store = GrpcKvStore.builder(List.of(args[0])).build();
-		KvLocks locks = new KvLocks(KvClient.builder(store).build(), "", Duration.ofSeconds(2), new KvLockListener() {
-		});
+		KvLocks locks = new KvLocks(KvClient.builder(store).build(), "", Duration.ofSeconds(2));
 		while (end.isAlive()) {
 			try (KvOwnership hold = locks.acquire(NAME)) {
 				for (int i = 0; i < writes && hold.isHeld(); i++) {

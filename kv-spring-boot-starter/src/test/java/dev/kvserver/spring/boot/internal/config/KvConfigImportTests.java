@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
@@ -17,6 +18,7 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.internal.connection.Certificates;
 import dev.kvserver.spring.boot.internal.connection.RemoteServer;
+import dev.kvserver.testing.KeyLayoutPage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -61,7 +63,7 @@ class KvConfigImportTests {
 	}
 
 	@Test
-	void keysOfTheApplicationAndItsProfilesOverrideSharedOnes() {
+	void keysOfTheApplicationAndItsProfilesOverrideSharedOnes() throws IOException {
 		put("config/application/all", "shared");
 		put("config/application/orders", "shared");
 		put("config/application/dev", "shared");
@@ -79,6 +81,10 @@ class KvConfigImportTests {
 			assertThat(context.getEnvironment().getProperty("orders")).isEqualTo("orders");
 			assertThat(context.getEnvironment().getProperty("dev")).isEqualTo("shared dev");
 			assertThat(context.getEnvironment().getProperty("both")).isEqualTo("orders dev");
+			KeyLayoutPage.assertDescribes("Configuration",
+					Stream.of("all", "orders", "dev", "both")
+						.map((name) -> originOf(context.getEnvironment(), name).replaceAll("^kv:| at .*", ""))
+						.toList());
 		}
 	}
 

@@ -66,7 +66,7 @@ class FailingHoldersTests {
 		application.run((context) -> {
 			assertThat(this.failed).succeedsWithin(TIMEOUT);
 			CompletableFuture<KvOwnership> granted = new CompletableFuture<>();
-			KvElection election = KvElection.join(this.other, "leaders/files", "other", granted::complete);
+			KvElection election = KvElection.join(this.other, "files", "other", granted::complete);
 			assertThat(granted).succeedsWithin(TIMEOUT);
 			await().until(() -> election.candidates().size() == 2);
 		});

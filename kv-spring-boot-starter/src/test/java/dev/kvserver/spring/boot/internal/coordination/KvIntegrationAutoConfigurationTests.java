@@ -118,9 +118,8 @@ class KvIntegrationAutoConfigurationTests {
 			SmartLifecycleRoleController endpoints = context.getBean(SmartLifecycleRoleController.class);
 			KvLeadership leadership = context.getBean(KvLeadership.class);
 			await().until(() -> endpoints.allEndpointsRunning("files"));
-			try (KvElection other = KvElection.join(context.getBean(KvClient.class), "leaders/files", "other",
-					(granted) -> {
-					})) {
+			try (KvElection other = KvElection.join(context.getBean(KvClient.class), "files", "other", (granted) -> {
+			})) {
 				await().until(() -> other.candidates().size() == 2);
 				leadership.stepDown("files").get(30, TimeUnit.SECONDS);
 				await().until(() -> endpoints.noEndpointsRunning("files"));

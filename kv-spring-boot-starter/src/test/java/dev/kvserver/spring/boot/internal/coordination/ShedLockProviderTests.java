@@ -154,7 +154,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 	@Test
 	void lockIsSharedWithKvLocks() {
 		assertThat(getLockProvider().lock(lockConfig("job"))).isPresent();
-		assertThat(new KvLocks(this.client).tryAcquire(this.prefix + "job")).isNull();
+		assertThat(new KvLocks(this.client, "", Duration.ofSeconds(10)).tryAcquire(this.prefix + "job")).isNull();
 	}
 
 	@Test

@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
@@ -21,6 +22,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvGrpcClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
 import dev.kvserver.spring.boot.internal.connection.RemoteServer;
+import dev.kvserver.testing.KeyLayoutPage;
 import dev.kvserver.testing.Waiting;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
@@ -108,6 +110,7 @@ class KvRegistrationTests {
 			assertThat(List.of(next().keyText(), next().keyText())).containsExactlyInAnyOrder(
 					"orders/127.0.0.1:" + grpc,
 					"http/orders/127.0.0.1:" + context.getEnvironment().getProperty("local.server.port"));
+			KeyLayoutPage.assertDescribes("Services", this.client.getAll("").stream().map(KvEntry::keyText).toList());
 			assertThat(new KvServices(this.client).instances("orders"))
 				.containsExactly(KvServiceInstance.of("127.0.0.1:" + grpc).withMetadata(Map.of("zone", "a")));
 			AvailabilityChangeEvent.publish(context, new IllegalStateException("no database"),

@@ -14,7 +14,6 @@ import brave.handler.MutableSpan;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -63,10 +62,7 @@ class LockTracesTests {
 	@Test
 	void waitingInTheQueueOfAnExternalServerIsPartOfTheTrace() {
 		this.traces.server().run((server) -> this.traces.clientOf(server).run((context) -> {
-			KvOwnership held = new KvLocks(Traces.pollingClient(server), "locks/", Duration.ofMinutes(5),
-					new KvLockListener() {
-					})
-				.acquire("a");
+			KvOwnership held = new KvLocks(Traces.pollingClient(server), "locks/", Duration.ofMinutes(5)).acquire("a");
 			MutableSpan waiter = this.traces.trace(context, "waiter", () -> {
 				CompletableFuture<KvOwnership> lock = context.getBean(KvLocks.class).acquireAsync("a");
 				// The server's span and the client's: the waiter has found the holder.
@@ -121,8 +117,9 @@ class LockTracesTests {
 			assertThat(this.traces.below(attempts.get(0))).containsExactly("Range", "LeaseGrant", "Txn");
 			CountDownLatch twice = new CountDownLatch(2);
 			AtomicReference<KvElection> joined = new AtomicReference<>();
-			MutableSpan candidate = this.traces.trace(context, "candidate", () -> joined.set(
-					KvElection.join(context.getBean(KvClient.class), "role", "me", (leadership) -> twice.countDown())));
+			MutableSpan candidate = this.traces.trace(context, "candidate",
+					() -> joined.set(KvElection.join(context.getBean(KvClient.class), "", "role", "me",
+							Duration.ofSeconds(10), Duration.ofSeconds(20), (leadership) -> twice.countDown())));
 			try (KvElection election = requireNonNull(joined.get())) {
 				await("the leadership").until(() -> twice.getCount() < 2);
 				election.stepDown().get();

@@ -20,6 +20,9 @@ import dev.kvserver.client.internal.context.ClientContext;
  */
 public final class SessionPool {
 
+	/** Of locks, leaderships, claims and registrations. */
+	public static final Duration DEFAULT_TIME_TO_LIVE = Duration.ofSeconds(10);
+
 	/** How long a lease is reused, as a multiple of its time to live. */
 	private static final int REUSED_TTLS = 3;
 

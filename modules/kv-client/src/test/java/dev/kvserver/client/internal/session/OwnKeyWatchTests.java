@@ -20,7 +20,6 @@ import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.concurrency.KvElection;
-import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.naming.KvRegistration;
@@ -69,8 +68,7 @@ class OwnKeyWatchTests {
 	}
 
 	private static KvLocks locks(KvClient client) {
-		return new KvLocks(client, "", TTL, new KvLockListener() {
-		});
+		return new KvLocks(client, "", TTL);
 	}
 
 	private static CompletableFuture<Void> loss(KvOwnership hold) {
@@ -155,7 +153,7 @@ class OwnKeyWatchTests {
 	@Test
 	void leaderWhoseKeyIsOverwrittenLeadsAgainWithANewToken() {
 		BlockingQueue<KvOwnership> granted = new LinkedBlockingQueue<>();
-		KvElection.join(this.far, "e", "blue", TTL, TIMEOUT, granted::add);
+		KvElection.join(this.far, "", "e", "blue", TTL, TIMEOUT, granted::add);
 		KvOwnership first = EventLog.next(granted);
 		change(only("e/"), Change.OVERWRITE);
 		assertThat(EventLog.next(granted).token()).isGreaterThan(first.token());

@@ -64,7 +64,7 @@ public final class KvCoordinationAutoConfiguration {
 	@ConditionalOnMissingBean
 	@ConditionalOnSingleCandidate(KvClient.class)
 	KvCounters kvCounters(KvClient client) {
-		return new KvCounters(client, "counters/");
+		return new KvCounters(client);
 	}
 
 	@Bean
@@ -72,7 +72,7 @@ public final class KvCoordinationAutoConfiguration {
 	@ConditionalOnSingleCandidate(KvClient.class)
 	KvQueues kvQueues(KvClient client, KvLockProperties properties) {
 		checkPositive("kv.lock.time-to-live", properties.getTimeToLive());
-		return new KvQueues(client, "queues/", properties.getTimeToLive());
+		return new KvQueues(client, KvQueues.DEFAULT_PREFIX, properties.getTimeToLive());
 	}
 
 	@Bean

@@ -56,7 +56,8 @@ class KvTestClusterTests {
 				KvClient client = KvClient.builder(store).build()) {
 			for (int i = 0; i < 30; i++) {
 				CompletableFuture<KvOwnership> granted = new CompletableFuture<>();
-				try (KvElection candidate = KvElection.join(client, "election" + i, "candidate", granted::complete)) {
+				try (KvElection candidate = KvElection.join(client, "", "election" + i, "candidate",
+						Duration.ofSeconds(10), Duration.ofSeconds(20), granted::complete)) {
 					KvOwnership leadership = granted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 					for (int member = 0; member < 3; member++) {
 						client.get("key");

@@ -42,11 +42,8 @@ final class LeaderRole implements KvElectionListener {
 		if (this.election != null) {
 			return;
 		}
-		// Slashes are escaped: otherwise, candidates for the role 'a' would also wait for
-		// the leader of 'a/b'.
-		String key = this.settings.prefix() + this.name.replace("%", "%25").replace("/", "%2F");
-		this.election = KvElection.join(client, key, this.settings.identity(), this.settings.timeToLive(),
-				this.settings.handOverTimeout().plus(LAST_MOMENT.multipliedBy(2)), this);
+		this.election = KvElection.join(client, this.settings.prefix(), this.name, this.settings.identity(),
+				this.settings.timeToLive(), this.settings.handOverTimeout().plus(LAST_MOMENT.multipliedBy(2)), this);
 	}
 
 	/**
