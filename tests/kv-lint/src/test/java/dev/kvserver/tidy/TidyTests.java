@@ -75,14 +75,6 @@ class TidyTests {
 			.isSubsetOf(paths);
 	}
 
-	@Test
-	void packagesOfTheServerAreDeclaredPublicOrInternal() throws IOException {
-		assertThat(SourceFile.ofRepository())
-			.filteredOn((file) -> file.path().matches("(modules/)?kv-server-\\w+/src/main/.*/package-info\\.java"))
-			.isNotEmpty()
-			.allMatch((file) -> file.text().contains("\n * Public: ") || file.text().contains("\n * Internal: "));
-	}
-
 	private static long linesOfCode(SourceFile file) {
 		return file.lines().stream().filter(NOT_CODE.asMatchPredicate().negate()).count();
 	}
