@@ -11,7 +11,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
@@ -233,11 +232,13 @@ final class EtcdLog {
 	}
 
 	private static long number(UnknownFieldSet message, int field) {
-		return Iterables.getLast(message.getField(field).getVarintList(), 0L);
+		List<Long> values = message.getField(field).getVarintList();
+		return values.isEmpty() ? 0 : values.get(values.size() - 1);
 	}
 
 	private static ByteString data(UnknownFieldSet message, int field) {
-		return Iterables.getLast(message.getField(field).getLengthDelimitedList(), ByteString.EMPTY);
+		List<ByteString> values = message.getField(field).getLengthDelimitedList();
+		return values.isEmpty() ? ByteString.EMPTY : values.get(values.size() - 1);
 	}
 
 }

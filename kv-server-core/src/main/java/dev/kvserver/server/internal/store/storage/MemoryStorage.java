@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
-import static java.util.Objects.requireNonNull;
-
 /**
  * A store on the heap, without durability.
  * <p>
@@ -168,7 +166,11 @@ public final class MemoryStorage implements Storage {
 	}
 
 	private ConcurrentNavigableMap<byte[], byte[]> bucket(Bucket bucket) {
-		return requireNonNull(this.buckets.get(bucket));
+		ConcurrentNavigableMap<byte[], byte[]> map = this.buckets.get(bucket);
+		if (map == null) {
+			throw new IllegalArgumentException("bucket: " + bucket);
+		}
+		return map;
 	}
 
 }

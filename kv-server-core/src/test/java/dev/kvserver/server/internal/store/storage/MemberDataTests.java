@@ -32,7 +32,7 @@ class MemberDataTests {
 		Path wal = this.directory.resolve(walName).normalize();
 		use(data, wal);
 		Path other = Files.createFile(this.directory.resolve("notes.txt"));
-		Files.createFile(data.resolve("times.tmp"));
+		Files.createFile(data.resolve("revision-times.tmp"));
 		MemberData member = files(data, wal);
 		assertThat(member.hasOwnLog()).isTrue();
 		List<Path> places = member.setAside(Instant.now());
@@ -40,7 +40,7 @@ class MemberDataTests {
 		assertThat(member.isMoving()).isFalse();
 		assertThat(member.read()).isEqualTo(DirectoryState.NONE);
 		assertThat(other).exists();
-		assertThat(data.resolve("times.tmp")).doesNotExist();
+		assertThat(data.resolve("revision-times.tmp")).doesNotExist();
 		assertThat(places.get(0)).startsWith(data).isDirectoryContaining("glob:**/meta");
 		assertThat(places.get(places.size() - 1)).isDirectoryRecursivelyContaining("glob:**-*.log");
 	}
