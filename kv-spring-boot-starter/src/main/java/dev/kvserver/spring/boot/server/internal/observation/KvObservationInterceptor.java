@@ -71,8 +71,7 @@ public final class KvObservationInterceptor implements KvServerInterceptor, Smar
 			return next.startCall(call, headers);
 		}
 		KvServerObservationContext context = new KvServerObservationContext(call, headers);
-		Observation observation = ServerObservations.SERVER_CALL.start(this.convention, DEFAULT, () -> context,
-				this.registry);
+		Observation observation = Observation.start(this.convention, DEFAULT, () -> context, this.registry);
 		boolean logged = LOGGED.contains(call.getMethodDescriptor().getFullMethodName());
 		ObservedCall<Q, A> observed = new ObservedCall<>(call, observation, context,
 				logged ? this.registry : ObservationRegistry.NOOP);

@@ -86,7 +86,7 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		}
 		synchronized (this.lock) {
 			if (!this.responded) {
-				this.wait = ServerObservations.LOG_WAIT.observation(this.waits)
+				this.wait = Observation.createNotStarted("kv.server.log.wait", this.waits)
 					.parentObservation(this.observation)
 					.lowCardinalityKeyValue(
 							ObservationKey.METHOD.withValue(String.valueOf(getMethodDescriptor().getBareMethodName())))

@@ -74,26 +74,21 @@ public final class ObservationTracer implements KvTracer, SmartInitializingSingl
 	public Span call(MethodDescriptor<?, ?> method, Message request, Metadata headers) {
 		KvClientObservationContext context = new KvClientObservationContext(method, request, headers);
 		Settings known = this.settings;
-		return new ObservedSpan(
-				ClientObservations.CLIENT_CALL.start(known.calls(), CALLS, () -> context, known.registry()),
-				context::end);
+		return new ObservedSpan(Observation.start(known.calls(), CALLS, () -> context, known.registry()), context::end);
 	}
 
 	@Override
 	public Span lock(String name, boolean leadership) {
 		KvLockObservationContext context = new KvLockObservationContext(name, leadership);
 		Settings known = this.settings;
-		return new ObservedSpan(ClientObservations.LOCK.start(known.locks(), LOCKS, () -> context, known.registry()),
-				context::end);
+		return new ObservedSpan(Observation.start(known.locks(), LOCKS, () -> context, known.registry()), context::end);
 	}
 
 	@Override
 	public Span listener(String name, List<KvEvent> events) {
 		Settings known = this.settings;
-		return new ObservedSpan(
-				ClientObservations.LISTENER.start(known.listeners(), LISTENERS,
-						() -> new KvListenerObservationContext(name, events), known.registry()),
-				(result, failure) -> true);
+		return new ObservedSpan(Observation.start(known.listeners(), LISTENERS,
+				() -> new KvListenerObservationContext(name, events), known.registry()), (result, failure) -> true);
 	}
 
 	/** The registry, and the conventions of the application. */
