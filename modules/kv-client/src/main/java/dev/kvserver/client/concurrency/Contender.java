@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Acquires a lock, a permit or a leadership:
  *
  * <pre>
- *   lease --&gt; own key --&gt; its turn now? --&gt; hold
+ *   lease --&gt; own key --&gt; its turn now? --&gt; acquired
  *     ^                        | no                ^
  *     |                        v                   | yes
  *     |              wait for older keys --&gt; own key still there?

@@ -22,7 +22,6 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -318,8 +317,7 @@ public final class KvCounter {
 	@SuppressWarnings("FutureReturnValueIgnored") // it also expires by itself
 	private void revoke(long unused) {
 		if (unused != 0) {
-			LeaseRevokeRequest request = Requests.leaseRevoke(unused);
-			Futures.detached(() -> this.client.background().store().leaseRevoke(request));
+			Futures.detached(() -> this.client.background().store().leaseRevoke(Requests.leaseRevoke(unused)));
 		}
 	}
 

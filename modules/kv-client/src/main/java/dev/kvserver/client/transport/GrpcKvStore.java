@@ -59,22 +59,9 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 
 	private final Duration timeout;
 
-	GrpcKvStore(GrpcKvStoreBuilder builder) {
-		this.channel = builder.channel();
-		this.timeout = builder.requestTimeout();
-		this.calls = new GrpcCalls(this.channel, this.timeout, builder.user(), builder.password());
-		new Reconnector(this.channel, builder.initialBackoff(), builder.maxBackoff()).start();
-	}
-
-	private GrpcKvStore(ManagedChannel channel, Duration timeout) {
+	GrpcKvStore(ManagedChannel channel, Duration timeout, GrpcCalls calls) {
 		this.channel = channel;
 		this.timeout = timeout;
-		this.calls = new GrpcCalls(channel, timeout, null, "");
-	}
-
-	private GrpcKvStore(GrpcKvStore store, GrpcCalls calls) {
-		this.channel = store.channel;
-		this.timeout = store.timeout;
 		this.calls = calls;
 	}
 
@@ -84,7 +71,7 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 * @return a view that shares the connections
 	 */
 	public KvStore withTraceHeaders(Metadata headers) {
-		return new GrpcKvStore(this, this.calls.traced(headers));
+		return new GrpcKvStore(this.channel, this.timeout, this.calls.traced(headers));
 	}
 
 	/**
@@ -106,7 +93,7 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 * @return the store
 	 */
 	public static GrpcKvStore on(ManagedChannel channel, Duration requestTimeout) {
-		return new GrpcKvStore(channel, requestTimeout);
+		return new GrpcKvStore(channel, requestTimeout, new GrpcCalls(channel, requestTimeout, null, ""));
 	}
 
 	/**
@@ -179,14 +166,15 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 
 	@Override
 	public long put(String key, ByteString value, Duration limit) {
-		PutRequest request = Requests.put(Keys.of(key), value, 0);
-		return Futures.await(this.calls.call(KVGrpc.getPutMethod(), request, limit)).getHeader().getRevision();
+		return Futures.await(this.calls.call(KVGrpc.getPutMethod(), Requests.put(Keys.of(key), value, 0), limit))
+			.getHeader()
+			.getRevision();
 	}
 
 	@Override
 	public boolean delete(String key, Duration limit) {
-		DeleteRangeRequest request = Requests.delete(Keys.of(key));
-		return Futures.await(this.calls.call(KVGrpc.getDeleteRangeMethod(), request, limit)).getDeleted() > 0;
+		return Futures.await(this.calls.call(KVGrpc.getDeleteRangeMethod(), Requests.delete(Keys.of(key)), limit))
+			.getDeleted() > 0;
 	}
 
 	/**

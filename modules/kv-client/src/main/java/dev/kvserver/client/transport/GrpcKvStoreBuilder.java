@@ -173,7 +173,10 @@ public final class GrpcKvStoreBuilder {
 	 * @throws IllegalArgumentException if only some endpoints use TLS
 	 */
 	public GrpcKvStore build() {
-		return new GrpcKvStore(this);
+		ManagedChannel channel = channel();
+		new Reconnector(channel, this.initialBackoff, this.maxBackoff).start();
+		return new GrpcKvStore(channel, this.requestTimeout,
+				new GrpcCalls(channel, this.requestTimeout, this.user, this.password));
 	}
 
 	ManagedChannel channel() {
@@ -234,26 +237,6 @@ public final class GrpcKvStoreBuilder {
 			throw new IllegalArgumentException(name + ": " + value + " (expected: at least " + least + ")");
 		}
 		return value;
-	}
-
-	Duration requestTimeout() {
-		return this.requestTimeout;
-	}
-
-	Duration initialBackoff() {
-		return this.initialBackoff;
-	}
-
-	Duration maxBackoff() {
-		return this.maxBackoff;
-	}
-
-	@Nullable String user() {
-		return this.user;
-	}
-
-	String password() {
-		return this.password;
 	}
 
 }

@@ -78,12 +78,8 @@ public final class RequestTimeout {
 	/** Dependent stages must not block the JDK's only thread for timeouts. */
 	private <T> CompletableFuture<T> expiredLater() {
 		return CompletableFuture.supplyAsync(() -> {
-			throw expired();
+			throw new KvTimeoutException("No response within " + this.timeout.toMillis() + " ms");
 		});
-	}
-
-	private KvTimeoutException expired() {
-		return new KvTimeoutException("No response within " + this.timeout.toMillis() + " ms");
 	}
 
 }

@@ -97,6 +97,7 @@ public final class ClientContext {
 		return this.store;
 	}
 
+	/** {@code null} if the client is not traced. */
 	public @Nullable KvTracer tracer() {
 		return (this.tracing != null) ? this.tracing.tracer() : null;
 	}

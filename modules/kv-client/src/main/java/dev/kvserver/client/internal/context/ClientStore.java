@@ -9,12 +9,10 @@ import com.google.protobuf.Message;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.TracedFuture;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -49,20 +47,20 @@ final class ClientStore extends ForwardingKvStore {
 
 	@Override
 	public @Nullable ByteString get(String key, Duration timeout) {
-		RangeRequest request = Requests.range(ByteString.copyFromUtf8(key));
-		return this.<@Nullable ByteString>block(KVGrpc.getRangeMethod(), request, (store) -> store.get(key, timeout));
+		return this.<@Nullable ByteString>block(KVGrpc.getRangeMethod(), Requests.range(ByteString.copyFromUtf8(key)),
+				(store) -> store.get(key, timeout));
 	}
 
 	@Override
 	public long put(String key, ByteString value, Duration timeout) {
-		PutRequest request = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value).build();
-		return block(KVGrpc.getPutMethod(), request, (store) -> store.put(key, value, timeout));
+		return block(KVGrpc.getPutMethod(), Requests.put(Keys.of(key), value, 0),
+				(store) -> store.put(key, value, timeout));
 	}
 
 	@Override
 	public boolean delete(String key, Duration timeout) {
-		DeleteRangeRequest request = Requests.delete(ByteString.copyFromUtf8(key));
-		return block(KVGrpc.getDeleteRangeMethod(), request, (store) -> store.delete(key, timeout));
+		return block(KVGrpc.getDeleteRangeMethod(), Requests.delete(ByteString.copyFromUtf8(key)),
+				(store) -> store.delete(key, timeout));
 	}
 
 	private <T extends @Nullable Object> T block(MethodDescriptor<?, ?> method, Message request,

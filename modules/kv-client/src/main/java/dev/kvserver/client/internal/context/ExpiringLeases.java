@@ -52,6 +52,7 @@ public final class ExpiringLeases {
 		this.clock = clock;
 	}
 
+	/** Returns a time to live, unless it is out of range. */
 	public static Duration check(Duration timeToLive) {
 		if (timeToLive.isNegative() || timeToLive.isZero() || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
 			throw new IllegalArgumentException("timeToLive: " + timeToLive + " (expected: above 0, up to 100 years)");

@@ -213,16 +213,7 @@ final class KeepAliveLease implements KvLease {
 		}
 		logger.warn("Lease {} is lost: {}", Long.toHexString(this.id), reason);
 		finish();
-		this.listeners.execute(this::notifyListener);
-	}
-
-	private void notifyListener() {
-		try {
-			this.listener.accept(this);
-		}
-		catch (Throwable ex) {
-			logger.error("A lease listener has failed", ex);
-		}
+		this.listeners.execute(() -> SystemTimer.runLogged(() -> this.listener.accept(this)));
 	}
 
 	/** Ends the lease; returns whether it was alive. */

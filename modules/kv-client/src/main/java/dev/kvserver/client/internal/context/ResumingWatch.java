@@ -468,12 +468,7 @@ final class ResumingWatch implements KvWatch {
 
 	private void fail(RuntimeException cause) {
 		end(cause);
-		try {
-			this.listener.onFailed(cause);
-		}
-		catch (Throwable ex) {
-			logger.error("A watch listener has failed", ex);
-		}
+		this.listener.onFailed(cause);
 	}
 
 	/**

@@ -41,7 +41,7 @@ public final class SystemTimer implements KvTimer, AutoCloseable {
 			task.run();
 		}
 		catch (Throwable ex) {
-			logger.error("A task of the client has failed", ex);
+			logger.error("A listener or a task of the client has failed", ex);
 		}
 	}
 

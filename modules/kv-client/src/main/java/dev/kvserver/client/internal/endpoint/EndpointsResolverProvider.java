@@ -20,12 +20,6 @@ public final class EndpointsResolverProvider extends NameResolverProvider {
 	/** Lower than DNS, which remains the default for targets without a scheme. */
 	private static final int PRIORITY = 4;
 
-	/**
-	 * Called by {@link java.util.ServiceLoader}.
-	 */
-	public EndpointsResolverProvider() {
-	}
-
 	public static String target(List<Endpoint> endpoints) {
 		// The brackets of IPv6 addresses are not allowed in a path.
 		return SCHEME + ":///"

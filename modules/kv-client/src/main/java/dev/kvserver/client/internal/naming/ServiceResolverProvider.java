@@ -20,12 +20,6 @@ public final class ServiceResolverProvider extends NameResolverProvider {
 	/** Lower than DNS, which remains the default for targets without a scheme. */
 	private static final int PRIORITY = 4;
 
-	/**
-	 * Called by {@link java.util.ServiceLoader}.
-	 */
-	public ServiceResolverProvider() {
-	}
-
 	@Override
 	protected boolean isAvailable() {
 		return true;
