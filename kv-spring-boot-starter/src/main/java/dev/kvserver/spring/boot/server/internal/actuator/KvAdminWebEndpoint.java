@@ -21,11 +21,11 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 
 /**
- * The endpoint {@code kvoperations}, which offers the {@link KvAdmin}. A request that the
+ * The endpoint {@code kvadmin}, which offers the {@link KvAdmin}. A request that the
  * cluster refuses gets status 400, and one that it cannot serve now 503, both with the
  * text of the error.
  */
-@WebEndpoint(id = "kvoperations", defaultAccess = Access.NONE)
+@WebEndpoint(id = "kvadmin", defaultAccess = Access.NONE)
 public final class KvAdminWebEndpoint {
 
 	private final KvServer server;

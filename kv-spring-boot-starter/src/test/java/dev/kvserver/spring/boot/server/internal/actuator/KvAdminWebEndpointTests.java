@@ -1,9 +1,11 @@
 package dev.kvserver.spring.boot.server.internal.actuator;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -20,6 +22,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -28,7 +31,7 @@ import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The endpoint {@code kvoperations} of a single server. */
+/** The endpoint {@code kvadmin} of a single server. */
 @ExtendWith(OutputCaptureExtension.class)
 class KvAdminWebEndpointTests {
 
@@ -36,17 +39,30 @@ class KvAdminWebEndpointTests {
 
 	private final HttpClient http = HttpClient.newHttpClient();
 
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(KvServerEndpointAutoConfiguration.class))
+		.withBean(KvServer.class, () -> KvServer.open(KvServerOptions.builder().build()));
+
 	private String url = "";
 
 	@Test
 	void exposingAllEndpointsDoesNotOpenIt() {
-		ApplicationContextRunner runner = new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(KvServerEndpointAutoConfiguration.class))
-			.withBean(KvServer.class, () -> KvServer.open(KvServerOptions.builder().build()))
-			.withPropertyValues("management.endpoints.web.exposure.include=*",
-					"management.endpoint.kv.access=UNRESTRICTED");
-		runner.run((context) -> assertThat(context).doesNotHaveBean(KvAdminWebEndpoint.class));
-		runner.withPropertyValues("management.endpoint.kvoperations.access=READ_ONLY")
+		ApplicationContextRunner all = this.runner.withPropertyValues("management.endpoints.web.exposure.include=*",
+				"management.endpoint.kv.access=UNRESTRICTED");
+		all.run((context) -> assertThat(context).doesNotHaveBean(KvAdminWebEndpoint.class));
+		all.withPropertyValues("management.endpoint.kvadmin.access=READ_ONLY")
+			.run((context) -> assertThat(context).hasSingleBean(KvAdminWebEndpoint.class));
+	}
+
+	@Test
+	void theDocumentedPropertiesOpenIt() throws IOException {
+		String[] properties = Files.readAllLines(Path.of("../docs/operations.md"))
+			.stream()
+			.filter((line) -> line.startsWith("management."))
+			.toArray(String[]::new);
+		this.runner.withPropertyValues(properties)
+			.withInitializer(
+					(context) -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
 			.run((context) -> assertThat(context).hasSingleBean(KvAdminWebEndpoint.class));
 	}
 
@@ -58,11 +74,11 @@ class KvAdminWebEndpointTests {
 			.run("--server.port=0", "--server.address=127.0.0.1", "--kv.server.listen.enabled=false",
 					"--kv.server.store.type=memory", "--kv.server.name=one", "--kv.server.auth.enabled=true",
 					"--kv.server.auth.users.root.roles=root", "--kv.backup.location=file:" + backups,
-					"--management.endpoints.web.exposure.include=kvoperations",
-					"--management.endpoint.kvoperations.access=unrestricted", "--spring.grpc.server.enabled=false",
+					"--management.endpoints.web.exposure.include=kvadmin",
+					"--management.endpoint.kvadmin.access=unrestricted", "--spring.grpc.server.enabled=false",
 					"--logging.level.dev.kvserver.server.KvAdmin=info")) {
 			this.url = "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port")
-					+ "/actuator/kvoperations";
+					+ "/actuator/kvadmin";
 			KvServer server = context.getBean(KvServer.class);
 			server.store().put("a", ByteString.EMPTY, Duration.ofMinutes(1));
 			server.store().put("a", ByteString.EMPTY, Duration.ofMinutes(1));
