@@ -117,7 +117,7 @@
 	<!-- Load drivers print their result. The import of configuration runs before there is a log. -->
 	<module name="SuppressionSingleFilter">
 		<property name="id" value="standardStreams"/>
-		<property name="files" value="kv-(benchmarks|comparison)[\\/]src[\\/]main[\\/]|[\\/](EarlyServer|FailureOutput)\.java$"/>
+		<property name="files" value="kv-(benchmarks|comparison)[\\/]src[\\/]main[\\/]|[\\/](DefaultBootstrapServer|FailureOutput)\.java$"/>
 	</module>
 	<module name="SuppressionSingleFilter">
 		<property name="id" value="waitingInTests"/>

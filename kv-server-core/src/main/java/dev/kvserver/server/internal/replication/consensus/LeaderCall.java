@@ -17,7 +17,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 /**
  * The calls that only the leader can process, and that need no entry in the log. Other
  * members forward them ({@link Consensus#callLeader}). The headers of responses are
- * empty.
+ * empty. The names of the constants are sent to other members, so they must not change.
  */
 public enum LeaderCall {
 

@@ -493,7 +493,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 
 	/**
 	 * Calls that can wait for other clients, such as locks, count toward the eviction
-	 * limit, since account the request budget could deadlock. Streamed requests are
+	 * limit, since holding the request budget could deadlock. Streamed requests are
 	 * counted by the code that retains them.
 	 * @return the memory that is only reserved for the delivery, {@code null} for none
 	 */
