@@ -208,6 +208,17 @@
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
+					<artifactId>maven-jar-plugin</artifactId>
+					<configuration>
+						<archive>
+							<manifestEntries>
+								<Automatic-Module-Name>dev.kvserver${module-name.suffix}</Automatic-Module-Name>
+							</manifestEntries>
+						</archive>
+					</configuration>
+				</plugin>
+				<plugin>
+					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-surefire-plugin</artifactId>
 					<configuration>
 						<trimStackTrace>false</trimStackTrace>
@@ -258,6 +269,51 @@
 				</executions>
 			</plugin>
 			<plugin>
+				<groupId>org.codehaus.mojo</groupId>
+				<artifactId>build-helper-maven-plugin</artifactId>
+				<executions>
+					<execution>
+						<!-- The Java module of kv-server-core is dev.kvserver.server.core. -->
+						<id>module-name</id>
+						<goals>
+							<goal>regex-property</goal>
+						</goals>
+						<configuration>
+							<name>module-name.suffix</name>
+							<value>${project.artifactId}</value>
+							<regex>^(kv-)?|-</regex>
+							<replacement>.</replacement>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-javadoc-plugin</artifactId>
+				<configuration>
+					<skip>${maven.deploy.skip}</skip>
+					<!-- Besides internal packages, this leaves out the messages that only the log, snapshots and peers use. -->
+					<excludePackageNames>*.leasepb,*.membershippb,*.replicapb</excludePackageNames>
+					<sourceFileExcludes>
+						<exclude>**/internal/**</exclude>
+						<exclude>**/etcdserverpb/*Internal*</exclude>
+					</sourceFileExcludes>
+					<!-- The generated classes would outnumber the others. They have their own jar. -->
+					<skippedModules>kv-proto</skippedModules>
+					<!-- The jars only have the names of modules, and no descriptors. -->
+					<legacyMode>true</legacyMode>
+					<detectOfflineLinks>false</detectOfflineLinks>
+					<use>false</use>
+					<doclint>all,-missing</doclint>
+					<failOnWarnings>true</failOnWarnings>
+					<quiet>true</quiet>
+					<additionalJOptions>
+						<option>-J-XX:TieredStopAtLevel=1</option>
+						<option>-J-XX:+UseSerialGC</option>
+					</additionalJOptions>
+				</configuration>
+			</plugin>
+			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-source-plugin</artifactId>
 				<executions>
@@ -297,18 +353,37 @@
 					<plugin>
 						<groupId>org.apache.maven.plugins</groupId>
 						<artifactId>maven-javadoc-plugin</artifactId>
-						<configuration>
-							<skip>${maven.deploy.skip}</skip>
-							<doclint>all,-missing</doclint>
-							<failOnWarnings>true</failOnWarnings>
-							<quiet>true</quiet>
-						</configuration>
 						<executions>
 							<execution>
 								<id>attach-javadocs</id>
 								<goals>
 									<goal>jar</goal>
 								</goals>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-resources-plugin</artifactId>
+						<executions>
+							<execution>
+								<!-- Maven Central also requires a Javadoc jar of a module without API. It only has this file. -->
+								<id>license-of-javadoc</id>
+								<phase>prepare-package</phase>
+								<goals>
+									<goal>copy-resources</goal>
+								</goals>
+								<configuration>
+									<outputDirectory>${project.build.directory}/reports/apidocs</outputDirectory>
+									<resources>
+										<resource>
+											<directory>${maven.multiModuleProjectDirectory}</directory>
+											<includes>
+												<include>LICENSE</include>
+											</includes>
+										</resource>
+									</resources>
+								</configuration>
 							</execution>
 						</executions>
 					</plugin>
