@@ -7,11 +7,18 @@
 const BYTES = /^(key|keys|value|prefix|range_end|separator|start|next|text|blob)$/;
 const NUMBER = /(^version|^lag|^term|^deleted|revision|TTL|_count|_bytes|_seconds|_millis|_micros)$/;
 
-/** The token of the user. It is only in memory, since other pages of the application can have the same origin. */
+/**
+ * The token of the user. It is only in memory, since other pages of the application can have the same origin.
+ * @type {string | undefined}
+ */
 let token;
 
 /** A failed call. The code is that of gRPC, and 0 if the server has not responded. */
 export class ApiError extends Error {
+	/**
+	 * @param {number} code
+	 * @param {string} message
+	 */
 	constructor(code, message) {
 		super(message);
 		this.code = code;
@@ -27,26 +34,43 @@ export class ApiError extends Error {
 	}
 }
 
-/** Sets the token for all later calls; undefined for none. */
+/**
+ * Sets the token for all later calls; undefined for none.
+ * @param {string | undefined} next
+ */
 export function useToken(next) {
 	token = next;
 }
 
-/** Makes a call with one response, such as call('kv/range', { key }). */
+/**
+ * Makes a call with one response, such as call('kv/range', { key }).
+ * @template {keyof Calls} P
+ * @param {P} path
+ * @param {Calls[P][0]} request
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Calls[P][1]>}
+ */
 export async function call(path, request = {}, signal = undefined) {
 	const response = await post(path, [request], signal);
 	return decode(await connected(response.text(), signal));
 }
 
-/** Makes a call with a stream of responses, and yields those that have arrived together. */
+/**
+ * Makes a call with a stream of responses, and yields those that have arrived together.
+ * @template {keyof Calls} P
+ * @param {P} path
+ * @param {Calls[P][0][]} requests
+ * @param {AbortSignal} [signal]
+ * @returns {AsyncGenerator<Calls[P][1][]>}
+ */
 export async function* stream(path, requests, signal) {
 	const response = await post(path, requests, signal);
-	const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+	const reader = /** @type {ReadableStream} */ (response.body).pipeThrough(new TextDecoderStream()).getReader();
 	let incomplete = '';
 	for (let part; !(part = await connected(reader.read(), signal)).done; ) {
 		const lines = part.value.split('\n');
 		lines[0] = incomplete + lines[0];
-		incomplete = lines.pop();
+		incomplete = lines.pop() ?? '';
 		yield lines.map(decode).map(({ result, error }) => {
 			if (error) {
 				throw new ApiError(error.code, error.message);
@@ -56,6 +80,11 @@ export async function* stream(path, requests, signal) {
 	}
 }
 
+/**
+ * @param {string} path
+ * @param {object[]} requests
+ * @param {AbortSignal} [signal]
+ */
 async function post(path, requests, signal) {
 	const headers = { 'Content-Type': 'application/json', ...(token && { 'Grpc-Metadata-Token': token }) };
 	const body = requests.map(encode).join('\n');
@@ -66,6 +95,11 @@ async function post(path, requests, signal) {
 	return response;
 }
 
+/**
+ * @template T
+ * @param {Promise<T>} promise
+ * @param {AbortSignal} [signal]
+ */
 async function connected(promise, signal) {
 	try {
 		return await promise;
@@ -74,7 +108,11 @@ async function connected(promise, signal) {
 	}
 }
 
-/** Proxies and the checks of the port do not respond with JSON. */
+/**
+ * Proxies and the checks of the port do not respond with JSON.
+ * @param {Response} response
+ * @param {string} body
+ */
 function failure(response, body) {
 	const type = response.headers.get('Content-Type') ?? '';
 	if (type.startsWith('application/json')) {
@@ -86,15 +124,23 @@ function failure(response, body) {
 	return new ApiError(response.status >= 500 ? 0 : 2, message);
 }
 
+/** @param {object} request */
 function encode(request) {
+	/** @type {(name: string, value: unknown) => boolean} */
 	const isBytes = (name, value) => BYTES.test(name) && typeof value === 'string';
 	return JSON.stringify(request, (name, value) => (isBytes(name, value) ? btoa(value) : value));
 }
 
+/** @param {string} json */
 function decode(json) {
 	return convert('', JSON.parse(json));
 }
 
+/**
+ * @param {string} name
+ * @param {any} value
+ * @returns {any}
+ */
 function convert(name, value) {
 	if (typeof value === 'string') {
 		if (BYTES.test(name)) {

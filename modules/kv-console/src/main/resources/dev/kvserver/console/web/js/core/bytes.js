@@ -17,7 +17,10 @@ const SEQUENCE = new RegExp([
 /** Characters that are invisible, or that change the direction of the text. */
 const HIDDEN = /(?! )[\p{C}\p{Z}]/u;
 
-/** Converts a binary string to an array. */
+/**
+ * Converts a binary string to an array.
+ * @param {Bytes} bytes
+ */
 export function toArray(bytes) {
 	const array = new Uint8Array(bytes.length);
 	for (let i = 0; i < bytes.length; i++) {
@@ -26,7 +29,10 @@ export function toArray(bytes) {
 	return array;
 }
 
-/** Encodes text as UTF-8. */
+/**
+ * Encodes text as UTF-8.
+ * @param {string} text
+ */
 export function fromText(text) {
 	const array = encoder.encode(text);
 	let bytes = '';
@@ -36,7 +42,10 @@ export function fromText(text) {
 	return bytes;
 }
 
-/** Decodes UTF-8. Returns undefined for invalid bytes. */
+/**
+ * Decodes UTF-8. Returns undefined for invalid bytes.
+ * @param {Bytes} bytes
+ */
 export function toText(bytes) {
 	try {
 		return decoder.decode(toArray(bytes));
@@ -45,22 +54,27 @@ export function toText(bytes) {
 	}
 }
 
-/** Returns one line of visible text, with \xNN for other bytes. Different keys never get the same text. */
+/**
+ * Returns one line of visible text, with \xNN for other bytes. Different keys never get the same text.
+ * @param {Bytes} bytes
+ */
 export function printable(bytes) {
 	if (/^[ -[\]-~]*$/.test(bytes)) {
 		return bytes;
 	}
 	return bytes.replace(SEQUENCE, (sequence) => {
-		const character = sequence.length > 1 ? toText(sequence) : sequence;
-		const invalid = sequence.length === 1 && sequence >= '\x80';
-		if (invalid || HIDDEN.test(character)) {
+		const character = sequence < '\x80' ? sequence : (sequence.length > 1 && toText(sequence));
+		if (!character || HIDDEN.test(character)) {
 			return [...sequence].map((byte) => `\\x${hexOf(byte)}`).join('');
 		}
 		return character === '\\' ? '\\\\' : character;
 	});
 }
 
-/** The reverse of printable(), for what users type. */
+/**
+ * The reverse of printable(), for what users type.
+ * @param {string} text
+ */
 export function fromPrintable(text) {
 	return fromText(text).replace(/\\(?:x([0-9a-fA-F]{2})|\\)/g, (_, digits) => (digits ? byteOf(digits) : '\\'));
 }
@@ -70,13 +84,20 @@ export function printableName(name = '') {
 	return printable(fromText(name));
 }
 
-/** Returns lines of 16 bytes in hexadecimal. */
+/**
+ * Returns lines of 16 bytes in hexadecimal.
+ * @param {Bytes} bytes
+ */
 export function toHex(bytes) {
+	/** @type {(i: number) => string} */
 	const space = (i) => (i % 16 === 0 ? '\n' : ' ');
 	return bytes.replace(/[^]/g, (byte, i) => space(i) + hexOf(byte)).slice(1);
 }
 
-/** The reverse of toHex(). Throws an error with a message for the user. */
+/**
+ * The reverse of toHex(). Throws an error with a message for the user.
+ * @param {string} text
+ */
 export function fromHex(text) {
 	const digits = text.replace(/\s+/g, '');
 	if (digits.length % 2 !== 0 || /[^0-9a-f]/i.test(digits)) {
@@ -85,10 +106,12 @@ export function fromHex(text) {
 	return digits.replace(/../g, byteOf);
 }
 
+/** @param {Bytes} byte */
 function hexOf(byte) {
 	return byte.charCodeAt(0).toString(16).padStart(2, '0');
 }
 
+/** @param {string} digits */
 function byteOf(digits) {
 	return String.fromCharCode(parseInt(digits, 16));
 }

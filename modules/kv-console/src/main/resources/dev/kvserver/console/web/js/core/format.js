@@ -17,7 +17,11 @@ export function short(number = 0) {
 	return SHORT.format(number < 10 ? Math.round(number * 10) / 10 : Math.round(number));
 }
 
-/** As in "1 key" and "2 keys". */
+/**
+ * As in "1 key" and "2 keys".
+ * @param {number} number
+ * @param {string} noun
+ */
 export function count(number, noun) {
 	return `${integer(number)} ${noun}${number === 1 ? '' : 's'}`;
 }
@@ -37,6 +41,7 @@ export function latency(micros = 0) {
 
 /** As in "5 min 20 s". */
 export function duration(seconds = 0) {
+	/** @type {[string, number][]} */
 	const units = [['d', 86_400], ['h', 3600], ['min', 60], ['s', 1]];
 	const first = units.findIndex(([, length]) => seconds >= length);
 	if (first < 0) {
@@ -48,12 +53,18 @@ export function duration(seconds = 0) {
 	return `${Math.floor(seconds / largeLength)} ${large}${rest > 0 ? ` ${rest} ${small}` : ''}`;
 }
 
-/** The local time, with the date unless it is today. */
+/**
+ * The local time, with the date unless it is today.
+ * @param {number} millis
+ */
 export function time(millis) {
 	return (new Date(millis).toDateString() === new Date().toDateString() ? TIME : DATE).format(millis);
 }
 
-/** When a revision was applied. */
+/**
+ * When a revision was applied.
+ * @param {{ from_millis?: number, to_millis?: number }} period
+ */
 export function period({ from_millis: from, to_millis: to } = {}) {
 	if (!to) {
 		return 'time unknown';

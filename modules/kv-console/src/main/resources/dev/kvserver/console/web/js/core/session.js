@@ -1,3 +1,4 @@
+/** @import { ApiError } from './api.js' */
 import { call, useToken } from './api.js';
 
 const INTERVAL_MILLIS = 1000;
@@ -12,10 +13,16 @@ class Session extends EventTarget {
 	/** Only for what the page offers. The server enforces it. */
 	readOnly = document.documentElement.dataset.readOnly === 'true';
 
-	/** The latest OverviewResponse. It stays while the connection is lost. */
+	/**
+	 * The latest OverviewResponse. It stays while the connection is lost.
+	 * @type {Overview | undefined}
+	 */
 	overview;
 
-	/** Why the last request for an overview has failed. */
+	/**
+	 * Why the last request for an overview has failed.
+	 * @type {ApiError | undefined}
+	 */
 	error;
 
 	/** Counts the overviews. */
@@ -24,21 +31,33 @@ class Session extends EventTarget {
 	/** Counts the changes that were made on this page. */
 	actions = 0;
 
-	/** The activity of the last five minutes, for charts. */
+	/**
+	 * The activity of the last five minutes, for charts.
+	 * @type {object[]}
+	 */
 	samples = [];
 
 	/** Values that were edited but not saved, by key. */
 	drafts = new Map();
 
+	/** @type {number | undefined} */
 	#timer;
 	#round = 0;
 
+	/** The overview, for code that only runs after a login. A logout can interrupt such code. */
+	get current() {
+		if (!this.overview) {
+			throw new Error('You have logged out.');
+		}
+		return this.overview;
+	}
+
 	get viewer() {
-		return this.overview.viewer;
+		return this.current.viewer;
 	}
 
 	get revision() {
-		return this.overview.revision;
+		return this.current.revision;
 	}
 
 	/** Whether the page may offer what needs the role root and changes something. */
@@ -52,6 +71,10 @@ class Session extends EventTarget {
 		this.#poll();
 	}
 
+	/**
+	 * @param {string} name
+	 * @param {string} password
+	 */
 	async logIn(name, password) {
 		useToken(undefined);
 		useToken((await call('auth/authenticate', { name, password })).token);
@@ -89,7 +112,7 @@ class Session extends EventTarget {
 		if (round !== this.#round) {
 			return;
 		}
-		this.error = outcome instanceof Error ? outcome : undefined;
+		this.error = outcome instanceof Error ? /** @type {ApiError} */ (outcome) : undefined;
 		if (!this.error) {
 			this.#sample(this.overview, outcome);
 			this.overview = outcome;
@@ -101,12 +124,17 @@ class Session extends EventTarget {
 		this.dispatchEvent(new Event('change'));
 	}
 
+	/**
+	 * @param {Overview | undefined} before
+	 * @param {Overview} now
+	 */
 	#sample(before, now) {
-		const seconds = (now.now_millis - before?.now_millis) / 1000;
+		const seconds = (now.now_millis - (before ?? now).now_millis) / 1000;
 		if (!now.activity || !before?.activity || before.member_id !== now.member_id || !(seconds > 0)) {
 			return;
 		}
-		const rate = (field) => Math.max(0, (now.activity[field] ?? 0) - (before.activity[field] ?? 0)) / seconds;
+		/** @type {(field: Counter) => number} */
+		const rate = (field) => Math.max(0, (now.activity?.[field] ?? 0) - (before.activity?.[field] ?? 0)) / seconds;
 		this.samples = [...this.samples.slice(1 - SAMPLES_MAX), {
 			seconds: now.now_millis / 1000,
 			reads: rate('range_count'),

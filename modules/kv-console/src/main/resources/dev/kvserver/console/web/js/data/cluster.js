@@ -11,7 +11,10 @@ export const ALARMS = {
 		+ 'member or restore a backup, and then disarm the alarm.',
 };
 
-/** Returns a tone and a label for the whole cluster. */
+/**
+ * Returns a tone and a label for the whole cluster.
+ * @param {Overview} overview
+ */
 export function clusterState({ leader_id: leader, alarms, warnings, members = [] }) {
 	if (!leader || alarms) {
 		return { tone: 'bad', label: leader ? 'Alarm' : 'No leader' };
@@ -20,18 +23,30 @@ export function clusterState({ leader_id: leader, alarms, warnings, members = []
 	return degraded ? { tone: 'warn', label: 'Degraded' } : { tone: 'good', label: 'Healthy' };
 }
 
-/** The members in the order of their names. */
+/**
+ * The members in the order of their names.
+ * @param {Overview} overview
+ */
 export function membersByName({ members = [] }) {
+	/** @type {(state: MemberState) => string} */
 	const name = ({ member }) => member.name ?? '';
 	return members.toSorted((a, b) => name(a).localeCompare(name(b), 'en', { numeric: true }));
 }
 
-/** Whom an alarm is about. That of the autopilot has no member. */
+/**
+ * Whom an alarm is about. That of the autopilot has no member.
+ * @param {Overview} overview
+ * @param {string} [id]
+ */
 export function alarmOwner(overview, id) {
 	return id ? memberName(overview, id) : 'the cluster';
 }
 
-/** The name of a member, or its id if it has none. */
+/**
+ * The name of a member, or its id if it has none.
+ * @param {Overview} overview
+ * @param {string} id
+ */
 export function memberName({ members = [] }, id) {
 	return printableName(members.find(({ member }) => member.ID === id)?.member.name) || hex(id);
 }

@@ -2,9 +2,16 @@
  * The properties that an application imports with "spring.config.import=kv:". This follows the starter's
  * KvConfigDataLocationResolver and ConfigDocuments.
  */
-import { FAILSAFE_SCHEMA, loadAll, types } from 'js-yaml';
+import { FAILSAFE_SCHEMA, YAMLException, loadAll, types } from 'js-yaml';
 import { printable, toText } from '../core/bytes.js';
 import { readPrefix } from './keys.js';
+
+/**
+ * @import { StoredKey } from './keys.js'
+ * @typedef {[name: string, value: string]} Pair
+ * @typedef {(text: string) => Pair[][]} Parser
+ * @typedef {{ name: string, value: string, key: Bytes }} Property
+ */
 
 /** As in the starter. Aliases of YAML can expand to any size. */
 const NODES_MAX = 50_000;
@@ -17,7 +24,8 @@ const SCHEMA = FAILSAFE_SCHEMA.extend({
 
 /** A line of a properties file, with its name and its value. */
 const PROPERTY = /^\s*((?:\\.|[^\s\\=:])+)\s*[=:]?\s*(.*)$/s;
-const ESCAPES = { n: '\n', r: '\r', t: '\t' };
+/** @type {Record<string, string | undefined>} */
+const ESCAPES = { f: '\f', n: '\n', r: '\r', t: '\t' };
 
 const ON_PROFILE = /^spring\.config\.activate\.on-profile(\[\d+\])?$/;
 
@@ -27,6 +35,8 @@ const RESERVED = /^(spring|server|management|kv|logging(?!\.level\.)|debug|trace
 /**
  * Returns the sources in ascending precedence, each with a prefix and its properties, and all properties by name. The
  * "candidates" of a property begin with the one that wins.
+ * @param {{ prefix: Bytes, application: string, profiles: string[], format: string }} location
+ * @param {AbortSignal} [signal]
  */
 export async function readConfiguration({ prefix, application, profiles, format }, signal) {
 	const names = [...new Set(['application', application].filter(Boolean))];
@@ -46,28 +56,43 @@ export async function readConfiguration({ prefix, application, profiles, format 
 	return { sources, properties };
 }
 
-/** Spring Boot binds "poolSize" and "pool-size" to the same field. */
+/**
+ * Spring Boot binds "poolSize" and "pool-size" to the same field.
+ * @param {string} name
+ */
 function uniform(name) {
 	return name.toLowerCase().replace(/[-_]/g, '');
 }
 
+/**
+ * @param {Bytes} prefix
+ * @param {StoredKey[]} kvs
+ * @param {string} format
+ * @param {string[]} profiles
+ */
 function readSource(prefix, kvs, format, profiles) {
 	if (format === 'key-value') {
 		return { prefix, properties: fromKeys(prefix, kvs), errors: [] };
 	}
+	/** @type {{ prefix: Bytes, properties: Property[], errors: string[] }} */
 	const source = { prefix, properties: [], errors: [] };
 	for (const [name, parse] of Object.entries(parsersOf(format))) {
 		const kv = kvs.find(({ key }) => key === prefix + name);
 		try {
 			source.properties.push(...(kv ? fromDocuments(kv, parse, profiles) : []));
 		} catch (error) {
-			source.errors.push(`${printable(kv.key)} cannot be read: ${error.reason ?? error.message}`);
+			const reason = error instanceof YAMLException ? error.reason : /** @type {Error} */ (error).message;
+			source.errors.push(`${printable(prefix + name)} cannot be read: ${reason}`);
 		}
 	}
 	return source;
 }
 
-/** By what follows the prefix in the key. A parser returns the documents, each as a list of names and values. */
+/**
+ * By what follows the prefix in the key. A parser returns the documents, each as a list of names and values.
+ * @param {string} format
+ * @returns {Record<string, Parser>}
+ */
 function parsersOf(format) {
 	if (format === 'files') {
 		return { yaml: parseYaml, yml: parseYaml, properties: parseProperties };
@@ -75,13 +100,23 @@ function parsersOf(format) {
 	return { data: format === 'yaml' ? parseYaml : parseProperties };
 }
 
+/**
+ * @param {Bytes} prefix
+ * @param {StoredKey[]} kvs
+ */
 function fromKeys(prefix, kvs) {
+	/** @type {(key: Bytes) => string} */
 	const nameOf = (key) => textOf(key.slice(prefix.length)).replaceAll('/', '.');
 	return kvs
 		.map(({ key, value }) => ({ name: nameOf(key), value: textOf(value), key }))
 		.filter(({ name }) => name && !name.endsWith('.'));
 }
 
+/**
+ * @param {StoredKey} kv
+ * @param {Parser} parse
+ * @param {string[]} profiles
+ */
 function fromDocuments(kv, parse, profiles) {
 	return parse(textOf(kv.value))
 		.filter((document) => isActive(document, profiles))
@@ -90,59 +125,93 @@ function fromDocuments(kv, parse, profiles) {
 		.map(([name, value]) => ({ name, value, key: kv.key }));
 }
 
+/** @param {Bytes} bytes */
 function textOf(bytes) {
 	return toText(bytes) ?? bytes;
 }
 
+/** @param {string} text */
 function parseYaml(text) {
 	let nodes = 0;
+	/** @type {(name: string, node: unknown) => Pair[]} */
 	const flatten = (name, node) => {
 		if (++nodes > NODES_MAX) {
 			throw new Error('it is too large');
 		}
 		const scalar = typeof node !== 'object';
-		if (scalar || Object.keys(node ?? {}).length === 0) {
+		if (scalar || !node || Object.keys(node).length === 0) {
 			const value = scalar ? String(node) : '';
 			return name ? [[name, value]] : [];
 		}
 		if (Array.isArray(node)) {
 			return node.flatMap((element, i) => flatten(`${name}[${i}]`, element));
 		}
-		return Object.entries(node).flatMap(([field, value]) => flatten(name ? `${name}.${field}` : field, value));
+		return Object.entries(node)
+			.flatMap(([field, value]) => flatten(name + (name && !field.startsWith('[') ? '.' : '') + field, value));
 	};
-	return loadAll(text, { schema: SCHEMA }).map((document) => flatten('', document));
+	return loadAll(text, null, { schema: SCHEMA }).map((document) => flatten('', document));
 }
 
+/**
+ * @param {string} text
+ * @returns {Pair[][]}
+ */
 function parseProperties(text) {
 	return text.replace(/\r\n?/g, '\n').split(/^[#!]---$/m).map((document) => logicalLines(document)
-		.map((line) => PROPERTY.exec(line)?.slice(1).map(unescaped))
-		.filter(Boolean));
+		.map((line) => PROPERTY.exec(line))
+		.filter((match) => match !== null)
+		.flatMap(([, name, value]) => expandList(unescaped(name), value)));
 }
 
-/** Removes comments, and joins the lines that end with a backslash. */
+/**
+ * Spring Boot reads "a[]=x,y" as a list.
+ * @param {string} name
+ * @param {string} value still with its escapes
+ * @returns {Pair[]}
+ */
+function expandList(name, value) {
+	if (!name.endsWith('[]')) {
+		return [[name, unescaped(value)]];
+	}
+	return [...`,${value}`.matchAll(/,\s*((?:\\.|[^\\,])*)/gs)]
+		.map(([, element], i) => [`${name.slice(0, -2)}[${i}]`, unescaped(element)]);
+}
+
+/**
+ * Removes comments, and joins the lines that end with a backslash.
+ * @param {string} document
+ */
 function logicalLines(document) {
-	return document
-		.replace(/(^|\n)[ \t]*[#!][^\n]*/g, '$1')
-		.replace(/\\(\n[ \t]*|[^])/g, (escape, next) => (next.startsWith('\n') ? '' : escape))
-		.split('\n');
+	// In one pass, since a comment cannot be continued, and a continuation is no comment.
+	return `\n${document}`.replace(/\n[ \t]*[#!][^\n]*|\\\n[ \t]*|(\\[^])/g, '$1').split('\n');
 }
 
+/** @param {string} text */
 function unescaped(text) {
 	return text.replace(/\\(?:u([0-9a-f]{4})|(.))/gis, (_, code, character) => (code
 		? String.fromCharCode(parseInt(code, 16))
 		: ESCAPES[character] ?? character));
 }
 
+/**
+ * @param {Pair[]} document
+ * @param {string[]} profiles
+ */
 function isActive(document, profiles) {
 	const expressions = document.filter(([name]) => ON_PROFILE.test(name)).flatMap(([, value]) => value.split(','));
 	return expressions.length === 0 || expressions.some((each) => matches(each, profiles));
 }
 
-/** Evaluates a profile expression of Spring, such as "prod & !(eu | us)". */
+/**
+ * Evaluates a profile expression of Spring, such as "prod & !(eu | us)".
+ * @param {string} expression
+ * @param {string[]} profiles
+ */
 function matches(expression, profiles) {
 	const tokens = expression.match(/[()&|!]|[^()&|!\s]+/g) ?? [];
+	/** @type {() => boolean} */
 	const operand = () => {
-		const token = tokens.shift();
+		const token = tokens.shift() ?? '';
 		if (token === '!') {
 			return !operand();
 		}

@@ -3,6 +3,11 @@ import { session } from '../core/session.js';
 import { ofPrefix, readableParts, toRequest } from './ranges.js';
 import { excerpt } from './values.js';
 
+/**
+ * @typedef {{ key: Bytes, value?: Bytes, deleted: boolean, created: boolean }} KeyChange
+ * @typedef {{ revision: number, millis?: number, count: number, changes: KeyChange[] }} Transaction
+ */
+
 const TRANSACTIONS_MAX = 100;
 const CHANGES_MAX = 10;
 
@@ -15,16 +20,22 @@ export class Feed {
 	changeCount = 0;
 	skippedRevisions = 0;
 
-	/** Why the watch has ended. */
+	/**
+	 * Why the watch has ended.
+	 * @type {unknown}
+	 */
 	error;
 
 	#prefix;
 	#nextRevision = session.revision + 1;
+	/** @type {Map<number, Transaction>} */
 	#transactions = new Map();
 	/** The revision of the store when the watch has started. Changes up to it have an unknown time. */
-	#replayedRevision;
+	#replayedRevision = Infinity;
+	/** @type {AbortController | undefined} */
 	#watch;
 
+	/** @param {Bytes} prefix */
 	constructor(prefix) {
 		this.#prefix = prefix;
 	}
@@ -69,7 +80,10 @@ export class Feed {
 		this.#watch = undefined;
 	}
 
-	/** Returns whether to continue with this watch. */
+	/**
+	 * Returns whether to continue with this watch.
+	 * @param {WatchResponse} response
+	 */
 	#receive({ header, events, created, canceled, cancel_reason: reason, compact_revision: compacted }) {
 		if (compacted) {
 			this.#skipTo(compacted);
@@ -96,11 +110,13 @@ export class Feed {
 		return true;
 	}
 
+	/** @param {number} revision */
 	#skipTo(revision) {
 		this.skippedRevisions += revision - this.#nextRevision;
 		this.#nextRevision = revision;
 	}
 
+	/** @param {WatchEvent} event */
 	#add({ type, kv: { key, value, version, mod_revision: revision } }) {
 		const transaction = this.#transaction(revision);
 		if (transaction.count++ < CHANGES_MAX) {
@@ -110,19 +126,23 @@ export class Feed {
 		this.changeCount++;
 	}
 
+	/** @param {number} revision */
 	#transaction(revision) {
-		if (!this.#transactions.has(revision)) {
+		let transaction = this.#transactions.get(revision);
+		if (!transaction) {
 			const millis = revision > this.#replayedRevision ? Date.now() : undefined;
-			this.#transactions.set(revision, { revision, millis, count: 0, changes: [] });
+			transaction = { revision, millis, count: 0, changes: [] };
+			this.#transactions.set(revision, transaction);
 			if (this.#transactions.size > TRANSACTIONS_MAX) {
-				this.#transactions.delete(this.#transactions.keys().next().value);
+				this.#transactions.delete(Math.min(...this.#transactions.keys()));
 			}
 		}
-		return this.#transactions.get(revision);
+		return transaction;
 	}
 }
 
+/** @param {Transaction} transaction */
 function shorten(transaction) {
-	const withExcerpt = ({ value, ...change }) => ({ ...change, excerpt: excerpt(change.key, value) });
-	return { ...transaction, changes: transaction.changes.map(withExcerpt) };
+	const changes = transaction.changes.map(({ value, ...rest }) => ({ ...rest, excerpt: excerpt(rest.key, value) }));
+	return { ...transaction, changes };
 }

@@ -4,6 +4,11 @@ import { size } from '../core/format.js';
 import { session } from '../core/session.js';
 import { ofPrefix, readableParts, toRequest } from './ranges.js';
 
+/**
+ * @typedef {KeyValue & { value: Bytes }} StoredKey
+ * @typedef {{ key: Bytes, before?: StoredKey, after?: Bytes, lease?: string, undo?: UndoStep }} Change
+ */
+
 /** What the page holds in memory at once. */
 const BYTES_MAX = 64 << 20;
 
@@ -12,14 +17,25 @@ const BATCH_BYTES = 1 << 20;
 /** The fields of an operation besides its key and value, generously. */
 const OPERATION_BYTES = 64;
 
-/** Returns the KeyValue of a key, or undefined. */
+/**
+ * Returns the KeyValue of a key, or undefined.
+ * @param {Bytes} key
+ * @param {number} [revision]
+ * @param {AbortSignal} [signal]
+ */
 export async function readKey(key, revision, signal) {
 	const { kvs } = await call('kv/range', { key, revision, serializable: true }, signal);
 	return kvs && complete(kvs[0]);
 }
 
-/** Reads many keys, given as { key, value_bytes }. Returns a Map of those that exist. */
+/**
+ * Reads many keys. Returns a Map of those that exist.
+ * @param {KeyState[]} keys
+ * @param {number} [revision]
+ * @param {AbortSignal} [signal]
+ */
 export async function readKeys(keys, revision, signal) {
+	/** @type {Map<Bytes, StoredKey>} */
 	const found = new Map();
 	for (const batch of batches(keys, ({ key, value_bytes: bytes = 0 }) => key.length + bytes)) {
 		const success = batch.map(({ key }) => ({ request_range: { key, revision, serializable: true } }));
@@ -29,18 +45,25 @@ export async function readKeys(keys, revision, signal) {
 	return found;
 }
 
-/** Returns the KeyValues with a prefix that the user may read, all at one revision. */
+/**
+ * Returns the KeyValues with a prefix that the user may read, all at one revision.
+ * @param {Bytes} prefix
+ * @param {number} [revision]
+ * @param {AbortSignal} [signal]
+ */
 export async function readPrefix(prefix, revision, signal) {
 	const listed = await call('inspect/children', { prefix, revision, limit: 1 }, signal);
-	requireFit(listed.data_bytes);
-	const limit = Math.min(1000, Math.ceil((BATCH_BYTES * listed.key_count) / listed.data_bytes));
+	const { key_count: count = 0, data_bytes: bytes = 0 } = listed;
+	requireFit(bytes);
+	const limit = Math.min(1000, Math.ceil((BATCH_BYTES * count) / bytes));
+	/** @type {StoredKey[]} */
 	const found = [];
-	for (const part of listed.key_count ? readableParts(ofPrefix(prefix)) : []) {
+	for (const part of count > 0 ? readableParts(ofPrefix(prefix)) : []) {
 		const request = { ...toRequest(part), revision: listed.revision, limit, serializable: true };
 		for (let more = true; more; request.key = `${found.at(-1)?.key}\0`) {
 			const page = await call('kv/range', request, signal);
 			found.push(...(page.kvs ?? []).map(complete));
-			more = page.more;
+			more = Boolean(page.more);
 		}
 	}
 	return found;
@@ -59,6 +82,7 @@ export function requireFit(bytes = 0) {
  * KeyValue "before" that the user has seen, and the value "after". Either is undefined if there is no such key. A key
  * keeps its lease, unless the change has a "lease". The "undo" of a change can have further operations.
  * Returns the new revision, or undefined if nothing was written.
+ * @param {Change[]} changes
  */
 export async function write(changes) {
 	const compare = changes.map(({ key, before }) => ({ key, target: 'MOD', mod_revision: before?.mod_revision ?? 0 }));
@@ -67,36 +91,52 @@ export async function write(changes) {
 	return succeeded ? header.revision : undefined;
 }
 
+/**
+ * @param {Change} change
+ * @returns {RequestOp[]}
+ */
 function operations({ key, before, after, lease = before?.lease, undo }) {
 	const own = after === undefined ? { request_delete_range: { key } } : { request_put: { key, value: after, lease } };
 	return [own, ...(undo?.companions ?? [])];
 }
 
-/** Splits changes into as few transactions as the limits of the server allow. */
+/**
+ * Splits changes into as few transactions as the limits of the server allow.
+ * @param {Change[]} changes
+ */
 export function transactions(changes) {
+	/** @type {(change: Change) => number} */
 	const bytesOf = ({ key, after = '', undo }) => 2 * key.length + after.length
 		+ (undo?.companions ? JSON.stringify(undo.companions).length : 0);
-	return batches(changes, bytesOf, session.overview.max_request_bytes, (change) => operations(change).length);
+	return batches(changes, bytesOf, session.current.max_request_bytes, (change) => operations(change).length);
 }
 
+/**
+ * @template T
+ * @param {T[]} items
+ * @param {(item: T) => number} bytesOf
+ * @param {(item: T) => number} countOf
+ */
 function batches(items, bytesOf, bytesMax = BATCH_BYTES, countOf = () => 1) {
+	/** @type {T[][]} */
 	const all = [];
 	let bytes = Infinity;
 	let count = 0;
 	for (const item of items) {
 		const added = bytesOf(item) + OPERATION_BYTES;
-		if (bytes + added > bytesMax || count + countOf(item) > session.overview.max_txn_ops) {
+		if (bytes + added > bytesMax || count + countOf(item) > session.current.max_txn_ops) {
 			all.push([]);
 			bytes = 0;
 			count = 0;
 		}
-		all.at(-1).push(item);
+		all[all.length - 1].push(item);
 		bytes += added;
 		count += countOf(item);
 	}
 	return all;
 }
 
+/** @param {KeyValue} kv */
 function complete(kv) {
 	return { value: '', ...kv };
 }

@@ -13,6 +13,11 @@
 
 import { LENGTH_DELIMITED, VARINT, readFields, readPacked } from './protobuf.js';
 
+/**
+ * @import { WireField } from './protobuf.js'
+ * @typedef {Map<string, Record<number, [name: string, type: string, shape?: string]>>} Schema
+ */
+
 const MAGIC = 'k8s\0';
 const DEPTH_MAX = 64;
 const GUESS_DEPTH_MAX = 16;
@@ -20,24 +25,27 @@ const YEAR_1_SECONDS = -62135596800n;
 const YEAR_10000_SECONDS = 253402300800n;
 const UTF_8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
-const VARINT_TYPES = new Map([
-	['bool', (value) => value !== 0n],
-	['int32', (value) => Number(BigInt.asIntN(32, value))],
-	['int64', safeInteger],
-]);
+/** @type {Record<string, ((value: bigint) => unknown) | undefined>} */
+const VARINT_TYPES = {
+	bool: (value) => value !== 0n,
+	int32: (value) => Number(BigInt.asIntN(32, value)),
+	int64: safeInteger,
+};
 
-const BYTES_TYPES = new Map([
-	['string', text],
-	['bytes', (bytes) => btoa(bytes)],
-	['Time', (bytes) => time(readFields(bytes), false)],
-	['MicroTime', (bytes) => time(readFields(bytes), true)],
-	['Quantity', (bytes) => text(bytesAt(readFields(bytes), 1))],
-	['IntOrString', (bytes) => intOrString(readFields(bytes))],
-	['FieldsV1', embeddedJson],
-	['RawExtension', embeddedJson],
-	['Strings', (bytes) => readFields(bytes).map((field) => text(valueOf(field, LENGTH_DELIMITED)))],
-]);
+/** @type {Record<string, ((bytes: Bytes) => unknown) | undefined>} */
+const BYTES_TYPES = {
+	string: text,
+	bytes: (bytes) => btoa(bytes),
+	Time: (bytes) => time(readFields(bytes), false),
+	MicroTime: (bytes) => time(readFields(bytes), true),
+	Quantity: (bytes) => text(bytesAt(readFields(bytes), 1)),
+	IntOrString: (bytes) => intOrString(readFields(bytes)),
+	FieldsV1: embeddedJson,
+	RawExtension: embeddedJson,
+	Strings: (bytes) => readFields(bytes).map((field) => text(valueOf(field, LENGTH_DELIMITED))),
+};
 
+/** @type {Promise<Schema> | null} */
 let loadingSchema = null;
 
 /**
@@ -80,6 +88,13 @@ async function fetchSchema() {
 	return new Map(Object.entries(await response.json()));
 }
 
+/**
+ * @param {Schema} schema
+ * @param {string} message
+ * @param {Bytes} bytes
+ * @param {number} depth
+ * @returns {object}
+ */
 function decodeMessage(schema, message, bytes, depth) {
 	if (depth > DEPTH_MAX) {
 		throw new Error('The value is nested too deeply.');
@@ -94,7 +109,7 @@ function decodeMessage(schema, message, bytes, depth) {
 		const [name, type, shape] = declarations[number];
 		const value = decodeFields(schema, type, shape, fields, depth);
 		if (name === '') {
-			inline(entries, number, value);
+			inline(entries, number, /** @type {object} */ (value));
 		} else if (shape === 'nonzero' ? Boolean(value) : value !== null) {
 			entries.set(name, value);
 		}
@@ -102,17 +117,16 @@ function decodeMessage(schema, message, bytes, depth) {
 	return Object.fromEntries(entries);
 }
 
+/** @param {WireField[]} fields */
 function groupByNumber(fields) {
-	const groups = new Map();
-	for (const field of fields) {
-		if (!groups.has(field.number)) {
-			groups.set(field.number, []);
-		}
-		groups.get(field.number).push(field);
-	}
-	return groups;
+	return Map.groupBy(fields, ({ number }) => number);
 }
 
+/**
+ * @param {Map<string, unknown>} entries
+ * @param {number} number
+ * @param {object} inner
+ */
 function inline(entries, number, inner) {
 	for (const [name, value] of Object.entries(inner)) {
 		// The number of an unknown field could also be one of the outer message.
@@ -120,39 +134,63 @@ function inline(entries, number, inner) {
 	}
 }
 
+/**
+ * @param {Schema} schema
+ * @param {string} type
+ * @param {string | undefined} shape
+ * @param {WireField[]} fields
+ * @param {number} depth
+ * @returns {unknown}
+ */
 function decodeFields(schema, type, shape, fields, depth) {
+	/** @type {(field: WireField) => unknown} */
 	const decode = (field) => decodeField(schema, type, field, depth);
 	switch (shape) {
 		case 'list':
-			return (VARINT_TYPES.has(type) ? fields.flatMap(unpack) : fields).map(decode);
+			return (VARINT_TYPES[type] ? fields.flatMap(unpack) : fields).map(decode);
 		case 'map':
 			return Object.fromEntries(fields.map((field) => mapEntry(field, decode)));
 		default:
-			return decode(fields.at(-1));
+			return decode(fields[fields.length - 1]);
 	}
 }
 
+/**
+ * @param {Schema} schema
+ * @param {string} type
+ * @param {WireField} field
+ * @param {number} depth
+ */
 function decodeField(schema, type, field, depth) {
-	if (VARINT_TYPES.has(type)) {
-		return VARINT_TYPES.get(type)(valueOf(field, VARINT));
+	if (VARINT_TYPES[type]) {
+		return VARINT_TYPES[type](valueOf(field, VARINT));
 	}
 	const bytes = valueOf(field, LENGTH_DELIMITED);
-	return BYTES_TYPES.has(type) ? BYTES_TYPES.get(type)(bytes) : decodeMessage(schema, type, bytes, depth + 1);
+	return BYTES_TYPES[type] ? BYTES_TYPES[type](bytes) : decodeMessage(schema, type, bytes, depth + 1);
 }
 
+/** @param {WireField} field */
 function unpack(field) {
 	if (field.wireType !== LENGTH_DELIMITED) {
 		return [field];
 	}
-	return readPacked(field.value).map((value) => ({ number: field.number, wireType: VARINT, value }));
+	return readPacked(valueOf(field, LENGTH_DELIMITED)).map((value) => ({ ...field, wireType: VARINT, value }));
 }
 
+/**
+ * @param {WireField} field
+ * @param {(field: WireField) => unknown} decode
+ */
 function mapEntry(field, decode) {
 	const entry = readFields(valueOf(field, LENGTH_DELIMITED));
 	// No map of Kubernetes has integers as values.
 	return [text(bytesAt(entry, 1)), decode({ ...field, value: bytesAt(entry, 2) })];
 }
 
+/**
+ * @param {WireField[]} fields
+ * @param {boolean} withMicros
+ */
 function time(fields, withMicros) {
 	if (fields.length === 0) {
 		return null;
@@ -166,12 +204,16 @@ function time(fields, withMicros) {
 	return new Date(Number(seconds) * 1000).toISOString().replace('.000', fraction);
 }
 
+/** @param {WireField[]} fields */
 function intOrString(fields) {
 	const isString = integerAt(fields, 1) === 1n;
 	return isString ? text(bytesAt(fields, 3)) : safeInteger(integerAt(fields, 2));
 }
 
-// Content that is not JSON is shown as text or Base64, and so is JSON that would not survive JSON.stringify.
+/**
+ * Content that is not JSON is shown as text or Base64, and so is JSON that would not survive JSON.stringify.
+ * @param {Bytes} bytes
+ */
 function embeddedJson(bytes) {
 	const content = bytesAt(readFields(bytes), 1);
 	if (content === '') {
@@ -181,6 +223,11 @@ function embeddedJson(bytes) {
 	return parsed !== undefined && isSafeJson(parsed, 0) ? parsed : textOrBase64(content);
 }
 
+/**
+ * @param {unknown} value
+ * @param {number} depth
+ * @returns {boolean}
+ */
 function isSafeJson(value, depth) {
 	if (typeof value === 'number') {
 		return Math.abs(value) <= Number.MAX_SAFE_INTEGER;
@@ -191,13 +238,22 @@ function isSafeJson(value, depth) {
 	return depth < DEPTH_MAX && Object.values(value).every((inner) => isSafeJson(inner, depth + 1));
 }
 
+/**
+ * @param {WireField[]} fields
+ * @param {number} depth
+ */
 function guessFields(fields, depth) {
 	const values = fields.map((field) => guessField(field, depth));
 	return values.length === 1 ? values[0] : values;
 }
 
+/**
+ * @param {WireField} field
+ * @param {number} depth
+ * @returns {unknown}
+ */
 function guessField({ wireType, value }, depth) {
-	if (wireType === VARINT) {
+	if (typeof value === 'bigint') {
 		return safeInteger(value);
 	}
 	if (wireType !== LENGTH_DELIMITED) {
@@ -213,6 +269,10 @@ function guessField({ wireType, value }, depth) {
 	return Object.fromEntries(groups.map(([number, group]) => [number, guessFields(group, depth + 1)]));
 }
 
+/**
+ * @template T
+ * @param {() => T} parse
+ */
 function attempt(parse) {
 	try {
 		return parse();
@@ -221,37 +281,54 @@ function attempt(parse) {
 	}
 }
 
+/** @param {Bytes} bytes */
 function textOrBase64(bytes) {
 	const decoded = text(bytes);
 	return isReadable(decoded) ? decoded : btoa(bytes);
 }
 
+/** @param {string} decoded */
 function isReadable(decoded) {
 	return !/[\0-\x08\x0b\x0c\x0e-\x1f\x7f\ufffd]/.test(decoded);
 }
 
+/** @param {Bytes} bytes */
 function text(bytes) {
 	const isAscii = !/[\x80-\xff]/.test(bytes);
 	return isAscii ? bytes : UTF_8.decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
 }
 
+/** @param {bigint} value */
 function safeInteger(value) {
 	return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
 }
 
+/**
+ * @param {WireField[]} fields
+ * @param {number} number
+ */
 function bytesAt(fields, number) {
 	const field = fields.findLast((candidate) => candidate.number === number);
 	return field ? valueOf(field, LENGTH_DELIMITED) : '';
 }
 
+/**
+ * @param {WireField[]} fields
+ * @param {number} number
+ */
 function integerAt(fields, number) {
 	const field = fields.findLast((candidate) => candidate.number === number);
 	return field ? valueOf(field, VARINT) : 0n;
 }
 
+/**
+ * @template {typeof VARINT | typeof LENGTH_DELIMITED} T
+ * @param {WireField} field
+ * @param {T} wireType
+ */
 function valueOf(field, wireType) {
 	if (field.wireType !== wireType) {
 		throw new Error(`The value has a field ${field.number} of an unexpected type.`);
 	}
-	return field.value;
+	return /** @type {T extends typeof VARINT ? bigint : Bytes} */ (field.value);
 }

@@ -2,7 +2,8 @@
  * Undo and import work out a plan first, which the user sees before anything is written. A plan is a list of changes
  * for write(). Those with a reason in "skipped" are only shown.
  */
-import { call } from '../core/api.js';
+/** @import { Change, StoredKey } from './keys.js' */
+import { ApiError, call } from '../core/api.js';
 import { session } from '../core/session.js';
 import { readKeys, requireFit, write } from './keys.js';
 import { mayWrite, ofKey } from './ranges.js';
@@ -16,9 +17,13 @@ const ATTEMPTS_MAX = 10;
 /**
  * Plans to undo what has happened to a prefix after the revision "from", up to the revision "to" or until now. With
  * "exact", the prefix is a single key. The server decides what may return, by the rule of all restores.
+ * @param {{ prefix: Bytes, exact?: boolean, from: number, to?: number, onlyMissing?: boolean }} scope
+ * @param {AbortSignal} [signal]
  */
 export async function planUndo({ prefix, exact, from, to, onlyMissing }, signal) {
+	/** @type {DifferenceRequest} */
 	const request = { prefix, exact, from_revision: from, to_revision: to, undo: true, only_missing: onlyMissing };
+	/** @type {KeyDifference[]} */
 	const differences = [];
 	let bytes = 0;
 	do {
@@ -31,6 +36,7 @@ export async function planUndo({ prefix, exact, from, to, onlyMissing }, signal)
 		Object.assign(request, { to_revision: page.revision, start: page.next });
 	} while (request.start);
 
+	/** @type {(state: 'from' | 'current') => KeyState[]} */
 	const existing = (state) => differences
 		.filter((each) => each[state])
 		.map((each) => ({ ...each[state], key: each.key }));
@@ -44,7 +50,11 @@ export async function planUndo({ prefix, exact, from, to, onlyMissing }, signal)
 	});
 }
 
-/** Plans to set keys, given as { key, value, lease }. The leases of a file mean nothing in this store. */
+/**
+ * Plans to set keys. The leases of a file mean nothing in this store.
+ * @param {{ key: Bytes, value: Bytes, lease?: string }[]} entries
+ * @param {AbortSignal} [signal]
+ */
 export async function planImport(entries, signal) {
 	const allowed = entries.filter(({ key }) => mayWrite(ofKey(key)));
 	const sizes = allowed.map(({ key, value }) => ({ key, value_bytes: value.length }));
@@ -57,11 +67,21 @@ export async function planImport(entries, signal) {
 		.filter(({ before, after }) => before?.value !== after);
 }
 
+/**
+ * @param {Bytes} key
+ * @param {StoredKey} [before]
+ * @param {{ value: Bytes }} [wanted]
+ * @param {string} [skipped]
+ */
 function plan(key, before, wanted, skipped) {
 	return { key, before, after: wanted?.value, skipped: mayWrite(ofKey(key)) ? skipped : 'no permission' };
 }
 
-/** Writes one transaction of a plan, without the keys that have expired since the preview. Counts the others. */
+/**
+ * Writes one transaction of a plan, without the keys that have expired since the preview. Counts the others.
+ * @param {Change[]} changes
+ * @param {AbortSignal} signal
+ */
 export async function writePlanned(changes, signal) {
 	for (let left = changes, attempts = 0; left.length > 0; left = await withLeases(left)) {
 		signal.throwIfAborted();
@@ -71,7 +91,8 @@ export async function writePlanned(changes, signal) {
 			}
 			return left.length;
 		} catch (error) {
-			if (error.message !== 'etcdserver: requested lease not found' || ++attempts > ATTEMPTS_MAX) {
+			const leaseGone = error instanceof ApiError && error.message === 'etcdserver: requested lease not found';
+			if (!leaseGone || ++attempts > ATTEMPTS_MAX) {
 				throw error;
 			}
 		}
@@ -79,13 +100,16 @@ export async function writePlanned(changes, signal) {
 	return 0;
 }
 
-/** Grants the leases that are gone before their deadline. Returns the changes that have their lease, or need none. */
+/**
+ * Grants the leases that are gone before their deadline. Returns the changes that have their lease, or need none.
+ * @param {Change[]} changes
+ */
 async function withLeases(changes) {
-	const deadlines = new Map(changes.map(({ undo }) => [undo.lease, undo.deadline_millis ?? 0]));
+	const deadlines = new Map(changes.map(({ undo }) => [undo?.lease, undo?.deadline_millis ?? 0]));
 	const ended = new Set();
 	for (const [ID, deadline] of deadlines) {
 		if (ID && !(await call('lease/timetolive', { ID })).grantedTTL) {
-			const TTL = Math.ceil((deadline - session.overview.now_millis) / 1000);
+			const TTL = Math.ceil((deadline - session.current.now_millis) / 1000);
 			if (TTL > 0) {
 				await call('lease/grant', { ID, TTL });
 			} else {
@@ -93,5 +117,5 @@ async function withLeases(changes) {
 			}
 		}
 	}
-	return changes.filter(({ undo }) => !ended.has(undo.lease));
+	return changes.filter(({ undo }) => !ended.has(undo?.lease));
 }

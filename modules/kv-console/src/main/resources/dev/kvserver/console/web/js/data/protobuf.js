@@ -52,6 +52,7 @@ class WireReader {
 	#bytes;
 	#position = 0;
 
+	/** @param {Bytes} bytes */
 	constructor(bytes) {
 		this.#bytes = bytes;
 	}
@@ -82,6 +83,7 @@ class WireReader {
 		throw new Error('The value has an integer of more than 64 bits.');
 	}
 
+	/** @param {number} wireType */
 	#value(wireType) {
 		switch (wireType) {
 			case VARINT:
@@ -97,6 +99,7 @@ class WireReader {
 		}
 	}
 
+	/** @param {number} length */
 	#take(length) {
 		if (length < 0 || length > this.#bytes.length - this.#position) {
 			throw new Error('The value ends in the middle of a field.');

@@ -5,16 +5,27 @@ import { readKeys } from './keys.js';
 /** Values of contenders are names, or numbers of permits. */
 const VALUE_BYTES_MAX = 1024;
 
-/** Returns a page of queues. Each has a "kind", and each of its contenders a "value", a "mode" and "holds". */
+/**
+ * Returns a page of queues. Each has a "kind", and each of its contenders a "value", a "mode" and "holds".
+ * @param {PageRequest} request
+ * @param {number} contendersMax
+ * @param {AbortSignal} [signal]
+ */
 export async function readQueues(request, contendersMax, signal) {
 	const page = await call('inspect/queues', request, signal);
+	/** @type {(queue: Queue) => Queue} */
 	const shorten = (queue) => ({ ...queue, contenders: queue.contenders.slice(0, contendersMax) });
 	const queues = (page.queues ?? []).map(shorten);
-	const small = queues.flatMap(({ contenders }) => contenders).filter((each) => each.value_bytes <= VALUE_BYTES_MAX);
+	const small = queues.flatMap(({ contenders }) => contenders)
+		.filter(({ value_bytes: bytes }) => bytes && bytes <= VALUE_BYTES_MAX);
 	const values = await readKeys(small, undefined, signal);
 	return { ...page, queues: queues.map((queue) => interpret(queue, values)) };
 }
 
+/**
+ * @param {Queue} queue
+ * @param {Map<Bytes, KeyValue>} values
+ */
 function interpret(queue, values) {
 	const contenders = queue.contenders.map((contender) => ({
 		...contender,
@@ -22,7 +33,7 @@ function interpret(queue, values) {
 		mode: /^(read|write)\//.exec(contender.key.slice(queue.prefix.length))?.[1],
 	}));
 	const [{ value, value_bytes: bytes }] = contenders;
-	const described = (kind, holders) => ({
+	const described = (/** @type {string} */ kind, /** @type {number} */ holders) => ({
 		...queue,
 		kind,
 		contenders: contenders.map((each, i) => ({ ...each, holds: i < holders })),

@@ -18,12 +18,21 @@ const INDENTS_MAX = 16;
 /** The formats in which a value can be edited, with their labels. */
 export const FORMATS = { text: 'Text', json: 'JSON', yaml: 'YAML', hex: 'Hex' };
 
-/** Whether a value should not appear on a shared screen unless the user asks for it. */
+/** @typedef {keyof typeof FORMATS} Format */
+
+/**
+ * Whether a value should not appear on a shared screen unless the user asks for it.
+ * @param {Bytes} key
+ */
 export function looksSecret(key, value = '') {
 	return value !== '' && (SECRET_KEY.test(key) || SECRET_VALUES.some((pattern) => pattern.test(value)));
 }
 
-/** Guesses the format of a value: one of FORMATS, or "kubernetes". */
+/**
+ * Guesses the format of a value: one of FORMATS, or "kubernetes".
+ * @param {Bytes} key
+ * @param {Bytes} value
+ */
 export function formatOf(key, value) {
 	if (value.startsWith('k8s\0')) {
 		return 'kubernetes';
@@ -37,7 +46,10 @@ export function formatOf(key, value) {
 	return /\.ya?ml$/.test(key) || /^[\w.-]+:( [^\n]*)?\n/.test(value) ? 'yaml' : 'text';
 }
 
-/** Explains a value that is not readable, or returns undefined. */
+/**
+ * Explains a value that is not readable, or returns undefined.
+ * @param {Bytes} value
+ */
 export function describeBinary(value) {
 	if (value.startsWith('k8s:enc:')) {
 		return 'Encrypted by Kubernetes';
@@ -45,7 +57,11 @@ export function describeBinary(value) {
 	return value.startsWith('\xac\xed\0\x05') ? 'A serialized Java object' : undefined;
 }
 
-/** Returns a value as the text of a format. Throws an error if it is malformed. */
+/**
+ * Returns a value as the text of a format. Throws an error if it is malformed.
+ * @param {Bytes} value
+ * @param {Format | 'kubernetes'} format
+ */
 export async function display(value, format) {
 	if (format === 'kubernetes') {
 		const [{ decodeKubernetes }, { dump }] = await Promise.all([import('./kubernetes.js'), import('js-yaml')]);
@@ -54,13 +70,22 @@ export async function display(value, format) {
 	return format === 'hex' ? toHex(value) : toText(value);
 }
 
-/** Returns the value for the text of one of FORMATS. Throws an error if it is malformed hex. */
+/**
+ * Returns the value for the text of one of FORMATS. Throws an error if it is malformed hex.
+ * @param {string} text
+ * @param {Format} format
+ */
 export function parse(text, format) {
 	return format === 'hex' ? fromHex(text) : fromText(text);
 }
 
-/** Returns what is wrong with JSON or YAML, or undefined. */
+/**
+ * Returns what is wrong with JSON or YAML, or undefined.
+ * @param {string} text
+ * @param {Format} format
+ */
 export async function syntaxError(text, format) {
+	/** @type {(text: string) => unknown} */
 	const check = format === 'yaml' ? (await import('js-yaml')).loadAll : JSON.parse;
 	try {
 		if (format === 'json' || format === 'yaml') {
@@ -68,11 +93,14 @@ export async function syntaxError(text, format) {
 		}
 		return undefined;
 	} catch (error) {
-		return `This is not valid ${FORMATS[format]}: ${error.message.split('\n')[0]}`;
+		return `This is not valid ${FORMATS[format]}: ${/** @type {Error} */ (error).message.split('\n')[0]}`;
 	}
 }
 
-/** Indents JSON. Its tokens are copied, since parsing would round large numbers. Throws an error if it is malformed. */
+/**
+ * Indents JSON. Its tokens are copied, since parsing would round large numbers. Throws an error if it is malformed.
+ * @param {string} text
+ */
 export function indentJson(text) {
 	JSON.parse(text);
 	let depth = 0;
@@ -90,14 +118,18 @@ export function indentJson(text) {
 			case ':':
 				return ': ';
 			default:
-				return token.trim();
+				return token.startsWith('"') ? token : token.replace(/\s/g, '');
 		}
 	});
 }
 
-/** Returns the beginning of a value, for a list. */
+/**
+ * Returns the beginning of a value, for a list.
+ * @param {Bytes} key
+ */
 export function excerpt(key, value = '') {
-	const head = value.slice(0, EXCERPT_BYTES);
+	// With the remaining bytes of the last character.
+	const head = value.slice(0, EXCERPT_BYTES) + /^[\x80-\xbf]{0,3}/.exec(value.slice(EXCERPT_BYTES))?.[0];
 	if (looksSecret(key, value && value.slice(0, 2 * EXCERPT_BYTES))) {
 		return '••••••••';
 	}
@@ -108,6 +140,7 @@ export function excerpt(key, value = '') {
 	return printable(head.replace(/[\t\n\r ]+/g, ' ')) + (value.length > head.length ? '…' : '');
 }
 
+/** @param {string} text */
 function isJson(text) {
 	try {
 		JSON.parse(text);

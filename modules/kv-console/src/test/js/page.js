@@ -1,0 +1,22 @@
+/* What a browser gives the console's modules, and Node.js lacks. */
+import { readFile } from 'node:fs/promises';
+
+globalThis.document = { documentElement: { dataset: {} }, baseURI: undefined };
+
+const fetchAbsolute = fetch;
+globalThis.fetch = async (address, options) => {
+	const url = new URL(address, document.baseURI);
+	return url.protocol === 'file:' ? new Response(await readFile(url)) : fetchAbsolute(url, options);
+};
+
+// Node.js has these from version 21 on.
+Array.prototype.toSorted ??= function (compare) {
+	return [...this].sort(compare);
+};
+Map.groupBy ??= (items, keyOf) => items
+	.reduce((groups, item) => groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]), new Map());
+
+/** Imports a module of the console, such as "data/keys". */
+export function load(name) {
+	return import(`../../main/resources/dev/kvserver/console/web/js/${name}.js`);
+}
