@@ -9,6 +9,7 @@ import dev.kvserver.client.naming.KvRegistration;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
@@ -16,7 +17,7 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
  * {@code OUT_OF_SERVICE}, which can be set by {@code /actuator/serviceregistry}, it is
  * not registered until the status is {@code UP} again.
  */
-final class KvServiceRegistry implements ServiceRegistry<ApplicationInstance> {
+final class KvServiceRegistry implements ServiceRegistry<Registration> {
 
 	private static final String UP = "UP";
 
@@ -27,13 +28,13 @@ final class KvServiceRegistry implements ServiceRegistry<ApplicationInstance> {
 	private final String prefix;
 
 	/** The instances that accept traffic. Guarded by this. */
-	private final Set<ApplicationInstance> ready = new HashSet<>();
+	private final Set<Registration> ready = new HashSet<>();
 
 	/** Those with the status {@code OUT_OF_SERVICE}. Guarded by this. */
-	private final Set<ApplicationInstance> outOfService = new HashSet<>();
+	private final Set<Registration> outOfService = new HashSet<>();
 
 	/** The active registrations. Guarded by this. */
-	private final Map<ApplicationInstance, KvRegistration> registrations = new HashMap<>();
+	private final Map<Registration, KvRegistration> registrations = new HashMap<>();
 
 	KvServiceRegistry(KvServices services, String prefix) {
 		this.services = services;
@@ -41,8 +42,8 @@ final class KvServiceRegistry implements ServiceRegistry<ApplicationInstance> {
 	}
 
 	@Override
-	public synchronized void register(@Nullable ApplicationInstance registration) {
-		if (registration == null || registration.instance() == null) {
+	public synchronized void register(@Nullable Registration registration) {
+		if (registration == null || instance(registration) == null) {
 			throw new IllegalStateException("The web server of this application is not known. It is registered "
 					+ "automatically after the start, unless 'kv.registration.enabled' or "
 					+ "'spring.cloud.service-registry.auto-registration.enabled' is false");
@@ -52,14 +53,22 @@ final class KvServiceRegistry implements ServiceRegistry<ApplicationInstance> {
 	}
 
 	@Override
-	public synchronized void deregister(@Nullable ApplicationInstance registration) {
+	public synchronized void deregister(@Nullable Registration registration) {
 		if (registration != null && this.ready.remove(registration)) {
 			update(registration);
 		}
 	}
 
-	private void update(ApplicationInstance registration) {
-		KvServiceInstance instance = registration.instance();
+	private static @Nullable KvServiceInstance instance(Registration registration) {
+		if (registration instanceof ApplicationInstance application) {
+			return application.instance();
+		}
+		throw new IllegalArgumentException(
+				"Only the Registration bean of this application is accepted. Register others with KvServices");
+	}
+
+	private void update(Registration registration) {
+		KvServiceInstance instance = instance(registration);
 		boolean wanted = this.ready.contains(registration) && !this.outOfService.contains(registration);
 		if (wanted && instance != null && !this.registrations.containsKey(registration)) {
 			this.registrations.put(registration,
@@ -72,7 +81,7 @@ final class KvServiceRegistry implements ServiceRegistry<ApplicationInstance> {
 	}
 
 	/** Returns the active registration, or {@code null} if there is none. */
-	synchronized @Nullable KvRegistration current(ApplicationInstance registration) {
+	synchronized @Nullable KvRegistration current(Registration registration) {
 		return this.registrations.get(registration);
 	}
 
@@ -83,7 +92,7 @@ final class KvServiceRegistry implements ServiceRegistry<ApplicationInstance> {
 	}
 
 	@Override
-	public synchronized void setStatus(ApplicationInstance registration, String status) {
+	public synchronized void setStatus(Registration registration, String status) {
 		if (status.equalsIgnoreCase(UP)) {
 			this.outOfService.remove(registration);
 		}
@@ -99,7 +108,7 @@ final class KvServiceRegistry implements ServiceRegistry<ApplicationInstance> {
 
 	@Override
 	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" }) // as declared
-	public <T> T getStatus(ApplicationInstance registration) {
+	public <T> T getStatus(Registration registration) {
 		return (T) ((current(registration) != null) ? UP : OUT_OF_SERVICE);
 	}
 

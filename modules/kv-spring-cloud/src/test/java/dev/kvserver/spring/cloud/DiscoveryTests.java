@@ -22,7 +22,10 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.ResolvableType;
 import org.springframework.web.client.RestClient;
 import reactor.adapter.JdkFlowAdapter;
 
@@ -104,6 +107,12 @@ class DiscoveryTests {
 		registry.setStatus(self, "UP");
 		requireNonNull(registry.current(self)).registered().join();
 		assertThat(store.getAll("http/orders/")).hasSize(1);
+	}
+
+	@Test
+	void registryCanBeInjectedByPublicTypes() {
+		ResolvableType type = ResolvableType.forClassWithGenerics(ServiceRegistry.class, Registration.class);
+		assertThat(context.getBeanNamesForType(type)).containsExactly("kvServiceRegistry");
 	}
 
 	@Test

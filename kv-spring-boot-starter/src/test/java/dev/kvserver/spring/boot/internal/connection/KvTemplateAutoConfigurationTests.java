@@ -5,8 +5,10 @@ import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
@@ -72,7 +74,11 @@ class KvTemplateAutoConfigurationTests {
 			KvTemplate kv = context.getBean(KvTemplate.class);
 			assertThat(kv.values("", String.class).get("a")).isNull();
 			assertThatIllegalStateException().isThrownBy(() -> kv.values("", Card.class))
-				.withMessageContaining("spring-boot-starter-jackson");
+				.withMessageContainingAll("spring-boot-starter-jackson", "KvValues.of");
+			KvValues<Card> cards = KvValues.of(kv.client(), "cards/", KvCodec.<Card>of(
+					(card) -> ByteString.copyFromUtf8(card.lastDigits()), (bytes) -> new Card(bytes.toStringUtf8())));
+			cards.put("a", new Card("42"));
+			assertThat(cards.get("a")).isEqualTo(new Card("42"));
 		});
 	}
 

@@ -25,7 +25,7 @@ public final class KvTemplateAutoConfiguration {
 		return new KvTemplate(client, (type) -> {
 			throw new IllegalStateException("Values of " + type.getTypeName() + " are stored as JSON, which needs "
 					+ "Jackson 3. Add org.springframework.boot:spring-boot-starter-jackson, or pass a KvCodec to "
-					+ "KvClient.values");
+					+ "KvValues.of");
 		});
 	}
 
