@@ -23,7 +23,7 @@ import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.spring.boot.internal.coordination.KvMetadataStore;
+import dev.kvserver.spring.boot.data.KvMetadataStore;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.properties.KvClientProperties;

@@ -4,9 +4,9 @@ import java.time.Duration;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.spring.boot.data.KvMetadataStore;
 import dev.kvserver.spring.boot.internal.coordination.IntegrationCandidates;
 import dev.kvserver.spring.boot.internal.coordination.KvLockRegistry;
-import dev.kvserver.spring.boot.internal.coordination.KvMetadataStore;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.properties.KvMetadataProperties;
 import org.springframework.beans.factory.ObjectProvider;

@@ -1,4 +1,4 @@
-/** Public: typed values and transactions with the application's JSON mapper. */
+/** Public: typed values, transactions, and the metadata of Spring Integration. */
 @NullMarked
 package dev.kvserver.spring.boot.data;
 

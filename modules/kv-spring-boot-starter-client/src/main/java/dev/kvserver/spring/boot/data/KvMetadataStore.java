@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.coordination;
+package dev.kvserver.spring.boot.data;
 
 import java.time.Duration;
 import java.util.List;
