@@ -146,7 +146,7 @@ public final class ClusterSecret implements TlsSource {
 				.generateSecret(new PBEKeySpec(secret.toCharArray(), SALT, ITERATIONS, KEY_BITS))
 				.getEncoded(), HMAC));
 		}
-		Proofs proofs = new Proofs(keys);
+		SecretTrustManager proofs = new SecretTrustManager(keys);
 		KeyPair pair = SelfSigned.generateKeys();
 		X509Certificate certificate = SelfSigned.certificate(pair, Instant.EPOCH, NEVER,
 				SelfSigned.alternativeNames(proofs.of(pair.getPublic())));
@@ -170,11 +170,11 @@ public final class ClusterSecret implements TlsSource {
 	}
 
 	/** Computes and verifies proofs, in the same way for clients and servers. */
-	private static final class Proofs extends X509ExtendedTrustManager {
+	private static final class SecretTrustManager extends X509ExtendedTrustManager {
 
 		private final List<Key> keys;
 
-		Proofs(List<Key> keys) {
+		SecretTrustManager(List<Key> keys) {
 			this.keys = List.copyOf(keys);
 		}
 
@@ -220,7 +220,7 @@ public final class ClusterSecret implements TlsSource {
 
 				@Override
 				protected TrustManager[] engineGetTrustManagers() {
-					return new TrustManager[] { Proofs.this };
+					return new TrustManager[] { SecretTrustManager.this };
 				}
 
 			};

@@ -24,7 +24,7 @@ final class LockOwners {
 
 	private static final Logger logger = LoggerFactory.getLogger(LockOwners.class);
 
-	private final Map<Owner, Owned> locks = new ConcurrentHashMap<>();
+	private final Map<Owner, ReentrantOwnership> locks = new ConcurrentHashMap<>();
 
 	private final AtomicBoolean checkScheduled = new AtomicBoolean();
 
@@ -35,11 +35,11 @@ final class LockOwners {
 	}
 
 	/** Returns the lock if the calling thread holds it. */
-	@Nullable Owned get(String name) {
+	@Nullable ReentrantOwnership get(String name) {
 		return this.locks.get(self(name));
 	}
 
-	void put(String name, Owned owned) {
+	void put(String name, ReentrantOwnership owned) {
 		this.locks.put(self(name), owned);
 		checkLater();
 	}
@@ -61,7 +61,7 @@ final class LockOwners {
 	private void check() {
 		this.checkScheduled.set(false);
 		for (Owner owner : List.copyOf(this.locks.keySet())) {
-			Owned abandoned = owner.thread().isAlive() ? null : this.locks.remove(owner);
+			ReentrantOwnership abandoned = owner.thread().isAlive() ? null : this.locks.remove(owner);
 			if (abandoned != null) {
 				logger.warn("The lock '{}' is released, since its thread '{}' has ended without unlocking it",
 						owner.name(), owner.thread().getName());
@@ -80,7 +80,7 @@ final class LockOwners {
 	 * @param ownership the lock
 	 * @param times how often it was acquired and not released, from 1
 	 */
-	record Owned(KvOwnership ownership, int times) {
+	record ReentrantOwnership(KvOwnership ownership, int times) {
 	}
 
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
-import dev.kvserver.client.concurrency.LockOwners.Owned;
+import dev.kvserver.client.concurrency.LockOwners.ReentrantOwnership;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class ThreadBoundLock implements Lock {
 	 * does.
 	 */
 	private boolean reenter() {
-		Owned held = this.owners.get(this.name);
+		ReentrantOwnership held = this.owners.get(this.name);
 		if (held == null) {
 			return false;
 		}
@@ -42,7 +42,7 @@ final class ThreadBoundLock implements Lock {
 			throw new ConcurrentModificationException(
 					"The lock '" + this.name + "' was lost, and this thread has not released it yet");
 		}
-		this.owners.put(this.name, new Owned(held.ownership(), held.times() + 1));
+		this.owners.put(this.name, new ReentrantOwnership(held.ownership(), held.times() + 1));
 		return true;
 	}
 
@@ -50,7 +50,7 @@ final class ThreadBoundLock implements Lock {
 		if (ownership == null) {
 			return false;
 		}
-		this.owners.put(this.name, new Owned(ownership, 1));
+		this.owners.put(this.name, new ReentrantOwnership(ownership, 1));
 		return true;
 	}
 
@@ -80,12 +80,12 @@ final class ThreadBoundLock implements Lock {
 
 	@Override
 	public void unlock() {
-		Owned held = this.owners.get(this.name);
+		ReentrantOwnership held = this.owners.get(this.name);
 		if (held == null) {
 			throw new IllegalMonitorStateException("This thread does not hold the lock '" + this.name + "'");
 		}
 		if (held.times() > 1) {
-			this.owners.put(this.name, new Owned(held.ownership(), held.times() - 1));
+			this.owners.put(this.name, new ReentrantOwnership(held.ownership(), held.times() - 1));
 			return;
 		}
 		this.owners.remove(this.name);

@@ -11,7 +11,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.spi.KvTimer;
-import dev.kvserver.spring.cache.SharedValues.Found;
+import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -74,21 +74,21 @@ final class CacheLoads {
 	}
 
 	/** Looks for a value. If there is none, the result allows to store one. */
-	CompletableFuture<Found> find(CacheMiss miss) {
+	CompletableFuture<LookupResult> find(CacheMiss miss) {
 		return read(miss).thenCompose(this::mark);
 	}
 
-	private CompletableFuture<Found> read(CacheMiss miss) {
-		Found local = new Found(miss, (miss.epoch() != null) ? this.copy.find(miss.key()) : null, 0);
+	private CompletableFuture<LookupResult> read(CacheMiss miss) {
+		LookupResult local = new LookupResult(miss, (miss.epoch() != null) ? this.copy.find(miss.key()) : null, 0);
 		return ask(local, SharedValues::read);
 	}
 
-	private CompletableFuture<Found> mark(Found found) {
+	private CompletableFuture<LookupResult> mark(LookupResult found) {
 		return ask(found, SharedValues::mark);
 	}
 
-	private CompletableFuture<Found> ask(Found before,
-			BiFunction<SharedValues, CacheMiss, CompletableFuture<Found>> request) {
+	private CompletableFuture<LookupResult> ask(LookupResult before,
+			BiFunction<SharedValues, CacheMiss, CompletableFuture<LookupResult>> request) {
 		SharedValues store = this.shared;
 		if (store == null || !needsStore(before)) {
 			return CompletableFuture.completedFuture(before);
@@ -103,11 +103,11 @@ final class CacheLoads {
 			})
 			.exceptionally((failure) -> {
 				logger.debug("A lookup in the cache '" + this.cache + "' has failed", failure);
-				return Found.nothing(before.miss().localOnly());
+				return LookupResult.nothing(before.miss().localOnly());
 			});
 	}
 
-	private boolean needsStore(Found found) {
+	private boolean needsStore(LookupResult found) {
 		return this.shared != null && found.value() == null && found.miss().epoch() != null
 				&& found.miss().marker() != CacheMiss.NO_STORE;
 	}
@@ -161,7 +161,7 @@ final class CacheLoads {
 	 * Like {@link #find}, but waits for a load in another instance. If nothing is found,
 	 * other instances wait until {@link #end}.
 	 */
-	CompletableFuture<Found> claim(Load load) {
+	CompletableFuture<LookupResult> claim(Load load) {
 		return read(load.miss).thenCompose((found) -> {
 			if (!needsStore(found)) {
 				return CompletableFuture.completedFuture(found);
@@ -170,10 +170,10 @@ final class CacheLoads {
 			CompletableFuture<KvOwnership> lock = this.locks
 				.acquireAsync(this.cache + "/" + URLEncoder.encode(load.miss.id(), UTF_8));
 			limit(lock, beginNanos);
-			return lock.<Found>handle((hold, failure) -> {
+			return lock.<LookupResult>handle((hold, failure) -> {
 				load.hold = hold;
 				return (hold != null || this.feed.confirmed(this.timer.nanoTime()) != null) ? found
-						: Found.nothing(found.miss().localOnly());
+						: LookupResult.nothing(found.miss().localOnly());
 			}).thenCompose(this::mark);
 		});
 	}

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.spring.cache.CacheLoads.Load;
-import dev.kvserver.spring.cache.SharedValues.Found;
+import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.support.SimpleValueWrapper;
@@ -114,7 +114,7 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return hit;
 		}
-		Found found = find(key).join();
+		LookupResult found = find(key).join();
 		if (this.caller == Caller.UNKNOWN) {
 			this.parts.lastMiss().set((found.value() == null) ? found.miss() : null);
 		}
@@ -139,7 +139,7 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return CompletableFuture.completedFuture(hit);
 		}
-		CompletableFuture<@Nullable ValueWrapper> found = find(key).thenApply(Found::value);
+		CompletableFuture<@Nullable ValueWrapper> found = find(key).thenApply(LookupResult::value);
 		return (found.isDone() && found.join() == null) ? null : detach(found);
 	}
 
@@ -151,7 +151,7 @@ final class CoherentCache implements Cache {
 		return entry;
 	}
 
-	private CompletableFuture<Found> find(Object key) {
+	private CompletableFuture<LookupResult> find(Object key) {
 		return this.parts.loads().begin(key).thenCompose(this.parts.loads()::find).thenApply((found) -> {
 			if (this.caller == Caller.CACHEABLE) {
 				this.missed = found.miss();
@@ -160,7 +160,7 @@ final class CoherentCache implements Cache {
 		});
 	}
 
-	private Found count(Found found) {
+	private LookupResult count(LookupResult found) {
 		((found.value() != null) ? this.hits : this.parts.counts().misses()).increment();
 		return found;
 	}
@@ -197,7 +197,7 @@ final class CoherentCache implements Cache {
 	/** Calls the loader on this thread, and completes the load. */
 	private void load(Load load, Callable<?> loader) {
 		try {
-			Found found = count(this.parts.loads().claim(load).join());
+			LookupResult found = count(this.parts.loads().claim(load).join());
 			Object value = (found.value() != null) ? found.value().get() : loader.call();
 			if (found.value() == null) {
 				fill(found.miss(), value).join();

@@ -70,21 +70,21 @@ final class SharedValues {
 	 * @param value what was found, {@code null} for nothing
 	 * @param remainingNanos the time until the value expires
 	 */
-	record Found(CacheMiss miss, @Nullable ValueWrapper value, long remainingNanos) {
+	record LookupResult(CacheMiss miss, @Nullable ValueWrapper value, long remainingNanos) {
 
-		static Found nothing(CacheMiss miss) {
-			return new Found(miss, null, 0);
+		static LookupResult nothing(CacheMiss miss) {
+			return new LookupResult(miss, null, 0);
 		}
 
 	}
 
-	CompletableFuture<Found> read(CacheMiss miss) {
+	CompletableFuture<LookupResult> read(CacheMiss miss) {
 		return this.client.txnAsync(TxnRequest.newBuilder().addSuccess(Requests.getOp(valueKey(miss))).build())
 			.thenApply((response) -> found(miss, response, 0));
 	}
 
 	/** Reads a value, and creates a marker unless there is one. */
-	CompletableFuture<Found> mark(CacheMiss miss) {
+	CompletableFuture<LookupResult> mark(CacheMiss miss) {
 		return this.client
 			.txnAsync(MARKER_TIME,
 					(lease) -> TxnRequest.newBuilder()
@@ -96,11 +96,11 @@ final class SharedValues {
 					response.getResponses(2).getResponseRange().getKvs(0).getCreateRevision()));
 	}
 
-	private Found found(CacheMiss before, TxnResponse response, long marker) {
+	private LookupResult found(CacheMiss before, TxnResponse response, long marker) {
 		CacheMiss miss = before.marked(response.getHeader().getRevision(), marker);
 		RangeResponse range = response.getResponses(0).getResponseRange();
 		try {
-			return (range.getKvsCount() > 0) ? decode(miss, range.getKvs(0)) : Found.nothing(miss);
+			return (range.getKvsCount() > 0) ? decode(miss, range.getKvs(0)) : LookupResult.nothing(miss);
 		}
 		catch (RuntimeException ex) {
 			String message = "The cached value " + this.values + miss.id() + " cannot be read, and is loaded again";
@@ -110,21 +110,21 @@ final class SharedValues {
 			else {
 				logger.debug(message, ex);
 			}
-			return Found.nothing(miss);
+			return LookupResult.nothing(miss);
 		}
 	}
 
 	/** The server may still have a value whose deadline has passed. */
-	private Found decode(CacheMiss miss, KeyValue stored) {
+	private LookupResult decode(CacheMiss miss, KeyValue stored) {
 		Instant deadline = DeadlineLeases.deadline(stored.getLease());
 		Duration remaining = (deadline != null) ? Duration.between(this.client.timer().now(), deadline)
 				: this.timeToLive;
 		if (remaining.compareTo(Duration.ZERO) <= 0) {
-			return Found.nothing(miss);
+			return LookupResult.nothing(miss);
 		}
 		ByteString bytes = stored.getValue();
 		Object value = bytes.equals(NULL) ? null : this.codec.decode(bytes.substring(bytes.startsWith(NULL) ? 1 : 0));
-		return new Found(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining));
+		return new LookupResult(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining));
 	}
 
 	/** Returns the bytes to store. Throws what the codec throws. */

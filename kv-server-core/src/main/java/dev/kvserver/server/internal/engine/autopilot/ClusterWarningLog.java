@@ -21,18 +21,20 @@ final class ClusterWarningLog {
 
 	private static final long INTERVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-	private final Map<ClusterWarning, Due> due = new HashMap<>();
+	private final Map<ClusterWarning, NextWarning> due = new HashMap<>();
 
 	private boolean warned;
 
 	void update(KvClusterStatus status, List<ClusterWarning> warnings, long nowNanos) {
 		this.due.keySet().retainAll(warnings);
 		for (ClusterWarning warning : warnings) {
-			Due next = this.due.computeIfAbsent(warning, (absent) -> Due.after(INTERVAL_MIN_NANOS, nowNanos));
+			NextWarning next = this.due.computeIfAbsent(warning,
+					(absent) -> NextWarning.after(INTERVAL_MIN_NANOS, nowNanos));
 			if (nowNanos - next.nanos >= 0) {
 				logger.atLevel(warning.level()).log(warning.text());
 				this.warned |= !status.complete();
-				this.due.put(warning, Due.after(Math.min(INTERVAL_MAX_NANOS, 4 * next.intervalNanos), nowNanos));
+				this.due.put(warning,
+						NextWarning.after(Math.min(INTERVAL_MAX_NANOS, 4 * next.intervalNanos), nowNanos));
 			}
 		}
 		if (this.warned && status.complete()) {
@@ -41,10 +43,10 @@ final class ClusterWarningLog {
 		}
 	}
 
-	private record Due(long nanos, long intervalNanos) {
+	private record NextWarning(long nanos, long intervalNanos) {
 
-		static Due after(long intervalNanos, long nowNanos) {
-			return new Due(nowNanos + intervalNanos, intervalNanos);
+		static NextWarning after(long intervalNanos, long nowNanos) {
+			return new NextWarning(nowNanos + intervalNanos, intervalNanos);
 		}
 
 	}

@@ -38,12 +38,12 @@ final class ResponseSizeInterceptor implements ServerInterceptor {
 		}
 		Tracker tracker = new Tracker(CallMemoryTracker.CURRENT.get(), Context.current());
 		return Contexts.interceptCall(Context.current().withValue(CallMemoryTracker.CURRENT, tracker),
-				new Announcing<>(call), headers, next);
+				new SizeReportingCall<>(call), headers, next);
 	}
 
-	private static final class Announcing<Q, A> extends SimpleForwardingServerCall<Q, A> {
+	private static final class SizeReportingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-		Announcing(ServerCall<Q, A> call) {
+		SizeReportingCall(ServerCall<Q, A> call) {
 			super(call);
 		}
 

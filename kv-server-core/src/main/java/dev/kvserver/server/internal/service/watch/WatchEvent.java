@@ -42,7 +42,7 @@ abstract class WatchEvent {
 	}
 
 	static WatchEvent fresh(long revision, StoreEvent event) {
-		return new Fresh(revision, event);
+		return new Published(revision, event);
 	}
 
 	/** A change from the storage. A delete only has the key. */
@@ -135,11 +135,11 @@ abstract class WatchEvent {
 	}
 
 	/** A change that the apply thread has just published. */
-	private static final class Fresh extends WatchEvent {
+	private static final class Published extends WatchEvent {
 
 		private final StoreEvent event;
 
-		Fresh(long revision, StoreEvent event) {
+		Published(long revision, StoreEvent event) {
 			super(revision, event.key(), event.isDelete(), false);
 			this.event = event;
 		}

@@ -36,14 +36,14 @@ public final class OutcomeHistograms {
 	}
 
 	/** Passes each histogram with values to a consumer, with its name and outcome. */
-	void forEach(Each each) {
+	void forEach(HistogramConsumer each) {
 		for (int i = 0; i < this.succeeded.length; i++) {
 			pass(each, i, this.failed[i], "false");
 			pass(each, i, this.succeeded[i], "true");
 		}
 	}
 
-	private void pass(Each each, int name, Histogram histogram, String success) {
+	private void pass(HistogramConsumer each, int name, Histogram histogram, String success) {
 		if (histogram.count() > 0) {
 			each.take(this.names.get(name), success, histogram);
 		}
@@ -51,7 +51,7 @@ public final class OutcomeHistograms {
 
 	/** Consumes one histogram. */
 	@FunctionalInterface
-	interface Each {
+	interface HistogramConsumer {
 
 		void take(String name, String success, Histogram histogram);
 

@@ -25,8 +25,8 @@ public record ProposalMetrics(OutcomeHistograms requests, Counter pending, Count
 	void register(MetricRegistry registry, StoreMetrics store) {
 		registry.add("etcd_server_request_duration_seconds", MetricType.HISTOGRAM,
 				"Response latency distribution in seconds for each type.", (sink) -> {
-					OutcomeHistograms.Each each = (name, success, histogram) -> sink.add(histogram, "success", success,
-							"type", name);
+					OutcomeHistograms.HistogramConsumer each = (name, success, histogram) -> sink.add(histogram,
+							"success", success, "type", name);
 					this.requests.forEach(each);
 					store.reads().forEach(each);
 				});

@@ -21,14 +21,15 @@ public record CallMetricsInterceptor(CallMetrics calls) implements ServerInterce
 		if (!counters.isUnary()) {
 			counted.begin();
 		}
-		return new Listening<>(next.startCall(counted, headers), counted);
+		return new CountingListener<>(next.startCall(counted, headers), counted);
 	}
 
-	private static final class Listening<Q> extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
+	private static final class CountingListener<Q>
+			extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
 
 		private final CountedCall<Q, ?> call;
 
-		Listening(ServerCall.Listener<Q> delegate, CountedCall<Q, ?> call) {
+		CountingListener(ServerCall.Listener<Q> delegate, CountedCall<Q, ?> call) {
 			super(delegate);
 			this.call = call;
 		}

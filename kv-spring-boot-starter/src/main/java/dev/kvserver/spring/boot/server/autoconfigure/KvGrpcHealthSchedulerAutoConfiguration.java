@@ -29,11 +29,11 @@ import org.springframework.core.type.AnnotationMetadata;
 				+ "GrpcServerHealthSchedulerAutoConfiguration")
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnMissingBean(BindableService.class)
-@Import(KvGrpcHealthSchedulerAutoConfiguration.Disabling.class)
+@Import(KvGrpcHealthSchedulerAutoConfiguration.SchedulerDisabler.class)
 public final class KvGrpcHealthSchedulerAutoConfiguration {
 
 	/** Runs before the conditions of later auto-configurations are checked again. */
-	record Disabling(Environment environment) implements ImportBeanDefinitionRegistrar {
+	record SchedulerDisabler(Environment environment) implements ImportBeanDefinitionRegistrar {
 
 		@Override
 		public void registerBeanDefinitions(AnnotationMetadata metadata, BeanDefinitionRegistry registry) {

@@ -17,7 +17,7 @@ class ObservedCallsCondition extends AnyNestedCondition {
 	}
 
 	@ConditionalOnBooleanProperty(name = PROPERTY)
-	static class Wanted {
+	static class ObservationEnabled {
 
 	}
 

@@ -202,11 +202,12 @@ public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow>
 	 * @param pendingRevisions number of revisions that were not yet delivered
 	 * @param slowest up to ten watchers that are furthest behind
 	 */
-	public record Watches(int streams, int watchers, int slowWatchers, long pendingRevisions, List<Slow> slowest) {
+	public record Watches(int streams, int watchers, int slowWatchers, long pendingRevisions,
+			List<SlowWatcherReport> slowest) {
 
 		static Watches of(KvServerStatus status, List<SlowWatcher> slowest) {
 			return new Watches(status.watches().streams(), status.watches().watchers(), status.watches().slowWatchers(),
-					status.pendingRevisions(), slowest.stream().map(Slow::of).toList());
+					status.pendingRevisions(), slowest.stream().map(SlowWatcherReport::of).toList());
 		}
 
 	}
@@ -221,10 +222,11 @@ public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow>
 	 * @param nextRevision next revision to deliver
 	 * @param revisionsBehind number of revisions from that one to the current one
 	 */
-	public record Slow(long stream, long id, String key, String rangeEnd, long nextRevision, long revisionsBehind) {
+	public record SlowWatcherReport(long stream, long id, String key, String rangeEnd, long nextRevision,
+			long revisionsBehind) {
 
-		static Slow of(SlowWatcher slow) {
-			return new Slow(slow.stream(), slow.id(), printable(slow.key()), printable(slow.rangeEnd()),
+		static SlowWatcherReport of(SlowWatcher slow) {
+			return new SlowWatcherReport(slow.stream(), slow.id(), printable(slow.key()), printable(slow.rangeEnd()),
 					slow.nextRevision(), slow.revisionsBehind());
 		}
 

@@ -23,7 +23,7 @@ final class SpaceForecast {
 	private final Clock clock;
 
 	/** The oldest first. Guarded by this. */
-	private final Deque<Reading> readings = new ArrayDeque<>();
+	private final Deque<SizeSample> readings = new ArrayDeque<>();
 
 	SpaceForecast(Clock clock) {
 		this.clock = clock;
@@ -34,7 +34,7 @@ final class SpaceForecast {
 		long now = this.clock.nanoTime();
 		boolean bounded = space.quota() != Long.MAX_VALUE;
 		Long quota = bounded ? space.quota() : null;
-		Reading oldest = this.readings.peekFirst();
+		SizeSample oldest = this.readings.peekFirst();
 		add(now, space.size());
 		if (oldest == null || now - oldest.nanos < STEP_NANOS) {
 			return new KvReport.Space(space.size(), space.inUse(), quota, null, null, null);
@@ -50,17 +50,17 @@ final class SpaceForecast {
 	}
 
 	private void add(long now, long bytes) {
-		Reading newest = this.readings.peekLast();
+		SizeSample newest = this.readings.peekLast();
 		if (newest != null && now - newest.nanos < STEP_NANOS) {
 			return;
 		}
-		this.readings.addLast(new Reading(now, bytes));
+		this.readings.addLast(new SizeSample(now, bytes));
 		if (this.readings.size() > READINGS_MAX) {
 			this.readings.removeFirst();
 		}
 	}
 
-	private record Reading(long nanos, long bytes) {
+	private record SizeSample(long nanos, long bytes) {
 
 	}
 

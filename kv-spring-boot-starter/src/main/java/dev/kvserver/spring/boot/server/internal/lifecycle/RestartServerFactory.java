@@ -26,8 +26,8 @@ public final class RestartServerFactory implements KvServerFactory {
 		if (restarter == null || options.store().dataDirectory() != null || options.cluster().peers() != null) {
 			return KvServer.open(options);
 		}
-		Kept kept = (Kept) restarter.getOrAddAttribute(ATTRIBUTE,
-				() -> new Kept(options, KvServer.open(options), new AtomicBoolean()));
+		RetainedServer kept = (RetainedServer) restarter.getOrAddAttribute(ATTRIBUTE,
+				() -> new RetainedServer(options, KvServer.open(options), new AtomicBoolean()));
 		if (!kept.inUse.compareAndSet(false, true)) {
 			return KvServer.open(options);
 		}
@@ -47,7 +47,7 @@ public final class RestartServerFactory implements KvServerFactory {
 	public void close(KvServer server) {
 		Restarter restarter = restarter();
 		Object kept = (restarter != null) ? restarter.getOrAddAttribute(ATTRIBUTE, () -> this) : null;
-		if (kept instanceof Kept same && same.server == server) {
+		if (kept instanceof RetainedServer same && same.server == server) {
 			same.inUse.set(false);
 		}
 		else {
@@ -69,7 +69,7 @@ public final class RestartServerFactory implements KvServerFactory {
 		}
 	}
 
-	private record Kept(KvServerOptions options, KvServer server, AtomicBoolean inUse) {
+	private record RetainedServer(KvServerOptions options, KvServer server, AtomicBoolean inUse) {
 
 	}
 

@@ -20,7 +20,7 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 	private volatile Map<String, ImportedProperty> properties = Map.of();
 
 	/** Properties that only the thread that validates them sees. */
-	private volatile @Nullable Trial trial;
+	private volatile @Nullable ThreadOverride trial;
 
 	private final DocumentActivation activation;
 
@@ -49,7 +49,7 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 
 	/** Shows other properties to the current thread, until {@link #endTrial}. */
 	void beginTrial(Map<String, ImportedProperty> candidate) {
-		this.trial = new Trial(Thread.currentThread(), candidate);
+		this.trial = new ThreadOverride(Thread.currentThread(), candidate);
 	}
 
 	void endTrial() {
@@ -57,7 +57,7 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 	}
 
 	private Map<String, ImportedProperty> visible() {
-		Trial current = this.trial;
+		ThreadOverride current = this.trial;
 		return (current != null && current.thread.equals(Thread.currentThread())) ? current.properties
 				: this.properties;
 	}
@@ -82,7 +82,7 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 		return (property != null) ? property.value().getOrigin() : null;
 	}
 
-	private record Trial(Thread thread, Map<String, ImportedProperty> properties) {
+	private record ThreadOverride(Thread thread, Map<String, ImportedProperty> properties) {
 	}
 
 }

@@ -30,7 +30,7 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 
 	private static final Log logger = LogFactory.getLog(IntegrationCandidates.class);
 
-	private static final long LAST_MOMENT_MILLIS = 1000;
+	private static final long INTERRUPT_TIMEOUT_MILLIS = 1000;
 
 	private final KvLeadership leadership;
 
@@ -128,7 +128,7 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 		Thread thread = this.working.remove(candidate);
 		try {
 			if (thread != null) {
-				thread.join(LAST_MOMENT_MILLIS);
+				thread.join(INTERRUPT_TIMEOUT_MILLIS);
 			}
 		}
 		catch (InterruptedException ex) {

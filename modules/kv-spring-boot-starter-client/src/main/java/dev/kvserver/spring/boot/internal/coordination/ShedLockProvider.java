@@ -57,7 +57,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 	private static final Log logger = LogFactory.getLog(ShedLockProvider.class);
 
 	/** How long a job can take to end after the shutdown has interrupted it. */
-	private static final Duration LAST_MOMENT = Duration.ofSeconds(5);
+	private static final Duration INTERRUPT_TIMEOUT = Duration.ofSeconds(5);
 
 	/** The tolerated clock skew between instances. */
 	private static final Duration CLOCK_DIFFERENCE = Duration.ofSeconds(10);
@@ -67,7 +67,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 	private final String prefix;
 
 	/** The locks that have not been unlocked, by their keys. */
-	private final Map<ByteString, Held> locks = new ConcurrentHashMap<>();
+	private final Map<ByteString, AcquiredLock> locks = new ConcurrentHashMap<>();
 
 	private volatile boolean closed;
 
@@ -101,7 +101,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 		try {
 			TxnResponse response = write(take);
 			if (response.getSucceeded()) {
-				taken = Optional.of(keep(new Held(configuration, key, response.getHeader().getRevision(), lease,
+				taken = Optional.of(keep(new AcquiredLock(configuration, key, response.getHeader().getRevision(), lease,
 						new CompletableFuture<>())));
 			}
 			return taken;
@@ -116,8 +116,8 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 	}
 
 	/** Also forgets locks that have ended without being unlocked. */
-	private Held keep(Held lock) {
-		this.locks.values().removeIf(Held::isOver);
+	private AcquiredLock keep(AcquiredLock lock) {
+		this.locks.values().removeIf(AcquiredLock::isOver);
 		this.locks.put(lock.key, lock);
 		return lock;
 	}
@@ -212,16 +212,16 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 	 */
 	@Override
 	public void close() {
-		this.locks.values().removeIf(Held::isOver);
+		this.locks.values().removeIf(AcquiredLock::isOver);
 		CompletableFuture
 			.allOf(this.locks.values().stream().map((lock) -> lock.unlocked).toArray(CompletableFuture<?>[]::new))
-			.completeOnTimeout(null, LAST_MOMENT.toMillis(), TimeUnit.MILLISECONDS)
+			.completeOnTimeout(null, INTERRUPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
 			.join();
 		this.closed = true;
-		this.locks.values().forEach(Held::warnOfRemaining);
+		this.locks.values().forEach(AcquiredLock::warnOfRemaining);
 	}
 
-	private final class Held extends AbstractSimpleLock {
+	private final class AcquiredLock extends AbstractSimpleLock {
 
 		private final ByteString key;
 
@@ -232,7 +232,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 		/** Done after the first attempt to release this lock, or an extension of it. */
 		private final CompletableFuture<Void> unlocked;
 
-		Held(LockConfiguration configuration, ByteString key, long token, long lease,
+		AcquiredLock(LockConfiguration configuration, ByteString key, long token, long lease,
 				CompletableFuture<Void> unlocked) {
 			super(configuration);
 			this.key = key;
@@ -296,7 +296,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 				this.unlocked.complete(null);
 				return Optional.empty();
 			}
-			return Optional.of(keep(new Held(extended, this.key, this.token, next, this.unlocked)));
+			return Optional.of(keep(new AcquiredLock(extended, this.key, this.token, next, this.unlocked)));
 		}
 
 		/**

@@ -19,7 +19,7 @@ final class LeaderRole implements KvElectionListener {
 	private static final Log logger = LogFactory.getLog(LeaderRole.class);
 
 	/** Time to wait for interrupted work. */
-	private static final Duration LAST_MOMENT = Duration.ofSeconds(1);
+	private static final Duration INTERRUPT_TIMEOUT = Duration.ofSeconds(1);
 
 	private final String name;
 
@@ -43,7 +43,8 @@ final class LeaderRole implements KvElectionListener {
 			return;
 		}
 		this.election = KvElection.join(client, this.settings.prefix(), this.name, this.settings.identity(),
-				this.settings.timeToLive(), this.settings.handOverTimeout().plus(LAST_MOMENT.multipliedBy(2)), this);
+				this.settings.timeToLive(), this.settings.handOverTimeout().plus(INTERRUPT_TIMEOUT.multipliedBy(2)),
+				this);
 	}
 
 	/**
@@ -101,7 +102,7 @@ final class LeaderRole implements KvElectionListener {
 		if (leadership.isHeld()) {
 			this.work.awaitEnd(this.settings.handOverTimeout());
 			this.work.interrupt();
-			this.work.awaitEnd(LAST_MOMENT);
+			this.work.awaitEnd(INTERRUPT_TIMEOUT);
 		}
 		logger.info("This instance is no longer the leader of '" + this.name + "'");
 		this.events.publishEvent(new KvLeadershipRevokedEvent(this.name, leadership));
