@@ -104,7 +104,7 @@ class PublicApiTests {
 				.filter((each) -> !each.isStatic())
 				.map((each) -> each.getQualifiedIdentifier().toString())
 				.collect(Collectors.toMap((name) -> name.replaceAll(".*\\.", ""), (name) -> name));
-			collect(unit.getPackageName().toString(), (ClassTree) unit.getTypeDecls().get(0), imports, api);
+			collect(String.valueOf(unit.getPackageName()), (ClassTree) unit.getTypeDecls().get(0), imports, api);
 		}
 		return api;
 	}
