@@ -69,10 +69,11 @@ class TidyTests {
 		List<String> paths = SourceFile.ofRepository()
 			.stream()
 			.filter(SourceFile::isJava)
-			.map((file) -> file.path().replace("/src/test/", "/src/main/"))
+			.map((file) -> file.path().replaceFirst(".*/src/(main|test)/", ""))
 			.toList();
 		assertThat(paths.stream().map((path) -> path.replaceAll("[^/]+$", "package-info.java")).distinct())
-			.isSubsetOf(paths);
+			.filteredOn((info) -> !paths.contains(info))
+			.isEmpty();
 	}
 
 	private static long linesOfCode(SourceFile file) {
