@@ -306,20 +306,6 @@
 
 	<profiles>
 		<profile>
-			<!-- See kv-parent. Only the bill of the command hashes RocksDB. -->
-			<id>few-bills</id>
-			<dependencyManagement>
-				<dependencies>
-					<dependency>
-						<groupId>org.rocksdb</groupId>
-						<artifactId>rocksdbjni</artifactId>
-						<version>${rocksdb.version}</version>
-						<scope>provided</scope>
-					</dependency>
-				</dependencies>
-			</dependencyManagement>
-		</profile>
-		<profile>
 			<id>release</id>
 			<properties>
 				<cyclonedx.skip>false</cyclonedx.skip>
