@@ -46,6 +46,7 @@ public final class LoopThread implements AgentRunner {
 		this.thread = DaemonThreads.create(name, this::run);
 	}
 
+	@Override
 	public void start() {
 		this.thread.start();
 	}

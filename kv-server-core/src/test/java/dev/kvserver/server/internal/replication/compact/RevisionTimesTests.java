@@ -166,7 +166,7 @@ class RevisionTimesTests implements Clock {
 		times.onClose();
 		for (RevisionTimes each : List.of(times, open(3))) {
 			assertThat(each.newestOfAge(Duration.ofMillis(5001))).isEqualTo(1);
-			assertThat(each.newestOfAge(Duration.ofMillis(5000))).isEqualTo(3);
+			assertThat(each.newestOfAge(Duration.ofSeconds(5))).isEqualTo(3);
 		}
 	}
 

@@ -22,6 +22,7 @@ import dev.kvserver.server.tls.TestCertificates;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.server.tls.TlsVersion;
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -101,14 +102,17 @@ class TlsClientCertificateTests {
 
 	private static Status.Code grpc(OpenPort port, TlsClient client) throws IOException {
 		CapturedLog unread = CapturedLog.ofRejections();
+		ManagedChannel channel = port.channel(client);
 		try {
-			HealthGrpc.newBlockingStub(port.channel(client)).check(HealthCheckRequest.getDefaultInstance());
+			HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
 			return Status.Code.OK;
 		}
 		catch (StatusRuntimeException ex) {
 			return ex.getStatus().getCode();
 		}
 		finally {
+			// Its attempts to reconnect would use up the lines that the port may log.
+			channel.shutdownNow();
 			unread.close();
 		}
 	}
