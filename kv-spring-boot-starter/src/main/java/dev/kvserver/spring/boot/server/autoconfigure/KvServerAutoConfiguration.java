@@ -112,7 +112,7 @@ public final class KvServerAutoConfiguration {
 	InterceptorChain kvInterceptorChain(KvServerProperties properties, KvServerOptions options,
 			ApplicationContext context) {
 		if (properties.getGrpc().getServices().isEmpty()) {
-			ApplicationServices.checkDenied(properties.getInterceptors(), List.of());
+			ApplicationServices.checkDenied(context, properties.getInterceptors(), List.of());
 		}
 		InterceptorChain chain = new InterceptorChain(properties.getInterceptors(),
 				properties.getAuth().getPrincipals(), StandbyServer.application(context));

@@ -11,6 +11,7 @@ import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.data.KvLocalState;
+import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.AuthProperties;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;

@@ -12,8 +12,8 @@ import dev.kvserver.spring.boot.data.KvLocalState;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
+import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -63,12 +63,6 @@ public final class TestKvAutoConfiguration {
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	KvServerInterceptor testKvFaults(TestKv kv) {
 		return kv.interceptor();
-	}
-
-	@Bean
-	@ConditionalOnProperty(name = EnableAutoConfiguration.ENABLED_OVERRIDE_PROPERTY, havingValue = "false")
-	static SliceBeanNames testKvSliceBeanNames(ListableBeanFactory beans) {
-		return new SliceBeanNames(beans);
 	}
 
 	/** Without endpoints, clients use the embedded server. jetcd still logs in. */

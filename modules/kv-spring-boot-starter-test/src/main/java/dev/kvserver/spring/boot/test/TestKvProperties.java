@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
+import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -30,7 +31,7 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 
 	static final String MEMBERS = "kv.test.members";
 
-	static final String REPLACE = "kv.test.replace";
+	static final String REPLACE = IsolationDefaults.REPLACE;
 
 	private static final String RETENTION = "kv.server.compaction.retention";
 

@@ -69,8 +69,8 @@ public final class ApplicationServices {
 			return List.of();
 		}
 		Map<String, GrpcServiceSpec> found = discover();
-		NameListValidator.check(PROPERTY, this.wanted.stream().filter((name) -> !name.equals(ALL)).toList(),
-				"gRPC service bean", found.keySet());
+		NameListValidator.checkBeans(this.context, PROPERTY,
+				this.wanted.stream().filter((name) -> !name.equals(ALL)).toList(), "gRPC service bean", found.keySet());
 		found.keySet().removeIf((name) -> !this.wanted.contains(ALL) && !this.wanted.contains(name));
 		GrpcServiceConfigurer configurer = this.context.getBeanProvider(GrpcServiceConfigurer.class)
 			.getIfAvailable(this::defaultConfigurer);
@@ -79,7 +79,7 @@ public final class ApplicationServices {
 			.stream()
 			.map((spec) -> ServerInterceptors.interceptForward(configurer.configure(spec, null), interceptors))
 			.toList();
-		checkDenied(this.properties, services);
+		checkDenied(this.context, this.properties, services);
 		return services;
 	}
 
@@ -115,10 +115,12 @@ public final class ApplicationServices {
 
 	/**
 	 * Fails unless all denied methods exist, since a misspelled one would stay open.
+	 * @param context contains the services
 	 * @param properties contain the denied methods
 	 * @param added the services apart from etcd's
 	 */
-	public static void checkDenied(InterceptorProperties properties, List<ServerServiceDefinition> added) {
+	public static void checkDenied(ApplicationContext context, InterceptorProperties properties,
+			List<ServerServiceDefinition> added) {
 		for (String method : properties.getDeny().getMethods()) {
 			List<ServiceDescriptor> services = Stream
 				.concat(ownServices(), added.stream().map(ServerServiceDefinition::getServiceDescriptor))
@@ -130,7 +132,13 @@ public final class ApplicationServices {
 					service.getMethods().forEach((each) -> known.add(each.getFullMethodName()));
 				}
 			}
-			NameListValidator.check(InterceptorProperties.PREFIX + "deny.methods", List.of(method), "method", known);
+			String property = InterceptorProperties.PREFIX + "deny.methods";
+			if (services.stream().anyMatch((service) -> method.startsWith(service.getName() + "/"))) {
+				NameListValidator.check(property, List.of(method), "method", known);
+			}
+			else {
+				NameListValidator.checkBeans(context, property, List.of(method), "method", known);
+			}
 		}
 	}
 

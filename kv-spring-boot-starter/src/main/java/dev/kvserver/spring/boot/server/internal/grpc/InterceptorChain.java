@@ -30,7 +30,7 @@ public final class InterceptorChain {
 	public static final String OBSERVATION_BEAN = "kvObservationInterceptor";
 
 	/** The names of the built-in interceptors. */
-	public static final List<String> BUILT_IN_NAMES = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST)
+	private static final List<String> BUILT_IN_NAMES = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST)
 		.flatMap(List::stream)
 		.toList();
 
@@ -64,7 +64,7 @@ public final class InterceptorChain {
 	public InterceptorChain(InterceptorProperties properties, List<PrincipalMapping> principals,
 			ApplicationContext context) {
 		InterceptorBeans beans = new InterceptorBeans(context);
-		checkNames(properties, beans);
+		checkNames(properties, beans, context);
 		List<Link> all = new ArrayList<>(builtIn(BuiltInInterceptors.FIRST, properties, context));
 		beans.names()
 			.stream()
@@ -96,11 +96,13 @@ public final class InterceptorChain {
 				? interceptors.flatMap((each) -> SecurityGuards.methodRules(each).stream()).toList() : List.of();
 	}
 
-	private static void checkNames(InterceptorProperties properties, InterceptorBeans beans) {
+	private static void checkNames(InterceptorProperties properties, InterceptorBeans beans,
+			ApplicationContext context) {
 		List<String> known = Stream.concat(BUILT_IN_NAMES.stream(), beans.names().stream()).toList();
-		NameListValidator.check(InterceptorProperties.PREFIX + "order", properties.getOrder(), "interceptor", known);
-		NameListValidator.check(InterceptorProperties.PREFIX + "exclude", properties.getExclude(), "interceptor",
-				known);
+		NameListValidator.checkBeans(context, InterceptorProperties.PREFIX + "order", properties.getOrder(),
+				"interceptor", known);
+		NameListValidator.checkBeans(context, InterceptorProperties.PREFIX + "exclude", properties.getExclude(),
+				"interceptor", known);
 
 	}
 

@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.test;
+package dev.kvserver.spring.boot.server.internal.testing;
 
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
@@ -16,14 +16,10 @@ final class ImportIsolation implements EnvironmentPostProcessor, Ordered {
 
 	@Override
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
-		boolean test = environment.getPropertySources()
-			.contains(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME);
-		if (!test) {
-			return;
-		}
-		IsolationDefaults.ignorePod(environment);
-		if (!"none".equalsIgnoreCase(environment.getProperty(TestKvProperties.REPLACE))) {
-			IsolationDefaults.add(environment.getPropertySources());
+		// The compiler inlines the constant, so this also runs without spring-test.
+		if (environment.getPropertySources()
+			.contains(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME)) {
+			IsolationDefaults.add(environment);
 		}
 	}
 

@@ -1,0 +1,62 @@
+package dev.kvserver.spring.boot.server.internal.testing;
+
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.test.context.ActiveProfiles;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+
+import dev.kvserver.server.KvServer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests of an application that has the settings of a cluster, and no test starter. */
+@SpringBootTest(classes = ExistingTestsTests.Application.class, webEnvironment = SpringBootTest.WebEnvironment.NONE,
+		properties = "spring.config.name=deployed")
+class ExistingTestsTests {
+
+	@Test
+	void serverIsInMemoryOnAFreePort(@Autowired KvServer server) {
+		assertThat(server.port()).isNotEqualTo(2379);
+		assertThat(server.options().store().dataDirectory()).isNull();
+		assertThat(server.options().cluster().peers()).isNull();
+	}
+
+	@Nested
+	class SecondContext {
+
+		@DynamicPropertySource
+		static void name(DynamicPropertyRegistry registry) {
+			registry.add("kv.cluster.name", () -> "second");
+		}
+
+		@Test
+		void propertiesOfTheTestApply(@Autowired KvServer server) {
+			assertThat(server.options().name()).isEqualTo("second");
+		}
+
+	}
+
+	@Nested
+	@ActiveProfiles("disabled")
+	class WithoutAServer {
+
+		@Test
+		void serverStaysDisabled(@Autowired ObjectProvider<KvServer> servers) {
+			assertThat(servers.stream()).isEmpty();
+		}
+
+	}
+
+	@SpringBootConfiguration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	static class Application {
+
+	}
+
+}

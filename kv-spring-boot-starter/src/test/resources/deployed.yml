@@ -1,0 +1,20 @@
+spring.config.import: "kv:"
+kv:
+  server:
+    store:
+      data-dir: target/of-the-application
+      restore-from: missing.db
+      restore-bump-revision: 1000
+      restore-mark-compacted: true
+    grpc.services: orders
+    interceptors:
+      order: tenants
+      deny.methods: app.Orders/Cancel
+  cluster:
+    name: ${POD_NAME}
+    secret: ${CLUSTER_SECRET}
+    peer-urls: http://${POD_NAME}:2380
+    members: a=http://a.example.com:2380,b=http://b.example.com:2380
+---
+spring.config.activate.on-profile: disabled
+kv.server.enabled: false
