@@ -97,6 +97,10 @@ kv:
   #   members: a=http://a:2380,b=http://b:2380,c=http://c:2380
   #   secret: ${CLUSTER_SECRET}       # gives mutual TLS. Generate it with 'openssl rand -base64 32'
 
+  # Sessions are encrypted. A single server generates the secret, and a cluster uses its own. Otherwise, set one:
+  # encryption:
+  #   secret: ${SESSION_SECRET}       # the same for all instances, see docs/encryption.md
+
   # The store can set log levels and the application's own properties. /actuator/kv lists what is refused.
   # config:
   #   allow: server.tomcat.threads    # properties of Spring or the server that it can also set

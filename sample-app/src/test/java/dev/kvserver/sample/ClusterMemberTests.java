@@ -93,7 +93,8 @@ class ClusterMemberTests {
 	@Test
 	void memberStartsWithoutAMajorityIfImportsAreDisabled(@TempDir Path directory) {
 		try (ConfigurableApplicationContext context = SpringApplication.run(SampleApplication.class,
-				"--spring.config.import=kv:", "--kv.config.enabled=false", "--server.port=0",
+				"--spring.config.import=kv:", "--kv.config.enabled=false",
+				"--kv.encryption.secret=0123456789abcdef0123456789abcdef", "--server.port=0",
 				"--kv.server.listen.addresses=127.0.0.1:0", "--sample.coordination.enabled=false",
 				"--kv.cluster.name=a", "--" + MEMBERS, "--" + PORT, "--kv.server.store.data-dir=" + directory)) {
 			assertThat(context.getBean(KvServer.class).port()).isPositive();

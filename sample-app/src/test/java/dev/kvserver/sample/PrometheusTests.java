@@ -177,6 +177,7 @@ class PrometheusTests {
 			this.members.add(SpringApplication.run(SampleApplication.class, "--server.address=127.0.0.1",
 					"--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0", "--kv.config.enabled=false",
 					"--sample.coordination.enabled=false", "--kv.cluster.name=" + name, "--kv.cluster.members=" + peers,
+					"--kv.encryption.secret=0123456789abcdef0123456789abcdef",
 					"--kv.backup.location=file:" + this.directory.resolve("backups"),
 					"--kv.server.store.data-dir=" + this.directory.resolve(name)));
 		}

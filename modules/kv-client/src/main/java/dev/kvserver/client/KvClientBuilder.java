@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DaemonThreads;
@@ -17,6 +18,7 @@ import dev.kvserver.client.internal.context.ClientTracing;
 import dev.kvserver.client.internal.context.DelayedKvStore;
 import dev.kvserver.client.internal.context.ListenerExecutor;
 import dev.kvserver.client.internal.context.SystemTimer;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.namespace.NamespacedKvStore;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.spi.KvTracer;
@@ -29,6 +31,8 @@ public final class KvClientBuilder {
 	private final KvStore store;
 
 	private String namespace = "";
+
+	private Supplier<List<String>> secrets = List::of;
 
 	private Duration requestTimeout = RequestTimeout.DEFAULT;
 
@@ -60,6 +64,19 @@ public final class KvClientBuilder {
 	 */
 	public KvClientBuilder namespace(String prefix) {
 		this.namespace = prefix;
+		return this;
+	}
+
+	/**
+	 * Sets the secrets of encrypted values, sessions and shared caches. By default there
+	 * are none. A client can read the values of all clients with which it has a secret in
+	 * common.
+	 * @param secrets returns the current secret, followed by up to 7 previous ones, each
+	 * with at least 32 random characters; called when encryption is first needed
+	 * @return this builder
+	 */
+	public KvClientBuilder secrets(Supplier<List<String>> secrets) {
+		this.secrets = secrets;
 		return this;
 	}
 
@@ -189,8 +206,10 @@ public final class KvClientBuilder {
 		RequestTimeout timeouts = new RequestTimeout(this.requestTimeout, this.store instanceof GrpcKvStore, started);
 		ClientTracing tracing = (this.tracer != null)
 				? new ClientTracing(this.tracer, target, this.namespace, this.startsTraces, null) : null;
-		return new KvClient(new ClientContext(new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace),
-				timeouts, time, listeners, this.initialBackoff, this.maxBackoff), tracing, actions));
+		return new KvClient(new ClientContext(
+				new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace), timeouts, time, listeners,
+						this.initialBackoff, this.maxBackoff, new ValueEncryption(this.namespace, this.secrets)),
+				tracing, actions));
 	}
 
 	private static Duration positive(String name, Duration value) {

@@ -1,5 +1,6 @@
 package dev.kvserver.comparison;
 
+import java.util.UUID;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,8 @@ enum SetUp {
 
 	private static final String NO_PORT = "kv.server.listen.enabled=false";
 
+	private static final String SECRET = "kv.encryption.secret=" + UUID.randomUUID();
+
 	private final String title;
 
 	SetUp(String title) {
@@ -45,10 +48,9 @@ enum SetUp {
 			case KV_MEMORY -> List.of(processes.application("kv", NO_PORT));
 			case KV_EXTERNAL -> {
 				String address = HOST + ":" + processes.freePort();
-				Comparison.ask(
-						processes.application("kv", "kv.server.listen.addresses=" + address, dataDirectory(processes)),
-						"leads");
-				yield List.of(processes.application("kv", "kv.server.enabled=false",
+				Comparison.ask(processes.application("kv", "kv.server.listen.addresses=" + address, SECRET,
+						dataDirectory(processes)), "leads");
+				yield List.of(processes.application("kv", "kv.server.enabled=false", SECRET,
 						"kv.client.endpoints=http://" + address));
 			}
 			case REDIS, REDIS_SYNCED -> List.of(processes.application("redis",
@@ -73,8 +75,8 @@ enum SetUp {
 		List<String> members = ports.stream().map((port) -> "m" + port + "=http://" + HOST + ":" + port).toList();
 		List<Instance> instances = new ArrayList<>();
 		for (int port : ports) {
-			instances.add(processes.application("kv", NO_PORT, dataDirectory(processes), "kv.cluster.name=m" + port,
-					"kv.cluster.members=" + String.join(",", members)));
+			instances.add(processes.application("kv", NO_PORT, SECRET, dataDirectory(processes),
+					"kv.cluster.name=m" + port, "kv.cluster.members=" + String.join(",", members)));
 		}
 		return instances;
 	}

@@ -152,9 +152,10 @@ public final class KvStm {
 		ByteString name = name(values, key);
 		BufferedWrite own = this.writes.get(name);
 		if (own != null) {
-			return (own.value() != null) ? values.codec().decode(own.value()) : null;
+			ByteString encoded = values.decrypt(name, own.value());
+			return (encoded != null) ? values.codec().decode(encoded) : null;
 		}
-		KvEntry entry = read(name);
+		KvEntry entry = values.decrypt(read(name));
 		return (entry != null) ? values.typed(entry).value() : null;
 	}
 
@@ -167,7 +168,7 @@ public final class KvStm {
 	public boolean exists(KvValues<?> values, String key) {
 		ByteString name = name(values, key);
 		BufferedWrite own = this.writes.get(name);
-		return ((own != null) ? own.value() : read(name)) != null;
+		return ((own != null) ? values.decrypt(name, own.value()) : values.decrypt(read(name))) != null;
 	}
 
 	/**
@@ -178,7 +179,7 @@ public final class KvStm {
 	 * @param value the value, which is encoded at once
 	 */
 	public <T> void put(KvValues<T> values, String key, T value) {
-		add(BufferedWrite.put(name(values, key), values.encode(value), null));
+		add(BufferedWrite.put(name(values, key), values.toStored(key, value), null));
 	}
 
 	/**
@@ -190,7 +191,7 @@ public final class KvStm {
 	 * @param timeToLive from the commit on, see {@link KvValues}
 	 */
 	public <T> void put(KvValues<T> values, String key, T value, Duration timeToLive) {
-		add(BufferedWrite.put(name(values, key), values.encode(value),
+		add(BufferedWrite.put(name(values, key), values.toStored(key, value),
 				Objects.requireNonNull(timeToLive, "timeToLive")));
 	}
 
@@ -221,7 +222,8 @@ public final class KvStm {
 			}
 			return null;
 		}
-		ByteString bytes = values.encode(after);
+		ByteString encoded = values.encode(after);
+		ByteString bytes = values.encrypt(name, encoded);
 		BufferedWrite own = this.writes.get(name);
 		if (before == null) {
 			add(BufferedWrite.put(name, bytes, timeToLive));
@@ -229,7 +231,7 @@ public final class KvStm {
 		else if (own != null) {
 			add(new BufferedWrite(name, bytes, own.timeToLive(), own.keepsLease()));
 		}
-		else if (!bytes.equals(Objects.requireNonNull(read(name)).value())) {
+		else if (!values.isUnchanged(Objects.requireNonNull(read(name)), encoded)) {
 			add(new BufferedWrite(name, bytes, null, true));
 		}
 		return after;

@@ -46,7 +46,8 @@ public final class KvTxn {
 
 	private final ClientContext client;
 
-	private final List<Compare> conditions = new ArrayList<>();
+	/** Each is created from the current entries of the compared keys. */
+	private final List<Function<Map<ByteString, KvEntry>, Compare>> conditions = new ArrayList<>();
 
 	/** The values that conditions are about. */
 	private final Set<ByteString> compared = new LinkedHashSet<>();
@@ -85,10 +86,11 @@ public final class KvTxn {
 	 * @return this transaction
 	 */
 	public KvTxn ifExists(KvValues<?> values, String key) {
-		return compare(Requests.modifiedAt(values.name(this.client, key), 0)
-			.toBuilder()
-			.setResult(Compare.CompareResult.GREATER)
-			.build());
+		return compare(values,
+				Requests.modifiedAt(values.name(this.client, key), 0)
+					.toBuilder()
+					.setResult(Compare.CompareResult.GREATER)
+					.build());
 	}
 
 	/**
@@ -99,12 +101,13 @@ public final class KvTxn {
 	 * @return this transaction
 	 */
 	public KvTxn ifRevision(KvValues<?> values, String key, long revision) {
-		return compare(Requests.modifiedAt(values.name(this.client, key), revision));
+		return compare(values, Requests.modifiedAt(values.name(this.client, key), revision));
 	}
 
 	/**
 	 * Requires that a key has a value. The encoded bytes are compared, so JSON in another
-	 * order is different.
+	 * order is different. An encrypted value is read and compared first, and must not be
+	 * written between that and the commit.
 	 * @param <T> the type of the value
 	 * @param values the values
 	 * @param key the key
@@ -112,12 +115,13 @@ public final class KvTxn {
 	 * @return this transaction
 	 */
 	public <T> KvTxn ifValue(KvValues<T> values, String key, T value) {
-		return compare(Requests.hasValue(values.name(this.client, key), values.encode(value)));
+		return compare(values, Requests.hasValue(values.name(this.client, key), values.encode(value)));
 	}
 
-	private KvTxn compare(Compare condition) {
+	private KvTxn compare(KvValues<?> values, Compare condition) {
 		this.compared.add(condition.getKey());
-		return when(condition);
+		this.conditions.add((stored) -> values.toStoredCondition(condition, stored.get(condition.getKey())));
+		return this;
 	}
 
 	/**
@@ -135,7 +139,7 @@ public final class KvTxn {
 	 * @return this transaction
 	 */
 	public KvTxn when(Compare condition) {
-		this.conditions.add(condition);
+		this.conditions.add((stored) -> condition);
 		return this;
 	}
 
@@ -148,10 +152,11 @@ public final class KvTxn {
 	}
 
 	private Result commit() {
-		deleteExpired();
+		Map<ByteString, KvEntry> stored = readCompared();
+		List<Compare> compares = this.conditions.stream().map((condition) -> condition.apply(stored)).toList();
 		ExpiringLeases expiring = this.client.expiring();
 		TxnResponse response = expiring.write((leases) -> {
-			TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(this.conditions);
+			TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(compares);
 			this.success.operations.forEach((each) -> request.addSuccess(each.apply(leases)));
 			this.failure.operations.forEach((each) -> request.addFailure(each.apply(leases)));
 			return this.client.txn(request.build());
@@ -163,21 +168,27 @@ public final class KvTxn {
 		return new Result(this.client, response.getSucceeded(), response.getHeader().getRevision(), read);
 	}
 
-	/** Deletes expired keys first, since the server's comparisons would see them. */
-	private void deleteExpired() {
+	/** Also deletes expired keys, since the server's comparisons would see them. */
+	private Map<ByteString, KvEntry> readCompared() {
+		Map<ByteString, KvEntry> stored = new HashMap<>();
 		if (this.compared.isEmpty()) {
-			return;
+			return stored;
 		}
 		TxnRequest.Builder reads = TxnRequest.newBuilder();
 		this.compared.forEach((key) -> reads.addSuccess(Requests.getOp(key)));
 		for (ResponseOp each : this.client.txn(reads.build()).getResponsesList()) {
 			RangeResponse found = each.getResponseRange();
-			if (found.getKvsCount() > 0 && this.client.liveEntry(found) == null) {
+			KvEntry live = this.client.liveEntry(found);
+			if (live != null) {
+				stored.put(live.key(), live);
+			}
+			else if (found.getKvsCount() > 0) {
 				ByteString key = found.getKvs(0).getKey();
 				this.client.txn(Requests.txnIf(Requests.modifiedAt(key, found.getKvs(0).getModRevision()),
 						Requests.deleteOp(key)));
 			}
 		}
+		return stored;
 	}
 
 	/** The operations of one outcome, in their order. */
@@ -200,7 +211,7 @@ public final class KvTxn {
 		 * @return this branch
 		 */
 		public <T> Branch put(KvValues<T> values, String key, T value) {
-			return add(BufferedWrite.put(values.name(KvTxn.this.client, key), values.encode(value), null));
+			return add(BufferedWrite.put(values.name(KvTxn.this.client, key), values.toStored(key, value), null));
 		}
 
 		/**
@@ -213,7 +224,7 @@ public final class KvTxn {
 		 * @return this branch
 		 */
 		public <T> Branch put(KvValues<T> values, String key, T value, Duration timeToLive) {
-			return add(BufferedWrite.put(values.name(KvTxn.this.client, key), values.encode(value),
+			return add(BufferedWrite.put(values.name(KvTxn.this.client, key), values.toStored(key, value),
 					Objects.requireNonNull(timeToLive, "timeToLive")));
 		}
 
@@ -314,7 +325,7 @@ public final class KvTxn {
 				throw new IllegalArgumentException("The branch '%s' does not read '%s'"
 					.formatted(this.succeeded ? "then" : "otherwise", name.toStringUtf8()));
 			}
-			KvEntry entry = this.read.get(name);
+			KvEntry entry = values.decrypt(this.read.get(name));
 			return (entry != null) ? values.typed(entry).value() : null;
 		}
 

@@ -74,7 +74,7 @@ public final class KvTypedEntry<T> {
 	}
 
 	/**
-	 * The key as it is stored.
+	 * The key as it is stored, except that an encrypted value is decrypted.
 	 * @return the key with its prefix, the bytes of the value, and its revisions
 	 */
 	public KvEntry entry() {

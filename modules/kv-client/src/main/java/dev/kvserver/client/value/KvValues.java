@@ -26,6 +26,7 @@ import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -59,10 +60,13 @@ public final class KvValues<T> {
 
 	private final KvCodec<T> codec;
 
-	private KvValues(KvClient client, String prefix, KvCodec<T> codec) {
-		this.client = ClientContext.of(client.store());
-		this.prefix = Keys.of(prefix);
+	private final boolean encrypted;
+
+	private KvValues(ClientContext client, ByteString prefix, KvCodec<T> codec, boolean encrypted) {
+		this.client = client;
+		this.prefix = prefix;
 		this.codec = Objects.requireNonNull(codec, "codec");
+		this.encrypted = encrypted;
 	}
 
 	/**
@@ -74,7 +78,19 @@ public final class KvValues<T> {
 	 * @return the view
 	 */
 	public static <T> KvValues<T> of(KvClient client, String prefix, KvCodec<T> codec) {
-		return new KvValues<>(client, prefix, codec);
+		return new KvValues<>(ClientContext.of(client.store()), Keys.of(prefix), codec, false);
+	}
+
+	/**
+	 * The same keys, with values that are encrypted and authenticated with the secret of
+	 * the client. A value that was not written for its key with that secret counts as
+	 * absent, and watches skip it. Keys are not encrypted. Fails if the client has no
+	 * secret.
+	 * @return the view
+	 */
+	public KvValues<T> encrypted() {
+		this.client.encryption().requireSecret();
+		return new KvValues<>(this.client, this.prefix, this.codec, true);
 	}
 
 	/**
@@ -94,7 +110,7 @@ public final class KvValues<T> {
 	 * @return the entry, or {@code null} if there is no value
 	 */
 	public @Nullable KvTypedEntry<T> entry(String key) {
-		KvEntry entry = this.client.liveEntry(this.client.range(Requests.range(name(key))));
+		KvEntry entry = decrypt(this.client.liveEntry(this.client.range(Requests.range(name(key)))));
 		return (entry != null) ? typed(entry) : null;
 	}
 
@@ -105,7 +121,7 @@ public final class KvValues<T> {
 	 * @return the revision of the write
 	 */
 	public long put(String key, T value) {
-		return put(BufferedWrite.put(name(key), encode(value), null));
+		return put(BufferedWrite.put(name(key), toStored(key, value), null));
 	}
 
 	/**
@@ -116,7 +132,8 @@ public final class KvValues<T> {
 	 * @return the revision of the write
 	 */
 	public long put(String key, T value, Duration timeToLive) {
-		return put(BufferedWrite.put(name(key), encode(value), Objects.requireNonNull(timeToLive, "timeToLive")));
+		return put(
+				BufferedWrite.put(name(key), toStored(key, value), Objects.requireNonNull(timeToLive, "timeToLive")));
 	}
 
 	private long put(BufferedWrite write) {
@@ -197,7 +214,8 @@ public final class KvValues<T> {
 	public boolean delete(String key) {
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
 		DeleteRangeResponse response = Futures.await(this.client.withTimeout(this.client.store().deleteRange(request)));
-		return response.getPrevKvsCount() > 0 && isLive(KvEntry.of(response.getPrevKvs(0)));
+		KvEntry deleted = (response.getPrevKvsCount() > 0) ? decrypt(KvEntry.of(response.getPrevKvs(0))) : null;
+		return deleted != null && isLive(deleted);
 	}
 
 	/**
@@ -244,6 +262,7 @@ public final class KvValues<T> {
 			.flatMap((page) -> page.getKvsList().stream())
 			.map(KvEntry::of)
 			.filter(this::isLive)
+			.flatMap((entry) -> Stream.ofNullable(decrypt(entry)))
 			.map(this::typed);
 	}
 
@@ -277,7 +296,9 @@ public final class KvValues<T> {
 	}
 
 	private KvWatch watch(KvWatchRequest request, Consumer<KvTypedEntry<T>> listener) {
-		KvWatch watch = this.client.watch(request, new Changes(listener, request.withInitialValues()));
+		KvWatchListener changes = new Changes(listener, request.withInitialValues());
+		KvWatch watch = this.client.watch(request,
+				this.encrypted ? this.client.encryption().decrypting(changes) : changes);
 		try {
 			Futures.await(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(watch.started()));
 			return watch;
@@ -308,6 +329,45 @@ public final class KvValues<T> {
 		return this.codec.encode(Objects.requireNonNull(value, "value"));
 	}
 
+	ByteString toStored(String key, T value) {
+		return encrypt(name(key), encode(value));
+	}
+
+	ByteString encrypt(ByteString name, ByteString encoded) {
+		return this.encrypted ? this.client.encryption().encrypt(name, encoded) : encoded;
+	}
+
+	@Nullable ByteString decrypt(ByteString name, @Nullable ByteString stored) {
+		return (this.encrypted && stored != null) ? this.client.encryption().decrypt(name, stored) : stored;
+	}
+
+	@Nullable KvEntry decrypt(@Nullable KvEntry stored) {
+		return this.encrypted ? this.client.encryption().decrypt(stored) : stored;
+	}
+
+	/** Whether writing an encoded value would change nothing. */
+	boolean isUnchanged(KvEntry stored, ByteString encoded) {
+		return this.encrypted ? this.client.encryption().isCurrent(stored, encoded) : encoded.equals(stored.value());
+	}
+
+	/** Translates a condition on an encoded value into one on what the server has. */
+	Compare toStoredCondition(Compare condition, @Nullable KvEntry stored) {
+		if (!this.encrypted) {
+			return condition;
+		}
+		KvEntry decrypted = decrypt(stored);
+		if (condition.getTarget() == Compare.CompareTarget.VALUE) {
+			// No key has a negative revision.
+			return Requests.modifiedAt(condition.getKey(),
+					(decrypted != null && decrypted.value().equals(condition.getValue())) ? decrypted.modRevision()
+							: -1);
+		}
+		// The revision of a rejected value stands for the absence of the key.
+		return (stored != null && decrypted == null && condition.getModRevision() == 0)
+				? condition.toBuilder().setModRevision(stored.modRevision()).build() : condition;
+	}
+
+	/** The entry must have been decrypted. */
 	KvTypedEntry<T> typed(KvEntry entry) {
 		return new KvTypedEntry<>(entry.key().substring(this.prefix.size()).toStringUtf8(), entry, this.codec);
 	}

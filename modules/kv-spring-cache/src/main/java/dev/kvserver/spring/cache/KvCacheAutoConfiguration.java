@@ -1,15 +1,11 @@
 package dev.kvserver.spring.cache;
 
-import java.util.List;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -45,9 +41,8 @@ public final class KvCacheAutoConfiguration {
 	@ConditionalOnBean(KvClient.class)
 	@Conditional(NoCacheType.class)
 	KvCacheManager cacheManager(KvClient client, KvCacheProperties properties, CacheProperties common,
-			ObjectProvider<CacheManagerCustomizer<?>> customizers, BeanFactory beans) {
-		List<String> packages = AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
-		KvCacheManager manager = new KvCacheManager(client, properties, packages);
+			ObjectProvider<CacheManagerCustomizer<?>> customizers) {
+		KvCacheManager manager = new KvCacheManager(client, properties);
 		new CacheManagerCustomizers(customizers.orderedStream().toList()).customize(manager);
 		common.getCacheNames().forEach(manager::getCache);
 		return manager;

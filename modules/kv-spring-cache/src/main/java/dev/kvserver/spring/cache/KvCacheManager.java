@@ -67,18 +67,19 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	 * Creates a manager without a request to the store.
 	 * @param client the client, which is not closed with the manager
 	 * @param properties the settings, which must not change afterwards
-	 * @param packages the packages of the application, whose classes may be in shared
-	 * values
 	 * @throws InvalidConfigurationPropertyValueException if a setting is invalid
 	 */
-	public KvCacheManager(KvClient client, KvCacheProperties properties, Collection<String> packages) {
+	public KvCacheManager(KvClient client, KvCacheProperties properties) {
 		check(properties);
 		this.client = ClientContext.of(client.store());
+		if (properties.isShared()
+				|| properties.getCaches().values().stream().map(Settings::getShared).anyMatch(Boolean.TRUE::equals)) {
+			this.client.encryption().requireSecret();
+		}
 		this.properties = properties;
 		this.feed = new ChangeFeed(this.client, properties.getPrefix() + "changes", properties.getMaxStaleness());
 		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME);
-		this.serialization = new KvSerialization("kv.cache.allowed-classes", properties.getAllowedClasses(), packages,
-				ClassUtils.getDefaultClassLoader());
+		this.serialization = new KvSerialization(ClassUtils.getDefaultClassLoader());
 	}
 
 	private static void check(KvCacheProperties properties) {

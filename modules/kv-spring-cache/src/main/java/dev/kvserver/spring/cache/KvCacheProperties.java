@@ -2,9 +2,7 @@ package dev.kvserver.spring.cache;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.spring.boot.properties.KvPropertyGroup;
@@ -43,12 +41,6 @@ public class KvCacheProperties implements KvPropertyGroup {
 
 	/** Whether puts and evictions in a Spring transaction wait for its commit. */
 	private boolean transactionAware;
-
-	/**
-	 * Further classes that shared values can have, such as 'com.example.Money', or
-	 * 'com.example.**' for a package and those below it. A leading '!' refuses classes.
-	 */
-	private List<String> allowedClasses = new ArrayList<>();
 
 	/** Caches that exist from the start, with the settings in which they differ. */
 	private Map<String, Settings> caches = new LinkedHashMap<>();
@@ -99,14 +91,6 @@ public class KvCacheProperties implements KvPropertyGroup {
 
 	public void setTransactionAware(boolean transactionAware) {
 		this.transactionAware = transactionAware;
-	}
-
-	public List<String> getAllowedClasses() {
-		return this.allowedClasses;
-	}
-
-	public void setAllowedClasses(List<String> allowedClasses) {
-		this.allowedClasses = allowedClasses;
 	}
 
 	public Map<String, Settings> getCaches() {

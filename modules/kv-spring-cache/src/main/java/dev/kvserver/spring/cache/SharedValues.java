@@ -122,7 +122,10 @@ final class SharedValues {
 		if (remaining.compareTo(Duration.ZERO) <= 0) {
 			return LookupResult.nothing(miss);
 		}
-		ByteString bytes = stored.getValue();
+		ByteString bytes = this.client.encryption().decrypt(stored.getKey(), stored.getValue());
+		if (bytes == null) {
+			return LookupResult.nothing(miss);
+		}
 		Object value = bytes.equals(NULL) ? null : this.codec.decode(bytes.substring(bytes.startsWith(NULL) ? 1 : 0));
 		return new LookupResult(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining));
 	}
@@ -142,7 +145,7 @@ final class SharedValues {
 				(lease) -> TxnRequest.newBuilder()
 					.addCompare(Requests.createdAt(markerKey(miss), miss.marker()))
 					.addCompare(Requests.notModifiedAfter(valueKey(miss), miss.revision()))
-					.addSuccess(Requests.putOp(valueKey(miss), value, lease))
+					.addSuccess(putOp(miss, value, lease))
 					.build());
 	}
 
@@ -154,7 +157,7 @@ final class SharedValues {
 		return this.client.txnAsync(this.timeToLive, (lease) -> TxnRequest.newBuilder()
 			.addAllCompare(
 					(miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker())) : List.of())
-			.addSuccess(Requests.putOp(valueKey(miss), value, lease))
+			.addSuccess(putOp(miss, value, lease))
 			.addSuccess(announcement)
 			.addFailure(deleteOp(this.values, miss.id()))
 			// A load that is running may have read the old value.
@@ -166,6 +169,11 @@ final class SharedValues {
 	/** The operations that evict an entry, or all. The first one deletes the values. */
 	List<RequestOp> evict(String id) {
 		return List.of(deleteOp(this.values, id), deleteOp(this.misses, id));
+	}
+
+	private RequestOp putOp(CacheMiss miss, ByteString value, long lease) {
+		ByteString key = valueKey(miss);
+		return Requests.putOp(key, this.client.encryption().encrypt(key, value), lease);
 	}
 
 	private ByteString valueKey(CacheMiss miss) {

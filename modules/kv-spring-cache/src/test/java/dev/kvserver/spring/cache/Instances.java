@@ -20,6 +20,7 @@ import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -79,8 +80,13 @@ final class Instances implements AutoCloseable {
 	Instance start(KvStore store, Duration timeout, Runnable onClose) {
 		FaultyConnection connection = new FaultyConnection(store);
 		SkippingTimer timer = new SkippingTimer();
-		KvClient client = KvClient.builder(connection).requestTimeout(timeout).timer(timer).onClose(onClose).build();
-		KvCacheManager manager = new KvCacheManager(client, this.properties, List.of(getClass().getPackageName()));
+		KvClient client = KvClient.builder(connection)
+			.requestTimeout(timeout)
+			.timer(timer)
+			.secrets(() -> List.of(GeneratedSecrets.ofProcess()))
+			.onClose(onClose)
+			.build();
+		KvCacheManager manager = new KvCacheManager(client, this.properties);
 		Instance instance = new Instance(connection, timer, client, manager);
 		this.started.add(instance);
 		return instance;

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.cache;
 
+import java.util.UUID;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,13 @@ class KvCacheAutoConfigurationTests {
 			.run((context) -> assertThat(context).getBean(CacheManager.class).isInstanceOf(KvCacheManager.class));
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "kv.cache.shared=true", "kv.cache.caches.a.shared=true" })
+	void sharedCacheNeedsASecretAtTheStart(String property) {
+		this.runner.withPropertyValues(property)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("kv.encryption.secret"));
+	}
+
 	@Test
 	void backsOff() {
 		this.runner.withPropertyValues("spring.cache.type=none")
@@ -58,7 +66,9 @@ class KvCacheAutoConfigurationTests {
 	void customizersRunBeforeCachesAreCreated() {
 		List<String> names = new ArrayList<>();
 		CacheManagerCustomizer<KvCacheManager> customizer = (manager) -> names.addAll(manager.getCacheNames());
-		this.runner.withPropertyValues("spring.cache.cache-names=a", "kv.cache.caches.b.shared=true")
+		this.runner
+			.withPropertyValues("spring.cache.cache-names=a", "kv.cache.caches.b.shared=true",
+					"kv.encryption.secret=" + UUID.randomUUID())
 			.withBean(CacheManagerCustomizer.class, () -> customizer)
 			.run((context) -> assertThat(context.getBean(CacheManager.class).getCacheNames()).containsExactly("a",
 					"b"));

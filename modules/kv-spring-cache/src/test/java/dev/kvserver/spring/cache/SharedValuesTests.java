@@ -4,26 +4,24 @@ import java.io.File;
 import java.io.IOException;
 import java.io.Serializable;
 import java.math.BigDecimal;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
 import dev.kvserver.testing.KeyLayoutPage;
@@ -31,7 +29,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
-import org.springframework.util.SerializationUtils;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -166,18 +163,17 @@ class SharedValuesTests {
 		List<String> texts = List.of("text", "", "\0", "\0\0");
 		texts.forEach((text) -> this.one.cache().put(text, text));
 		assertThat(texts).allMatch((text) -> text.equals(this.other.cache().get(text, String.class)));
-		assertThat(this.one.client().get(this.prefix + "values/books/\"text\"")).extracting(KvEntry::text)
-			.isEqualTo("text");
+		assertThat(this.one.client().get(this.prefix + "values/books/\"text\"")).extracting(
+				(entry) -> ClientContext.of(this.one.client().store()).encryption().decrypt(entry.key(), entry.value()))
+			.isEqualTo(ByteString.copyFromUtf8("text"));
 		assertThatIllegalStateException().isThrownBy(() -> this.one.manager().setCodec("books", KvCodec.text()));
 	}
 
 	@Test
-	void valueThatCouldNotBeReadIsRejected() {
+	void valueOnlyHasToBeSerializable() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.one.cache().put("a", new Object()))
 			.withMessageContaining("Serializable");
-		assertThatIllegalArgumentException().isThrownBy(() -> this.one.cache().put("a", List.of(new File("a"))))
-			.withMessageContainingAll("java.io.File", "kv.cache.allowed-classes");
-		this.instances.properties().setAllowedClasses(List.of("java.io.*"));
+
 		this.instances.start().cache().put("a", new File("a"));
 		assertThat(this.instances.start().cache().get("a", File.class)).hasName("a");
 	}
@@ -202,17 +198,14 @@ class SharedValuesTests {
 	}
 
 	@Test
-	void dangerousOrInvalidValueIsReplaced() {
-		Object nested = "deep";
-		for (int i = 0; i < 30; i++) {
-			nested = new HashSet<>(Set.of(nested));
-		}
-		byte[] huge = requireNonNull(SerializationUtils.serialize(new long[0]));
-		ByteBuffer.wrap(huge).putInt(huge.length - Integer.BYTES, Integer.MAX_VALUE);
+	void forgedOrCopiedValueIsReplaced() {
+		this.one.cache().put(0, "private");
+		KvEntry original = requireNonNull(this.one.client().get(this.prefix + "values/books/Integer:0"));
+		assertThat(original.text()).doesNotContain("private");
 		int key = 0;
-		for (byte[] bytes : List.of(requireNonNull(SerializationUtils.serialize(new PriorityQueue<>())),
-				requireNonNull(SerializationUtils.serialize(nested)), huge, new byte[] { 1, 2 })) {
-			this.one.client().put(this.prefix + "values/books/Integer:" + ++key, ByteString.copyFrom(bytes));
+		for (ByteString bytes : List.of(original.value(), new KvSerialization(null).encode("forged"),
+				ByteString.copyFrom(new byte[1]))) {
+			this.one.client().put(this.prefix + "values/books/Integer:" + ++key, bytes);
 			assertThat(this.one.cache().get(key, () -> "loaded")).isEqualTo("loaded");
 			assertThat(this.other.cache().get(key, String.class)).isEqualTo("loaded");
 		}

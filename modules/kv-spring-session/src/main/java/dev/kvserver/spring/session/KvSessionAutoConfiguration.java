@@ -58,21 +58,10 @@ import org.springframework.util.StringUtils;
 @EnableConfigurationProperties(KvSessionProperties.class)
 public final class KvSessionAutoConfiguration {
 
-	/**
-	 * What Spring keeps for a bean of the session scope that has a destroy method. A
-	 * forged one could call any method, and Spring Session does not call it when a
-	 * session ends. So only a placeholder is stored.
-	 */
-	private static final String DESTRUCTION_CALLBACK = "org.springframework.web.context.request."
-			+ "DestructionCallbackBindingListener";
-
 	@Bean
 	@ConditionalOnMissingBean(name = "kvSessionCodec")
-	KvCodec<Object> kvSessionCodec(KvSessionProperties properties, ConfigurableBeanFactory beans) {
-		KvCodec<Object> codec = new KvSerialization("kv.session.allowed-classes", properties.getAllowedClasses(),
-				packages(beans), beans.getBeanClassLoader());
-		return KvCodec.of((value) -> codec.encode(value.getClass().getName().equals(DESTRUCTION_CALLBACK) ? "" : value),
-				codec::decode);
+	KvCodec<Object> kvSessionCodec(ConfigurableBeanFactory beans) {
+		return new KvSerialization(beans.getBeanClassLoader());
 	}
 
 	private static List<String> packages(BeanFactory beans) {

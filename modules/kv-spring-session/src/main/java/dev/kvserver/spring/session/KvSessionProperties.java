@@ -1,7 +1,5 @@
 package dev.kvserver.spring.session;
 
-import java.util.List;
-
 import dev.kvserver.spring.boot.properties.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -24,12 +22,6 @@ public class KvSessionProperties implements KvPropertyGroup {
 	 * application, or its package if it has no name.
 	 */
 	private @Nullable String prefix;
-
-	/**
-	 * Further classes that attributes can have, such as 'com.example.Money', or
-	 * 'com.example.**' for a package and those below it. A leading '!' refuses classes.
-	 */
-	private List<String> allowedClasses = List.of();
 
 	/**
 	 * Which attributes are stored if they have changed: those that were set, or also
@@ -56,14 +48,6 @@ public class KvSessionProperties implements KvPropertyGroup {
 
 	public void setPrefix(@Nullable String prefix) {
 		this.prefix = prefix;
-	}
-
-	public List<String> getAllowedClasses() {
-		return this.allowedClasses;
-	}
-
-	public void setAllowedClasses(List<String> allowedClasses) {
-		this.allowedClasses = allowedClasses;
 	}
 
 	public SaveMode getSaveMode() {

@@ -61,7 +61,8 @@ final class SessionEvents implements KvWatchListener {
 	private void publish(List<KvEvent> deletions, String prefix,
 			BiFunction<Object, Session, AbstractSessionEvent> event) {
 		for (KvEvent deletion : deletions) {
-			StoredSession stored = deletion.keyText().startsWith(prefix) ? StoredSession.of(deletion.previous()) : null;
+			StoredSession stored = deletion.keyText().startsWith(prefix) ? this.store.decode(deletion.previous())
+					: null;
 			if (stored != null) {
 				try {
 					this.publisher.publishEvent(event.apply(this, new KvSession(this.store, stored, null)));

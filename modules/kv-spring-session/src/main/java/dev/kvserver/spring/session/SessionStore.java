@@ -65,6 +65,7 @@ final class SessionStore {
 
 	SessionStore(KvClient client, SessionSettings settings) {
 		this.client = ClientContext.of(client.store());
+		this.client.encryption().requireSecret();
 		this.keys = new SessionKeys(settings.prefix());
 		this.leases = new SessionLeases(this.client, this.keys);
 		this.settings = settings;
@@ -89,6 +90,23 @@ final class SessionStore {
 
 	Instant now() {
 		return this.client.timer().now();
+	}
+
+	/** Returns {@code null} if there is no entry, or it is not an authentic session. */
+	@Nullable StoredSession decode(@Nullable KvEntry entry) {
+		// The key of a former id is empty.
+		if (entry == null || entry.value().isEmpty()) {
+			return null;
+		}
+		ByteString plaintext = this.client.encryption().decrypt(entry.key(), entry.value());
+		SessionRecord content = (plaintext != null) ? SessionRecord.decode(plaintext) : null;
+		return (content != null)
+				? new StoredSession(content, entry.createRevision(), entry.modRevision(), entry.lease()) : null;
+	}
+
+	/** Encrypts the whole session, so that merges compare the plaintext of attributes. */
+	private ByteString encode(String key, SessionRecord content) {
+		return this.client.encryption().encrypt(Keys.of(key), content.encode());
 	}
 
 	/** Returns {@code null} if the value cannot be decoded. */
@@ -122,13 +140,13 @@ final class SessionStore {
 	 */
 	private CompletableFuture<@Nullable StoredSession> read(String key) {
 		return this.client.getAsync(key).thenCompose((entry) -> {
-			StoredSession stored = StoredSession.of(entry);
+			StoredSession stored = decode(entry);
 			if (stored == null || !stored.content().hasEnded(now())) {
 				return CompletableFuture.completedFuture(stored);
 			}
 			return this.client.revokeAsync(stored.lease())
 				.thenCompose((revoked) -> this.client.getAsync(key))
-				.thenApply(StoredSession::of)
+				.thenApply(this::decode)
 				.thenApply((left) -> (left != null && !left.content().hasEnded(now())) ? left : null);
 		});
 	}
@@ -280,7 +298,7 @@ final class SessionStore {
 		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
 		return this.client.txnAsync(txn.build())
 			.thenCompose((response) -> response.getSucceeded() ? CompletableFuture.completedFuture(null)
-					: retry.with(StoredSession.of(entry(response, 0))));
+					: retry.with(decode(entry(response, 0))));
 	}
 
 	/** Continues after a transaction has certainly not been applied. */
@@ -363,11 +381,11 @@ final class SessionStore {
 		}
 
 		private void addWrites(TxnRequest.Builder txn) {
-			ByteString value = this.next.encode();
+			ByteString value = encode(this.key, this.next);
 			txn.addSuccess(Requests.putOp(Keys.of(this.key), value, this.leaseId));
 			if (createsKey()) {
 				txn.addSuccess(Requests.putOp(Keys.of(temporaryKey()),
-						(this.current == null) ? value : ByteString.EMPTY, this.leaseId));
+						(this.current == null) ? encode(temporaryKey(), this.next) : ByteString.EMPTY, this.leaseId));
 			}
 			List<String> before = (this.current != null) ? this.keys.indexes(this.current.content()) : List.of();
 			List<String> after = this.keys.indexes(this.next);
@@ -397,7 +415,7 @@ final class SessionStore {
 			if (createsKey() && entry(response, 1) != null) {
 				throw new IllegalStateException("The SessionIdGenerator has returned the id of another session");
 			}
-			return retry.with(StoredSession.of(entry(response, 0)));
+			return retry.with(decode(entry(response, 0)));
 		}
 
 	}

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvEntry;
@@ -25,7 +26,6 @@ import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
@@ -311,41 +311,43 @@ class EmbeddedSessionTests extends KvSessionContract {
 		assertThat(attributes(find(first))).isEmpty();
 	}
 
-	/** An instance that can read more classes than the others. */
-	private KvSessionRepository withFiles() {
+	/** An instance whose attributes the others cannot read. */
+	private KvSessionRepository withOtherCodec() {
+		KvCodec<Object> usual = store().settings().codec();
+		KvCodec<Object> codec = KvCodec.of((value) -> ByteString.copyFromUtf8("!").concat(usual.encode(value)),
+				(bytes) -> usual.decode(bytes.substring(1)));
 		return new KvSessionRepository(
 				new SessionStore(client(),
-						new SessionSettings(store().keys().prefix(), TIMEOUT, SaveMode.ALWAYS,
-								new KvSerialization("allowed", List.of("java.io.File"), List.of(), null),
+						new SessionSettings(store().keys().prefix(), TIMEOUT, SaveMode.ALWAYS, codec,
 								UuidSessionIdGenerator.getInstance(), new PrincipalNameIndexResolver<>())),
 				FlushMode.IMMEDIATE);
 	}
 
 	@Test
 	void unreadableAttributeIsAbsentAndStaysStored() {
-		KvSessionRepository generous = withFiles();
-		KvSession session = generous.createSession();
+		KvSessionRepository newer = withOtherCodec();
+		KvSession session = newer.createSession();
 		session.setAttribute("file", new File("a"));
-		KvSession strict = find(session);
-		assertThat(strict.<Object>getAttribute("file")).isNull();
-		strict.setAttribute("a", 1);
-		this.other.save(strict);
-		assertThat(requireNonNull(generous.findById(session.getId())).getAttributeNames()).contains("file", "a");
+		KvSession older = find(session);
+		assertThat(older.<Object>getAttribute("file")).isNull();
+		older.setAttribute("a", 1);
+		this.other.save(older);
+		assertThat(requireNonNull(newer.findById(session.getId())).getAttributeNames()).contains("file", "a");
 	}
 
 	@Test
 	void unreadableLoginStaysInTheIndex() {
-		KvSessionRepository generous = withFiles();
-		KvSession session = generous.createSession();
+		KvSessionRepository newer = withOtherCodec();
+		KvSession session = newer.createSession();
 		session.setAttribute("SPRING_SECURITY_CONTEXT", new SecurityContextImpl(
 				UsernamePasswordAuthenticationToken.authenticated("ann", new File("a"), List.of())));
-		KvSession strict = find(session);
-		strict.setAttribute("a", 1);
-		this.other.save(strict);
-		assertThat(generous.findByPrincipalName("ann")).containsOnlyKeys(session.getId());
-		strict.removeAttribute("SPRING_SECURITY_CONTEXT");
-		this.other.save(strict);
-		assertThat(generous.findByPrincipalName("ann")).isEmpty();
+		KvSession older = find(session);
+		older.setAttribute("a", 1);
+		this.other.save(older);
+		assertThat(newer.findByPrincipalName("ann")).containsOnlyKeys(session.getId());
+		older.removeAttribute("SPRING_SECURITY_CONTEXT");
+		this.other.save(older);
+		assertThat(newer.findByPrincipalName("ann")).isEmpty();
 	}
 
 	/** The map has fewer buckets than one that was read, and so other bytes. */

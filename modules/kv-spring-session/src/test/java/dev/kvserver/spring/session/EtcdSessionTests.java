@@ -4,6 +4,7 @@ import java.util.List;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -17,7 +18,9 @@ class EtcdSessionTests extends KvSessionContract {
 	private final GrpcKvStore store = GrpcKvStore.builder(List.of(System.getProperty("kv.endpoint"))).build();
 
 	@AutoClose
-	private final KvClient client = KvClient.builder(this.store).build();
+	private final KvClient client = KvClient.builder(this.store)
+		.secrets(() -> List.of(GeneratedSecrets.ofProcess()))
+		.build();
 
 	@Override
 	KvClient client() {

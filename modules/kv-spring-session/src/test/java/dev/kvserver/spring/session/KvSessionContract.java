@@ -3,8 +3,13 @@ package dev.kvserver.spring.session;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationEventPublisher;
@@ -29,10 +34,8 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 	}
 
 	final SessionStore store(String name, SaveMode saveMode, SessionIdGenerator ids) {
-		return new SessionStore(client(),
-				new SessionSettings("sessions/" + name + "/", TIMEOUT, saveMode,
-						new KvSerialization("allowed", List.of(), List.of(), getClass().getClassLoader()), ids,
-						new PrincipalNameIndexResolver<>()));
+		return new SessionStore(client(), new SessionSettings("sessions/" + name + "/", TIMEOUT, saveMode,
+				new KvSerialization(getClass().getClassLoader()), ids, new PrincipalNameIndexResolver<>()));
 	}
 
 	@Override
@@ -117,9 +120,27 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 	}
 
 	@Test
-	void keysShowNeitherIdsNorNames() {
+	void storeShowsNeitherIdsNorNames() throws Exception {
+		String prefix = "sessions/" + this.application + "/";
+		Queue<KvEvent> changes = new ConcurrentLinkedQueue<>();
+		closeLater(client().watch(KvWatchRequest.prefix(prefix), changes::addAll)).started().get();
 		KvSession session = saved(Map.of(PRINCIPAL, "ann@example.com"));
-		assertThat(keys()).hasSize(3).noneMatch((key) -> key.contains(session.getId()) || key.contains("example"));
+		await("all four keys").until(() -> changes.size() >= 4);
+		assertThat(changes).allSatisfy(
+				(change) -> assertThat(change.keyText() + change.text()).doesNotContain(session.getId(), "example"));
+	}
+
+	@Test
+	void forgedOrCopiedSessionIsAbsent() {
+		SessionStore store = store(this.application, SaveMode.ALWAYS, UuidSessionIdGenerator.getInstance());
+		KvSession admin = saved(Map.of(PRINCIPAL, "admin"));
+		client().put(store.keys().data("copied"),
+				requireNonNull(client().get(store.keys().data(admin.getId()))).value());
+		client().put(store.keys().data("forged"),
+				new SessionRecord("forged", store.now(), store.now(), TIMEOUT, Map.of(), Set.of()).encode());
+		assertThat(this.other.findById("copied")).isNull();
+		assertThat(this.other.findById("forged")).isNull();
+		assertThat(store.client().encryption().rejected()).isEqualTo(2);
 	}
 
 }

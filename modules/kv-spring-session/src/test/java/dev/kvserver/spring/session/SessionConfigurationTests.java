@@ -1,14 +1,13 @@
 package dev.kvserver.spring.session;
 
-import java.io.File;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.KvServerExtension;
 import org.junit.jupiter.api.Test;
@@ -38,7 +37,6 @@ import org.springframework.web.reactive.function.server.ServerResponse;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 class SessionConfigurationTests {
 
@@ -90,36 +88,20 @@ class SessionConfigurationTests {
 				session.<StringJoiner>getRequiredAttribute("tenant").add("cme");
 				sessions.save(session);
 				assertThat(sessions.findByIndexNameAndIndexValue("tenant", "acme")).containsOnlyKeys("fixed");
-				assertThat(server.kv().dump().values()).anyMatch((value) -> value.endsWith("tenant\4acme"));
+				assertThat(
+						requireNonNull(context.getBean(SessionStore.class).find("fixed").join()).content().attributes())
+					.containsEntry("tenant", ByteString.copyFromUtf8("acme"));
 			});
 	}
 
 	@Test
-	void classesAreAllowedByAProperty() {
-		for (boolean allowed : List.of(false, true)) {
-			this.servlet
-				.withPropertyValues("kv.session.allowed-classes=a.b.**,!a.B$C," + (allowed ? "java.io.*" : "a.B"))
-				.run((context) -> {
-					KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
-					KvSession session = sessions.createSession();
-					session.setAttribute("upload", new File("a"));
-					if (allowed) {
-						sessions.save(session);
-					}
-					else {
-						assertThatIllegalArgumentException().isThrownBy(() -> sessions.save(session))
-							.withMessageContainingAll("'upload'", "java.io.File", "kv.session.allowed-classes");
-					}
-				});
-		}
-	}
-
-	@Test
 	void mistakesFailTheStart() {
-		this.servlet.withPropertyValues("kv.session.allowed-classes=com/example")
+		new WebApplicationContextRunner().withConfiguration(SESSIONS)
+			.withConfiguration(AutoConfigurations.of(KvClientAutoConfiguration.class))
+			.withPropertyValues("kv.client.endpoints=127.0.0.1:1")
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.hasMessageContaining("kv.session.allowed-classes"));
+				.hasMessageContaining("kv.encryption.secret"));
 		this.reactive.withPropertyValues("kv.session.flush-mode=immediate")
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()

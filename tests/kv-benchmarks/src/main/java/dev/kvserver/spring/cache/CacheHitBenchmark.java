@@ -1,6 +1,5 @@
 package dev.kvserver.spring.cache;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -63,7 +62,7 @@ public class CacheHitBenchmark {
 			this.context.registerBean(KvClient.class,
 					() -> KvClient.builder(this.context.getBean(KvServer.class).store()).build());
 			this.context.registerBean(KvCacheManager.class,
-					() -> new KvCacheManager(this.context.getBean(KvClient.class), new KvCacheProperties(), List.of()));
+					() -> new KvCacheManager(this.context.getBean(KvClient.class), new KvCacheProperties()));
 			this.context.registerBean(ResolverInstaller.class,
 					() -> new ResolverInstaller(this.context.getBeanFactory()));
 		}

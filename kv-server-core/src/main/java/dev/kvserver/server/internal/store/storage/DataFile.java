@@ -45,6 +45,9 @@ public enum DataFile {
 	/** The temporary files of backups. They may be deleted. */
 	BACKUP_WORK("backup-work", false),
 
+	/** The secret that an application has generated for its encrypted values. */
+	ENCRYPTION_SECRET("encryption-secret", false),
+
 	/** Held while a server runs. The directory of the log has one as well. */
 	LOCK("LOCK", false),
 

@@ -1,6 +1,8 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.support.DefaultSecret;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.server.internal.automode.StandbyServer;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -34,6 +36,13 @@ public final class KvStandbyAutoConfiguration {
 		}
 		return new StandbyServer(context, url, KvServerAutoConfiguration.class,
 				KvServerTransportAutoConfiguration.class);
+	}
+
+	/** The instance with the server has the same secret. */
+	@Bean
+	@ConditionalOnMissingBean
+	DefaultSecret kvDefaultSecret() {
+		return GeneratedSecrets::ofUser;
 	}
 
 }

@@ -43,15 +43,16 @@ class KvListenerMethodTests {
 	void deletionsNeedAValueThatCanBeNull() throws NoSuchMethodException {
 		Method method = Listener.class.getDeclaredMethod("limitChanged", int.class);
 		KvWatchRequest all = KvWatchRequest.prefix("");
-		assertThatIllegalStateException().isThrownBy(() -> new KvListenerMethod(new Listener(), "bean", method, all))
+		assertThatIllegalStateException()
+			.isThrownBy(() -> new KvListenerMethod(new Listener(), "bean", method, all, false))
 			.withMessageContaining("use Integer instead of int");
-		assertThat(new KvListenerMethod(new Listener(), "bean", method, all.onlyPuts()).name()).isNotEmpty();
+		assertThat(new KvListenerMethod(new Listener(), "bean", method, all.onlyPuts(), false).name()).isNotEmpty();
 	}
 
 	private KvWatchListener listener(String method, Class<?> parameter) throws NoSuchMethodException {
 		Listener bean = new Listener();
 		return new KvListenerMethod(bean, "bean", Listener.class.getDeclaredMethod(method, parameter),
-				KvWatchRequest.prefix(""))
+				KvWatchRequest.prefix(""), false)
 			.listener(this.stopped, new NoValues(), null);
 	}
 

@@ -27,6 +27,7 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.call.TracedFuture;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.spi.KvTimer;
@@ -104,6 +105,11 @@ public final class ClientContext {
 
 	public KvTimer timer() {
 		return this.settings.timer();
+	}
+
+	/** Encrypts and authenticates values with the secrets of the client. */
+	public ValueEncryption encryption() {
+		return settings().encryption();
 	}
 
 	public ListenerExecutor listeners() {
@@ -302,7 +308,7 @@ public final class ClientContext {
 	 * What a client is built with. The store is within the namespace, and has no spans.
 	 */
 	public record Settings(KvStore store, RequestTimeout timeouts, KvTimer timer, ListenerExecutor listeners,
-			Duration initialBackoff, Duration maxBackoff) {
+			Duration initialBackoff, Duration maxBackoff, ValueEncryption encryption) {
 	}
 
 	/** What all views of a client share. */

@@ -9,11 +9,16 @@ import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.spring.boot.connection.KvChannelCustomizer;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.config.EncryptionSecrets;
 import dev.kvserver.spring.boot.internal.connection.ClientFactory;
 import dev.kvserver.spring.boot.internal.connection.PropertiesKvConnectionDetails;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.support.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
+import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -22,9 +27,10 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ImportRuntimeHints;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
@@ -33,7 +39,7 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
  * otherwise.
  */
 @AutoConfiguration(after = SslAutoConfiguration.class)
-@EnableConfigurationProperties(KvClientProperties.class)
+@EnableConfigurationProperties({ KvClientProperties.class, KvEncryptionProperties.class })
 @ImportRuntimeHints(MessageRuntimeHints.class)
 public final class KvClientAutoConfiguration {
 
@@ -59,7 +65,8 @@ public final class KvClientAutoConfiguration {
 	KvClient kvClient(KvClientProperties properties, KvConnectionDetails details, ObjectProvider<KvStore> stores,
 			ObjectProvider<KvClientCustomizer> customizers, ObjectProvider<KvChannelCustomizer> channelCustomizers,
 			ObjectProvider<SslBundles> bundles, ObjectProvider<KvTracer> tracer,
-			ObjectProvider<EmbeddedServer> embedded, Environment environment) {
+			ObjectProvider<EmbeddedServer> embedded, ConfigurableApplicationContext context) {
+		ConfigurableEnvironment environment = context.getEnvironment();
 		ClientFactory source = new ClientFactory(properties, details, bundles.getIfAvailable());
 		KvStore store = stores.getObject();
 		KvClientBuilder builder;
@@ -82,9 +89,20 @@ public final class KvClientAutoConfiguration {
 		if (Threading.VIRTUAL.isActive(environment)) {
 			builder.executor(new VirtualThreadTaskExecutor("kv-client-listener-"));
 		}
+		builder.secrets(() -> EncryptionSecrets.resolve(environment, () -> defaultSecret(store, details, context)));
 		tracer.ifAvailable(builder::tracer);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		return builder.build();
+	}
+
+	private static @Nullable String defaultSecret(KvStore store, KvConnectionDetails details, BeanFactory beans) {
+		if (!(store instanceof GrpcKvStore) && details.getEndpoints().isEmpty()) {
+			EmbeddedServer server = beans.getBeanProvider(EmbeddedServer.class).getIfAvailable();
+			return (server != null) ? server.defaultSecret() : null;
+		}
+		DefaultSecret source = (details instanceof DefaultSecret own) ? own
+				: beans.getBeanProvider(DefaultSecret.class).getIfUnique();
+		return (source != null) ? source.defaultSecret() : null;
 	}
 
 	private static GrpcKvStore connect(ClientFactory source, ObjectProvider<KvChannelCustomizer> customizers) {

@@ -1,7 +1,9 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.internal.actuator.ClientMeters;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
+import dev.kvserver.spring.boot.internal.actuator.EncryptionMeters;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
@@ -31,6 +33,12 @@ public final class KvClientMetricsAutoConfiguration {
 	@ConditionalOnMissingBean
 	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership) {
 		return new CoordinationMeters(leadership);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	EncryptionMeters kvEncryptionMeters(ObjectProvider<KvClient> clients) {
+		return new EncryptionMeters(clients);
 	}
 
 	@Bean

@@ -73,6 +73,13 @@ public @interface KvListener {
 	boolean previousValues() default false;
 
 	/**
+	 * Whether the values are {@link dev.kvserver.client.value.KvValues#encrypted()
+	 * encrypted}.
+	 * @return {@code true} to decrypt them, and to skip puts that are not authentic
+	 */
+	boolean encrypted() default false;
+
+	/**
 	 * The types of events to deliver.
 	 * @return puts, deletions or both
 	 */

@@ -3,10 +3,12 @@ package dev.kvserver.spring.boot.test;
 import java.util.List;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.support.DefaultSecret;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import org.jspecify.annotations.Nullable;
 
 /** How the application connects to the servers of a test. */
-final class TestConnectionDetails implements KvConnectionDetails {
+final class TestConnectionDetails implements KvConnectionDetails, DefaultSecret {
 
 	private final List<String> endpoints;
 
@@ -34,6 +36,11 @@ final class TestConnectionDetails implements KvConnectionDetails {
 	@Override
 	public @Nullable String getPassword() {
 		return this.password;
+	}
+
+	@Override
+	public String defaultSecret() {
+		return GeneratedSecrets.ofProcess();
 	}
 
 }

@@ -13,6 +13,7 @@ import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.SocketOptions;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.ClockType;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
@@ -52,7 +53,7 @@ record TestServer(KvServer server, TestKv kv, KvClient client) implements AutoCl
 	}
 
 	private static KvClient client(TestKv kv) {
-		KvClientBuilder builder = KvClient.builder(kv.store());
+		KvClientBuilder builder = KvClient.builder(kv.store()).secrets(() -> List.of(GeneratedSecrets.ofProcess()));
 		kv.clients().setThreads(builder);
 		kv.clients().setTime(builder);
 		return builder.build();

@@ -1,11 +1,13 @@
 package dev.kvserver.spring.boot.server.internal.embedded;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ClientInterceptor;
 import org.apache.commons.logging.Log;
@@ -58,6 +60,23 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 					+ "the same server. If this is the only instance, set 'kv.server.mode=standalone' to disable this "
 					+ "warning");
 		}
+	}
+
+	@Override
+	public @Nullable String defaultSecret() {
+		if (this.server.options().cluster().peers() != null) {
+			return null;
+		}
+		if (this.server.backupStatus() != null) {
+			logger.warn("The generated secret of sessions and encrypted values is not in the backups, so they cannot "
+					+ "be read after a restore. Set 'kv.encryption.secret'");
+		}
+		if ("auto".equalsIgnoreCase(this.context.getEnvironment().getProperty("kv.server.mode"))) {
+			return GeneratedSecrets.ofUser();
+		}
+		Path data = this.server.options().store().dataDirectory();
+		return (data != null) ? GeneratedSecrets.ofFile(data.resolve("encryption-secret"))
+				: GeneratedSecrets.ofProcess();
 	}
 
 	/**

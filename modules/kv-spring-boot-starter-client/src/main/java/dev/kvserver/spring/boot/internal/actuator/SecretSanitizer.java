@@ -13,10 +13,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Masks the secrets of the cluster and its backups, and the passwords of users in the
- * endpoints {@code env} and {@code configprops}, even if they show values. Other values
- * that contain a secret are masked too, such as the command line, or a variable that the
- * property refers to.
+ * Masks the secrets of the cluster, of values and of backups, and the passwords of users
+ * in the endpoints {@code env} and {@code configprops}, even if they show values. Other
+ * values that contain a secret are masked too, such as the command line, or a variable
+ * that the property refers to.
  */
 public final class SecretSanitizer implements SanitizingFunction {
 
@@ -26,14 +26,15 @@ public final class SecretSanitizer implements SanitizingFunction {
 	 */
 	private static final Pattern KEYS = Pattern
 		.compile("kvcluster(previous)?secret|kvclientpassword|kvserverauthusers.+(?<!roles)"
-				+ "|kvbackup(encryptionkeys|s(access|secret)key)");
+				+ "|kvencryption.*|kvbackup(encryptionkeys|s(access|secret)key)");
 
 	private final List<String> secrets;
 
 	public SecretSanitizer(Environment environment) {
 		Binder binder = Binder.get(environment);
 		Stream<String> named = Stream
-			.of("kv.cluster.secret", "kv.cluster.previous-secret", "kv.client.password", "kv.backup.s3.secret-key")
+			.of("kv.cluster.secret", "kv.cluster.previous-secret", "kv.client.password", "kv.backup.s3.secret-key",
+					"kv.encryption.secret")
 			.map((name) -> binder.bind(name, String.class).orElseGet(() -> ""));
 		Stream<String> ofUsers = binder.bind("kv.server.auth.users", Bindable.mapOf(String.class, String.class))
 			.orElseGet(Map::of)
@@ -41,11 +42,10 @@ public final class SecretSanitizer implements SanitizingFunction {
 			.stream()
 			.filter((entry) -> letters(entry.getKey()).matches(".*password(hash)?"))
 			.map(Map.Entry::getValue);
-		Stream<String> ofBackups = binder.bind("kv.backup.encryption-keys", Bindable.listOf(String.class))
-			.orElseGet(List::of)
-			.stream()
+		Stream<String> listed = Stream.of("kv.backup.encryption-keys", "kv.encryption.previous-secrets")
+			.flatMap((name) -> binder.bind(name, Bindable.listOf(String.class)).orElseGet(List::of).stream())
 			.filter((key) -> !key.strip().equals("none"));
-		this.secrets = Stream.concat(named, Stream.concat(ofUsers, ofBackups))
+		this.secrets = Stream.concat(named, Stream.concat(ofUsers, listed))
 			.map(String::strip)
 			.filter((secret) -> !secret.isEmpty())
 			.toList();

@@ -31,6 +31,9 @@ final class ImportPolicy {
 	/** Backup properties control access to all data. The store can never set them. */
 	private static final Names BACKUPS = Names.of("kv.backup");
 
+	/** These protect values from those who can access the store. */
+	private static final Names SECRETS = Names.of("kv.encryption", "kv.cluster.secret", "kv.cluster.previous-secret");
+
 	/** The properties of Spring, logging and gRPC libraries, the JVM and the server. */
 	private static final Names RESERVED = Names.of("spring", "server", "management", "logging", "debug", "trace",
 			"info", "error.path", "local", "random", "org.springframework", "encrypt", "eureka", "vcap", "cachedrandom",
@@ -100,6 +103,9 @@ final class ImportPolicy {
 		}
 		if (BACKUPS.contains(uniform)) {
 			return "the store cannot configure its backups";
+		}
+		if (SECRETS.contains(uniform)) {
+			return "the store cannot hold the secrets that protect it";
 		}
 		int allowedBy = this.allowed.longestMatch(uniform);
 		if (this.denied.contains(uniform) && this.denied.longestMatch(uniform) >= allowedBy) {

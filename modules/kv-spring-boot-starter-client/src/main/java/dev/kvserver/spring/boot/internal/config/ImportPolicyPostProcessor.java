@@ -39,15 +39,18 @@ final class ImportPolicyPostProcessor implements EnvironmentPostProcessor, Order
 			return;
 		}
 		// The store must not reach the policy through a placeholder in a file either.
+		Binder binder = binderWithoutStore(environment);
+		config.setFinalPolicy(new ImportPolicy(binder.bindOrCreate("kv.config", KvConfigProperties.class)),
+				this.logger);
+	}
+
+	static Binder binderWithoutStore(ConfigurableEnvironment environment) {
 		List<PropertySource<?>> trusted = environment.getPropertySources()
 			.stream()
 			.filter((source) -> !(source instanceof KvPropertySource)
 					&& !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
 			.toList();
-		Binder binder = new Binder(ConfigurationPropertySources.from(trusted),
-				new PropertySourcesPlaceholdersResolver(trusted));
-		config.setFinalPolicy(new ImportPolicy(binder.bindOrCreate("kv.config", KvConfigProperties.class)),
-				this.logger);
+		return new Binder(ConfigurationPropertySources.from(trusted), new PropertySourcesPlaceholdersResolver(trusted));
 	}
 
 	@Override

@@ -10,6 +10,8 @@ import org.springframework.boot.testcontainers.service.connection.ContainerConne
 import org.testcontainers.containers.Container;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.support.DefaultSecret;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 
 /**
  * Creates {@link KvConnectionDetails} for an etcd container that is annotated with
@@ -27,7 +29,8 @@ class KvContainerConnectionDetailsFactory extends ContainerConnectionDetailsFact
 	}
 
 	/** Reads the container on demand, since it may not have been started yet. */
-	private static final class Details extends ContainerConnectionDetails<Container<?>> implements KvConnectionDetails {
+	private static final class Details extends ContainerConnectionDetails<Container<?>>
+			implements KvConnectionDetails, DefaultSecret {
 
 		Details(ContainerConnectionSource<Container<?>> source) {
 			super(source);
@@ -46,6 +49,11 @@ class KvContainerConnectionDetailsFactory extends ContainerConnectionDetailsFact
 		@Override
 		public @Nullable String getPassword() {
 			return EtcdImage.password(environment());
+		}
+
+		@Override
+		public String defaultSecret() {
+			return GeneratedSecrets.ofProcess();
 		}
 
 		@Override

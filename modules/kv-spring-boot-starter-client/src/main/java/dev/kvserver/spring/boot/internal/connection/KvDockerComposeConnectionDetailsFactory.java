@@ -9,6 +9,8 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.ssl.SslBundle;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.support.DefaultSecret;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 
 /**
  * Creates {@link KvConnectionDetails} for an etcd service of Docker Compose.
@@ -24,7 +26,8 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 		return new Details(source.getRunningService());
 	}
 
-	private static final class Details extends DockerComposeConnectionDetails implements KvConnectionDetails {
+	private static final class Details extends DockerComposeConnectionDetails
+			implements KvConnectionDetails, DefaultSecret {
 
 		private final RunningService service;
 
@@ -49,6 +52,11 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 		@Override
 		public @Nullable String getPassword() {
 			return EtcdImage.password(this.service.env());
+		}
+
+		@Override
+		public String defaultSecret() {
+			return GeneratedSecrets.ofUser();
 		}
 
 		@Override

@@ -29,4 +29,9 @@ public interface EmbeddedServer {
 	/** Warns if other instances may elect other leaders, in servers of their own. */
 	void warnIfNotShared();
 
+	/**
+	 * Returns a generated secret for encryption, {@code null} in a cluster. May block.
+	 */
+	@Nullable String defaultSecret();
+
 }

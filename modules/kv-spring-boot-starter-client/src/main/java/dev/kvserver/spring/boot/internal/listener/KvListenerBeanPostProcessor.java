@@ -90,7 +90,8 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 					+ "' would never be removed: the bean must be a singleton");
 		}
 		Method callable = AopUtils.selectInvocableMethod(method, bean.getClass());
-		KvListenerMethod listener = new KvListenerMethod(bean, beanName, callable, request(method, annotation));
+		KvListenerMethod listener = new KvListenerMethod(bean, beanName, callable, request(method, annotation),
+				annotation.encrypted());
 		Consumer<KvListenerMethod> current;
 		synchronized (this.found) {
 			this.found.add(listener);

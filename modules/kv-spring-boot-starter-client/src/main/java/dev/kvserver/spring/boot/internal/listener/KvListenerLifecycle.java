@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
@@ -66,12 +67,16 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 		// Called without the lock, since this can create beans.
 		ClientContext client = ClientContext.of(client(listener).store());
 		KvValueConverter converter = this.converters.getObject();
+		if (listener.isEncrypted()) {
+			client.encryption().requireSecret();
+		}
 		synchronized (this) {
 			if (isRunning()) {
 				// Each call of the method has a span, so the listener of the watch needs
 				// none.
+				KvWatchListener calls = listener.listener(this.stopped, converter, client.tracer());
 				this.watches.add(client.background()
-					.watch(listener.request(), listener.listener(this.stopped, converter, client.tracer())));
+					.watch(listener.request(), listener.isEncrypted() ? client.encryption().decrypting(calls) : calls));
 			}
 		}
 	}

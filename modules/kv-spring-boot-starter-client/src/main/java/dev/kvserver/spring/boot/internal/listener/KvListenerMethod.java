@@ -34,6 +34,8 @@ final class KvListenerMethod {
 
 	private final KvWatchRequest request;
 
+	private final boolean encrypted;
+
 	private final String name;
 
 	private final String spanName;
@@ -47,10 +49,11 @@ final class KvListenerMethod {
 	 * @throws IllegalStateException if the parameters of the method are not supported, or
 	 * not for deletions
 	 */
-	KvListenerMethod(Object bean, String beanName, Method method, KvWatchRequest request) {
+	KvListenerMethod(Object bean, String beanName, Method method, KvWatchRequest request, boolean encrypted) {
 		this.bean = bean;
 		this.method = method;
 		this.request = request;
+		this.encrypted = encrypted;
 		this.name = "@KvListener method '" + method.toGenericString() + "' of bean '" + beanName + "'";
 		this.spanName = beanName + "." + method.getName();
 		KvListenerParameters found = KvListenerParameters.of(method, bean.getClass());
@@ -78,6 +81,10 @@ final class KvListenerMethod {
 
 	KvWatchRequest request() {
 		return this.request;
+	}
+
+	boolean isEncrypted() {
+		return this.encrypted;
 	}
 
 	/**

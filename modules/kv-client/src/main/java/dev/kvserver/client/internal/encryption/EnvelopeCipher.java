@@ -1,0 +1,154 @@
+package dev.kvserver.client.internal.encryption;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.List;
+
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.Mac;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Envelope encryption with AES-256-GCM and HKDF-SHA256 (RFC 5869). Thread-safe.
+ *
+ * <pre>
+ * value       = header, a wrapped key for each secret, body
+ * header      = version (1 byte), number of secrets (1), random salt (24)
+ * body        = GCM(random data key, plaintext)
+ * wrapped key = GCM(HKDF(secret, header and name), data key, associated data: body)
+ * </pre>
+ *
+ * Each AES key encrypts once. So the nonce is constant, and GCM's limit of 2^32 random
+ * nonces for a key does not apply. Any of the secrets decrypts a value, so instances can
+ * change their secrets one after the other. A wrapped key authenticates the body, or else
+ * whoever learns a data key through one secret could forge values for the others.
+ */
+final class EnvelopeCipher {
+
+	private static final byte VERSION = 1;
+
+	private static final int HEADER_BYTES = 26;
+
+	private static final int KEY_BYTES = 32;
+
+	private static final int TAG_BYTES = 16;
+
+	private static final int WRAPPED_BYTES = KEY_BYTES + TAG_BYTES;
+
+	private static final String GCM = "AES/GCM/NoPadding";
+
+	private static final String HMAC = "HmacSHA256";
+
+	private static final GCMParameterSpec NONCE = new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[12]);
+
+	/** Separates these keys from other uses of the same secret. */
+	private static final byte[] HKDF_SALT = "dev.kvserver value encryption".getBytes(StandardCharsets.UTF_8);
+
+	private final SecureRandom random = new SecureRandom();
+
+	/** The result of HKDF-Extract for each secret. */
+	private final List<byte[]> masterKeys;
+
+	EnvelopeCipher(List<String> secrets) {
+		this.masterKeys = secrets.stream()
+			.map((secret) -> hmac(HKDF_SALT).doFinal(secret.getBytes(StandardCharsets.UTF_8)))
+			.toList();
+	}
+
+	ByteString encrypt(ByteString name, ByteString plaintext) {
+		byte[] header = randomBytes(HEADER_BYTES);
+		header[0] = VERSION;
+		header[1] = (byte) this.masterKeys.size();
+		int body = wrappedKeyOffset(this.masterKeys.size());
+		byte[] value = Arrays.copyOf(header, body + plaintext.size() + TAG_BYTES);
+		byte[] dataKey = randomBytes(KEY_BYTES);
+		try {
+			Cipher cipher = Cipher.getInstance(GCM);
+			cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(dataKey, "AES"), NONCE);
+			cipher.doFinal(plaintext.toByteArray(), 0, plaintext.size(), value, body);
+			for (int i = 0; i < this.masterKeys.size(); i++) {
+				cipher.init(Cipher.ENCRYPT_MODE, wrappingKey(this.masterKeys.get(i), header, name), NONCE);
+				cipher.updateAAD(value, body, value.length - body);
+				cipher.doFinal(dataKey, 0, KEY_BYTES, value, wrappedKeyOffset(i));
+			}
+			return ByteString.copyFrom(value);
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/** Returns {@code null} unless one of the secrets has encrypted it for this name. */
+	@Nullable ByteString decrypt(ByteString name, ByteString value) {
+		return decrypt(name, value.toByteArray(), this.masterKeys);
+	}
+
+	@Nullable ByteString decryptWithFirstSecret(ByteString name, ByteString value) {
+		return decrypt(name, value.toByteArray(), this.masterKeys.subList(0, 1));
+	}
+
+	private static @Nullable ByteString decrypt(ByteString name, byte[] value, List<byte[]> masterKeys) {
+		int count = (value.length > HEADER_BYTES && value[0] == VERSION) ? value[1] : 0;
+		int body = wrappedKeyOffset(count);
+		if (count > ValueEncryption.SECRETS_MAX || value.length < body + TAG_BYTES) {
+			return null;
+		}
+		for (byte[] masterKey : masterKeys) {
+			for (int i = 0; i < count; i++) {
+				try {
+					Cipher cipher = Cipher.getInstance(GCM);
+					cipher.init(Cipher.DECRYPT_MODE, wrappingKey(masterKey, value, name), NONCE);
+					cipher.updateAAD(value, body, value.length - body);
+					byte[] dataKey = cipher.doFinal(value, wrappedKeyOffset(i), WRAPPED_BYTES);
+					cipher.init(Cipher.DECRYPT_MODE, new SecretKeySpec(dataKey, "AES"), NONCE);
+					return ByteString.copyFrom(cipher.doFinal(value, body, value.length - body));
+				}
+				catch (AEADBadTagException ex) {
+					// Another pair of a secret and a wrapped key may match.
+				}
+				catch (GeneralSecurityException ex) {
+					throw new IllegalStateException(ex);
+				}
+			}
+		}
+		return null;
+	}
+
+	private static int wrappedKeyOffset(int index) {
+		return HEADER_BYTES + index * WRAPPED_BYTES;
+	}
+
+	/** HKDF-Expand for one block. The JDK only has a class for it since Java 25. */
+	private static SecretKeySpec wrappingKey(byte[] masterKey, byte[] header, ByteString name) {
+		Mac mac = hmac(masterKey);
+		mac.update(header, 0, HEADER_BYTES);
+		mac.update(name.toByteArray());
+		mac.update((byte) 1);
+		return new SecretKeySpec(mac.doFinal(), "AES");
+	}
+
+	private static Mac hmac(byte[] key) {
+		try {
+			Mac mac = Mac.getInstance(HMAC);
+			mac.init(new SecretKeySpec(key, HMAC));
+			return mac;
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	private byte[] randomBytes(int count) {
+		byte[] bytes = new byte[count];
+		this.random.nextBytes(bytes);
+		return bytes;
+	}
+
+}

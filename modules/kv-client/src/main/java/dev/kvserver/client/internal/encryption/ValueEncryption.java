@@ -1,0 +1,177 @@
+package dev.kvserver.client.internal.encryption;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchListener;
+
+/**
+ * The encryption of a client. A value is bound to its key and the client's namespace, so
+ * it is invalid anywhere else. Rejected values are counted and logged. Thread-safe.
+ */
+public final class ValueEncryption {
+
+	/** The maximum number of secrets, which limits the work for a forged value. */
+	public static final int SECRETS_MAX = 8;
+
+	private static final int CHARACTERS_MIN = 32;
+
+	private static final int DIFFERENT_CHARACTERS_MIN = 8;
+
+	private static final int LOGGED_KEY_BYTES_MAX = 200;
+
+	private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+	private static final Logger logger = LoggerFactory.getLogger(ValueEncryption.class);
+
+	private final ByteString namespace;
+
+	private final Supplier<List<String>> secrets;
+
+	private final AtomicLong rejected = new AtomicLong();
+
+	private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+
+	private volatile @Nullable EnvelopeCipher cipher;
+
+	/** The secrets are only requested when they are needed. */
+	public ValueEncryption(String namespace, Supplier<List<String>> secrets) {
+		this.namespace = ByteString.copyFromUtf8(namespace);
+		this.secrets = secrets;
+	}
+
+	/**
+	 * Returns a secret without the white space around it.
+	 * @throws IllegalArgumentException if it is too weak
+	 */
+	public static String requireStrong(String secret) {
+		String stripped = secret.strip();
+		if (stripped.length() < CHARACTERS_MIN || stripped.chars().distinct().count() < DIFFERENT_CHARACTERS_MIN) {
+			throw new IllegalArgumentException("A secret needs at least " + CHARACTERS_MIN + " random characters");
+		}
+		return stripped;
+	}
+
+	/** Loads the secrets, so that a mistake shows before the first value. May block. */
+	public void requireSecret() {
+		cipher();
+	}
+
+	private EnvelopeCipher cipher() {
+		EnvelopeCipher known = this.cipher;
+		if (known == null) {
+			List<String> all = this.secrets.get().stream().map(ValueEncryption::requireStrong).distinct().toList();
+			if (all.isEmpty() || all.size() > SECRETS_MAX) {
+				throw new IllegalStateException("Encrypted values need 1 to " + SECRETS_MAX
+						+ " secrets, and this KvClient has " + all.size()
+						+ ". Generate one with 'openssl rand -base64 32', and pass it to "
+						+ "KvClientBuilder.secrets. Only the auto-configured client uses 'kv.encryption.secret'");
+			}
+			known = new EnvelopeCipher(all);
+			this.cipher = known;
+		}
+		return known;
+	}
+
+	/** Returns the bytes to store at a key. They differ for each call. */
+	public ByteString encrypt(ByteString key, ByteString plaintext) {
+		return cipher().encrypt(this.namespace.concat(key), plaintext);
+	}
+
+	/** Returns the plaintext, or {@code null} if the value is not authentic. */
+	public @Nullable ByteString decrypt(ByteString key, ByteString value) {
+		ByteString plaintext = cipher().decrypt(this.namespace.concat(key), value);
+		if (plaintext == null) {
+			reject(key);
+		}
+		return plaintext;
+	}
+
+	/** Returns the entry with its plaintext, or {@code null} if it is not authentic. */
+	public @Nullable KvEntry decrypt(@Nullable KvEntry entry) {
+		if (entry == null) {
+			return null;
+		}
+		ByteString plaintext = decrypt(entry.key(), entry.value());
+		return (plaintext != null) ? new KvEntry(entry.key(), plaintext, entry.createRevision(), entry.modRevision(),
+				entry.version(), entry.lease()) : null;
+	}
+
+	/** Whether an entry has this plaintext, and needs none of the previous secrets. */
+	public boolean isCurrent(KvEntry entry, ByteString plaintext) {
+		return plaintext.equals(cipher().decryptWithFirstSecret(this.namespace.concat(entry.key()), entry.value()));
+	}
+
+	/** Returns a listener that decrypts events, and skips puts that are not authentic. */
+	public KvWatchListener decrypting(KvWatchListener listener) {
+		return new DecryptingListener(listener);
+	}
+
+	/** Returns how often a value was not authentic. */
+	public long rejected() {
+		return this.rejected.get();
+	}
+
+	private void reject(ByteString key) {
+		long count = this.rejected.incrementAndGet();
+		long now = System.nanoTime();
+		long next = this.nextWarningNanos.get();
+		if (now - next >= 0 && this.nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+			logger.warn(
+					"The value of '{}' cannot be decrypted and counts as absent ({} so far). It is forged, or its "
+							+ "writer has another 'kv.encryption.secret'",
+					TextFormat.escapeBytes(key.substring(0, Math.min(key.size(), LOGGED_KEY_BYTES_MAX))), count);
+		}
+	}
+
+	private final class DecryptingListener implements KvWatchListener {
+
+		private final KvWatchListener listener;
+
+		DecryptingListener(KvWatchListener listener) {
+			this.listener = listener;
+		}
+
+		@Override
+		public void onEvents(List<KvEvent> events) {
+			List<KvEvent> authentic = new ArrayList<>();
+			for (KvEvent event : events) {
+				KvEntry entry = event.isDelete() ? event.entry() : decrypt(event.entry());
+				if (entry != null) {
+					authentic.add(new KvEvent(event.type(), entry, decrypt(event.previous())));
+				}
+			}
+			if (!authentic.isEmpty()) {
+				this.listener.onEvents(authentic);
+			}
+		}
+
+		@Override
+		public boolean acceptsPartialRevisions() {
+			return this.listener.acceptsPartialRevisions();
+		}
+
+		@Override
+		public long onCompacted(long compactRevision) {
+			return this.listener.onCompacted(compactRevision);
+		}
+
+		@Override
+		public void onFailed(RuntimeException cause) {
+			this.listener.onFailed(cause);
+		}
+
+	}
+
+}

@@ -1,0 +1,76 @@
+package dev.kvserver.client.internal.encryption;
+
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+class ValueEncryptionTests {
+
+	private static final String OLD = "old-0123456789abcdef0123456789abcdef";
+
+	private static final String NEW = "new-0123456789abcdef0123456789abcdef";
+
+	private static final ByteString KEY = ByteString.copyFromUtf8("key");
+
+	private static final ByteString TEXT = ByteString.copyFromUtf8("private");
+
+	private static ValueEncryption with(String... secrets) {
+		return new ValueEncryption("app/", () -> List.of(secrets));
+	}
+
+	/** The value was computed with the HKDF and the AES-GCM of Node.js. */
+	@Test
+	void formatStaysReadable() {
+		assertThat(with(OLD).decrypt(KEY,
+				ByteString.fromHex("010175f8f7b1ec5e12fe01c7b82cd9d328b2291afdf8863522cb5460ce258cb009"
+						+ "76cf392e80d23cbb432de94bc6678d327f70fbb0fc2df9ee4463968b446ee266dc"
+						+ "9d806a8f101002e7e4cc34764f4e227e2b46bacb9fdf289db0d4cc29f7fc85")))
+			.isEqualTo(TEXT);
+	}
+
+	@Test
+	void valueIsBoundToItsKeyNamespaceAndSecret() {
+		ByteString value = with(OLD).encrypt(KEY, TEXT);
+		assertThat(value).hasSize(TEXT.size() + 90).isNotEqualTo(with(OLD).encrypt(KEY, TEXT));
+		assertThat(with(OLD).decrypt(KEY, value)).isEqualTo(TEXT);
+		assertThat(with(OLD).decrypt(KEY.concat(KEY), value)).isNull();
+		assertThat(with(NEW).decrypt(KEY, value)).isNull();
+		assertThat(new ValueEncryption("other/", () -> List.of(OLD)).decrypt(KEY, value)).isNull();
+	}
+
+	@Test
+	void eachChangedBitAndTruncationIsRejected() {
+		ValueEncryption encryption = with(OLD);
+		ByteString value = encryption.encrypt(KEY, TEXT);
+		for (int i = 0; i < value.size(); i++) {
+			assertThat(encryption.decrypt(KEY, value.substring(0, i))).isNull();
+			for (int bit = 0; bit < Byte.SIZE; bit++) {
+				byte[] changed = value.toByteArray();
+				changed[i] = (byte) (changed[i] ^ (1 << bit));
+				assertThat(encryption.decrypt(KEY, ByteString.copyFrom(changed))).isNull();
+			}
+		}
+		assertThat(encryption.rejected()).isEqualTo(9L * value.size());
+	}
+
+	@Test
+	void instancesOfARollingUpdateReadEachOthersValues() {
+		for (String secret : List.of(OLD, NEW)) {
+			assertThat(with(secret).decrypt(KEY, with(NEW, OLD).encrypt(KEY, TEXT))).isEqualTo(TEXT);
+			assertThat(with(NEW, OLD).decrypt(KEY, with(secret).encrypt(KEY, ByteString.EMPTY))).isEmpty();
+		}
+	}
+
+	@Test
+	void secretMustExistAndBeStrong() {
+		assertThatIllegalStateException().isThrownBy(with()::requireSecret)
+			.withMessageContaining("KvClientBuilder.secrets");
+		assertThatIllegalArgumentException().isThrownBy(with("a".repeat(40))::requireSecret);
+	}
+
+}

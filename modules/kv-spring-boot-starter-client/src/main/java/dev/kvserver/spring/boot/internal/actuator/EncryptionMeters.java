@@ -1,0 +1,50 @@
+package dev.kvserver.spring.boot.internal.actuator;
+
+import java.util.List;
+import java.util.Objects;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
+
+/** Counts the values that the clients of the application could not decrypt. */
+public final class EncryptionMeters implements MeterBinder {
+
+	private final ObjectProvider<KvClient> clients;
+
+	private volatile List<ValueEncryption> encryptions = List.of();
+
+	public EncryptionMeters(ObjectProvider<KvClient> clients) {
+		this.clients = clients;
+	}
+
+	@Override
+	public void bindTo(MeterRegistry registry) {
+		FunctionCounter.builder("kv.encryption.rejected", this, EncryptionMeters::rejected)
+			.description("Reads of values that were forged, or encrypted with another secret")
+			.register(registry);
+	}
+
+	/** The registry is also read at the shutdown, when beans cannot be requested. */
+	@EventListener(ContextRefreshedEvent.class)
+	void findClients() {
+		this.encryptions = this.clients.stream()
+			.map(KvClient::store)
+			// A mock has no store.
+			.filter(Objects::nonNull)
+			.map((store) -> ClientContext.of(store).encryption())
+			.toList();
+	}
+
+	private double rejected() {
+		return this.encryptions.stream().mapToLong(ValueEncryption::rejected).sum();
+	}
+
+}

@@ -1,0 +1,69 @@
+package dev.kvserver.spring.boot.internal.support;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.Set;
+
+import dev.kvserver.client.internal.encryption.ValueEncryption;
+
+/** Random secrets for applications that have configured none. Thread-safe. */
+public final class GeneratedSecrets {
+
+	private static final String OF_PROCESS = generate();
+
+	private GeneratedSecrets() {
+	}
+
+	/** For data that ends with the process. Restarts by the developer tools keep it. */
+	public static String ofProcess() {
+		return OF_PROCESS;
+	}
+
+	/** For a store that the applications on a developer's machine share. */
+	public static String ofUser() {
+		return ofFile(Path.of(System.getProperty("user.home"), ".kv-encryption-secret"));
+	}
+
+	/**
+	 * Reads the secret in a file, which is created for its owner only if it is missing.
+	 */
+	public static synchronized String ofFile(Path file) {
+		FileAttribute<?>[] ownerOnly = file.getFileSystem().supportedFileAttributeViews().contains("posix")
+				? new FileAttribute<?>[] {
+						PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")) }
+				: new FileAttribute<?>[0];
+		try {
+			if (!Files.exists(file) || Files.size(file) == 0) {
+				try (FileChannel channel = FileChannel.open(file,
+						Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), ownerOnly)) {
+					// Another process may be doing the same.
+					channel.lock();
+					if (channel.size() == 0) {
+						channel.write(StandardCharsets.UTF_8.encode(generate() + "\n"));
+						channel.force(true);
+					}
+				}
+			}
+			return ValueEncryption.requireStrong(Files.readString(file));
+		}
+		catch (IOException | IllegalArgumentException ex) {
+			throw new InvalidPropertiesException("The file " + file + " cannot be used for a secret: " + ex + ".",
+					"Correct this, or set 'kv.encryption.secret' to the output of 'openssl rand -base64 32'.");
+		}
+	}
+
+	private static String generate() {
+		byte[] bytes = new byte[32];
+		new SecureRandom().nextBytes(bytes);
+		return Base64.getEncoder().encodeToString(bytes);
+	}
+
+}

@@ -1,0 +1,43 @@
+package dev.kvserver.spring.boot.properties;
+
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+
+/**
+ * Configuration properties of the encryption of sessions, shared caches and values.
+ */
+@ConfigurationProperties("kv.encryption")
+public class KvEncryptionProperties implements KvPropertyGroup {
+
+	/**
+	 * Secret of sessions, shared caches and encrypted values: at least 32 random
+	 * characters, for example from 'openssl rand -base64 32'. By default, the keys are
+	 * derived from 'kv.cluster.secret', and a single embedded server generates a secret.
+	 */
+	private @Nullable String secret;
+
+	/**
+	 * Secrets that are being replaced. Their values are still accepted, and instances
+	 * that only have one of them can read new values.
+	 */
+	private List<String> previousSecrets = List.of();
+
+	public @Nullable String getSecret() {
+		return this.secret;
+	}
+
+	public void setSecret(@Nullable String secret) {
+		this.secret = secret;
+	}
+
+	public List<String> getPreviousSecrets() {
+		return this.previousSecrets;
+	}
+
+	public void setPreviousSecrets(List<String> previousSecrets) {
+		this.previousSecrets = previousSecrets;
+	}
+
+}
