@@ -1,10 +1,16 @@
 package dev.kvserver.spring.boot.internal.connection;
 
+import java.text.SimpleDateFormat;
 import java.time.DayOfWeek;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
@@ -17,13 +23,18 @@ import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.ParameterizedTypeReference;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -37,7 +48,7 @@ class KvTemplateAutoConfigurationTests {
 		.withPropertyValues("kv.server.listen.enabled=false");
 
 	@Test
-	void valuesArePlainJsonOfTheApplicationsMapper() {
+	void valuesArePlainJson() {
 		JsonMapper mapper = JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
 		this.runner.withBean(JsonMapper.class, () -> mapper).run((context) -> {
 			KvTemplate kv = context.getBean(KvTemplate.class);
@@ -48,10 +59,33 @@ class KvTemplateAutoConfigurationTests {
 			kv.values("", String.class).put("c", "on");
 			List<KvEntry> stored = context.getBean(KvClient.class).getAll("");
 			assertThat(stored).map(KvEntry::text)
-				.containsExactly("[{\"type\":\"card\",\"last_digits\":\"12\"}]", "\"MONDAY\"", "on");
+				.containsExactly("[{\"type\":\"card\",\"lastDigits\":\"12\"}]", "\"MONDAY\"", "on");
 			assertThat(lists.get("a")).containsExactly(new Card("12"));
 			assertThat(context.getBean(KvValueConverter.class).convert(stored.get(1).value(), DayOfWeek.class))
 				.isEqualTo(DayOfWeek.MONDAY);
+		});
+	}
+
+	@Test
+	void fieldsCanBeAddedAndRemovedWhateverTheSettingsOfTheWeb() {
+		JsonMapper web = JsonMapper.builder()
+			.enable(DeserializationFeature.values())
+			.enable(SerializationFeature.WRAP_ROOT_VALUE, SerializationFeature.INDENT_OUTPUT)
+			.defaultDateFormat(new SimpleDateFormat("yyyy", Locale.ROOT))
+			.changeDefaultPropertyInclusion((all) -> all.withValueInclusion(JsonInclude.Include.NON_DEFAULT))
+			.changeDefaultNullHandling((all) -> all.withValueNulls(Nulls.FAIL))
+			.addModule(new SimpleModule().addSerializer(Long.class, ToStringSerializer.instance))
+			.build();
+		this.runner.withBean(JsonMapper.class, () -> web).run((context) -> {
+			KvTemplate kv = context.getBean(KvTemplate.class);
+			KvValueConverter listeners = context.getBean(KvValueConverter.class);
+			ByteString old = kv.codec(Card.class).encode(new Card("12"));
+			ByteString next = kv.codec(NextCard.class).encode(new NextCard("12", false, 5L));
+			assertThat(next.toStringUtf8()).isEqualTo("{\"lastDigits\":\"12\",\"blocked\":false,\"limit\":\"5\"}");
+			assertThat(List.of(kv.codec(NextCard.class).decode(old), listeners.convert(old, NextCard.class)))
+				.containsOnly(new NextCard("12", false, null));
+			assertThat(kv.codec(Date.class).encode(Date.from(Instant.ofEpochMilli(1))).toStringUtf8())
+				.contains("00:00:00.001");
 		});
 	}
 
@@ -86,6 +120,9 @@ class KvTemplateAutoConfigurationTests {
 	@JsonSubTypes(@JsonSubTypes.Type(value = Card.class, name = "card"))
 	interface Payment {
 
+	}
+
+	record NextCard(String lastDigits, boolean blocked, @Nullable Long limit) {
 	}
 
 	record Card(String lastDigits) implements Payment {

@@ -36,7 +36,7 @@ public final class KvTemplateAutoConfiguration {
 		@Bean
 		@ConditionalOnMissingBean
 		KvTemplate kvTemplate(KvClient client, ObjectProvider<JsonMapper> mappers) {
-			return new KvTemplate(client, (type) -> new JsonCodec<>(mappers.getIfAvailable(JsonMapper::shared), type));
+			return new KvTemplate(client, JsonCodec.codecs(() -> mappers.getIfAvailable(JsonMapper::shared)));
 		}
 
 	}

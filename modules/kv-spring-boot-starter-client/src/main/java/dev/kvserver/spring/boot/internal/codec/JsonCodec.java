@@ -1,13 +1,25 @@
 package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Type;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
+import org.springframework.util.function.SingletonSupplier;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.util.StdDateFormat;
 
 /**
  * Values as JSON, by Jackson. Thread-safe.
@@ -32,6 +44,37 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		// Other values are written by their own class, so that no property is dropped.
 		this.writer = (resolved.isContainerType() || resolved.hasGenericTypes()) ? mapper.writerFor(resolved)
 				: mapper.writer();
+	}
+
+	/**
+	 * Returns codecs whose format does not depend on the settings for the web, and that
+	 * accept added and removed properties.
+	 * @param application provides the mapper whose modules, serializers and mix-ins are
+	 * used; called for the first codec
+	 * @return the codec for each type
+	 */
+	public static Function<Type, KvCodec<?>> codecs(Supplier<JsonMapper> application) {
+		SingletonSupplier<JsonMapper> mapper = SingletonSupplier.of(() -> forStorage(application.get()));
+		return (type) -> new JsonCodec<>(mapper.obtain(), type);
+	}
+
+	private static JsonMapper forStorage(JsonMapper application) {
+		JsonMapper.Builder builder = application.rebuild();
+		List.of(SerializationFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
+		List.of(DeserializationFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
+		List.of(EnumFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
+		List.of(DateTimeFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
+		List.of(JsonWriteFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
+		return builder
+			.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+					DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+			.enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+			.propertyNamingStrategy(null)
+			.enumNamingStrategy(null)
+			.defaultDateFormat(StdDateFormat.instance)
+			.changeDefaultPropertyInclusion((inclusion) -> JsonInclude.Value.empty())
+			.changeDefaultNullHandling((nulls) -> JsonSetter.Value.empty())
+			.build();
 	}
 
 	@Override
