@@ -21,6 +21,7 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.queue.KvRetryPolicy;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvMetadataStore;
@@ -77,7 +78,9 @@ class SameDefaultsTests {
 			KvQueue<ByteString> queue = context.getBean(KvQueues.class).queue("mails", KvCodec.bytes());
 			queue.add(ByteString.fromHex("ff"));
 			queue.add(ByteString.copyFromUtf8("text"));
-			assertThat(new KvQueues(client).queue("mails", KvCodec.text()).poll(Duration.ZERO)).isNotNull();
+			queue.add(ByteString.EMPTY, Duration.ofDays(1));
+			KvRetryPolicy strict = new KvRetryPolicy(1, Duration.ZERO, Duration.ZERO, Duration.ZERO);
+			assertThat(new KvQueues(client).queue("mails", KvCodec.text(), strict).poll(Duration.ZERO)).isNotNull();
 			assertThat(queue.poll(Duration.ZERO)).isNull();
 
 			context.getBean(KvMetadataStore.class).put("file", "read");

@@ -2,16 +2,17 @@ package dev.kvserver.client.queue;
 
 import java.util.List;
 
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
 
 /**
  * An item of a {@link KvQueue} that belongs to one worker for now. If the claim is closed
- * or lost before it is acknowledged, the item returns to its place in the queue. Each
- * later claim of the item has a greater {@link #token()}. Thread-safe.
+ * or lost before it is acknowledged, the item returns to the queue. Each later claim of
+ * the item has a greater {@link #token()}. Thread-safe.
  *
  * @param <T> the type of the item
  */
@@ -19,20 +20,17 @@ public final class KvClaim<T> implements KvOwnership {
 
 	private final OwnedKey ownership;
 
-	private final String id;
+	private final QueueItems.Claimed claimed;
 
 	private final T value;
 
-	private final long attempt;
+	private final Runnable release;
 
-	private final RequestOp deletion;
-
-	KvClaim(OwnedKey ownership, String id, T value, long attempt, RequestOp deletion) {
-		this.ownership = ownership;
-		this.id = id;
+	KvClaim(QueueItems.Claimed claimed, T value, Runnable release) {
+		this.ownership = claimed.ownership();
+		this.claimed = claimed;
 		this.value = value;
-		this.attempt = attempt;
-		this.deletion = deletion;
+		this.release = release;
 	}
 
 	/**
@@ -40,7 +38,7 @@ public final class KvClaim<T> implements KvOwnership {
 	 * @return what {@link KvQueue#add} has returned
 	 */
 	public String id() {
-		return this.id;
+		return this.claimed.id().toStringUtf8();
 	}
 
 	/**
@@ -56,7 +54,15 @@ public final class KvClaim<T> implements KvOwnership {
 	 * @return 1 for its first claim
 	 */
 	public long attempt() {
-		return this.attempt;
+		return this.claimed.attempt();
+	}
+
+	/**
+	 * The item as it was stored when it was claimed.
+	 * @return its key and its bytes
+	 */
+	public KvEntry entry() {
+		return this.claimed.item();
 	}
 
 	/**
@@ -67,7 +73,7 @@ public final class KvClaim<T> implements KvOwnership {
 	 * and the item is either removed or returns
 	 */
 	public boolean acknowledge() {
-		return Futures.await(this.ownership.releaseWith(List.of(this.deletion)));
+		return Futures.await(this.ownership.releaseWith(List.of(Requests.deleteOp(entry().key()))));
 	}
 
 	@Override
@@ -96,12 +102,13 @@ public final class KvClaim<T> implements KvOwnership {
 	}
 
 	/**
-	 * Returns the item to the queue without waiting for the server. Has no effect if the
-	 * claim was acknowledged, lost or closed.
+	 * Returns the item to the queue without waiting for the server. It is free again
+	 * after the delay of the {@link KvRetryPolicy}. Has no effect if the claim was
+	 * acknowledged, lost or closed.
 	 */
 	@Override
 	public void close() {
-		this.ownership.close();
+		this.release.run();
 	}
 
 }

@@ -7,10 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
@@ -38,8 +36,9 @@ import static java.util.Objects.requireNonNull;
  * }
  * }</pre>
  *
- * Items are claimed in the order in which they were added. One that cannot be decoded, or
- * that was claimed too often, is logged and moved to the {@link #failed()} ones.
+ * Items are claimed in the order in which they were added, after the delayed ones that
+ * are due. One that was claimed too often, or could not be decoded for some time, is
+ * logged and moved to the {@link #failed()} ones; see {@link KvRetryPolicy}.
  * <p>
  * Thread-safe. Methods block, and fail with a {@link KvException}. Of the workers that
  * wait with the same object, only the first one watches the queue.
@@ -61,18 +60,26 @@ public final class KvQueue<T> {
 
 	private final KvCodec<T> codec;
 
-	private final int attemptsMax;
+	private final KvRetryPolicy policy;
 
 	/** The consumers that have found no item, in order. */
 	private final Deque<QueueConsumer> idle = new ConcurrentLinkedDeque<>();
 
-	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, int attemptsMax) {
+	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, KvRetryPolicy policy) {
 		this.client = client;
 		this.context = ClientContext.of(client.store());
 		this.items = items;
 		this.consumers = consumers;
 		this.codec = codec;
-		this.attemptsMax = attemptsMax;
+		this.policy = policy;
+	}
+
+	/**
+	 * The name of the queue.
+	 * @return the name, without a prefix
+	 */
+	public String name() {
+		return this.items.name();
 	}
 
 	/**
@@ -83,7 +90,19 @@ public final class KvQueue<T> {
 	 * added once or not at all
 	 */
 	public String add(T item) {
-		return this.items.add(this.codec.encode(requireNonNull(item, "item")));
+		return add(item, Duration.ZERO);
+	}
+
+	/**
+	 * Adds an item like {@link #add(Object)}, which is not claimed before a delay has
+	 * passed. It does not hold back other items. The clocks of the instances should be in
+	 * sync.
+	 * @param item the item
+	 * @param delay the delay; 0 or less for none
+	 * @return its id, which is unique in this queue
+	 */
+	public String add(T item, Duration delay) {
+		return this.items.add(this.codec.encode(requireNonNull(item, "item")), delay);
 	}
 
 	/**
@@ -118,7 +137,7 @@ public final class KvQueue<T> {
 	}
 
 	private @Nullable KvClaim<T> claim(QueueConsumer consumer) throws InterruptedException {
-		// An item that was returned by this.context is free for its next request.
+		// An item that was returned by this client is free for its next request.
 		consumer.awaitEnd(CompletableFuture.allOf(this.consumers.stream()
 			.filter(QueueConsumer::isReleasing)
 			.map(QueueConsumer::ended)
@@ -144,7 +163,7 @@ public final class KvQueue<T> {
 				QueueItems.Search search = this.items.claim(consumer);
 				QueueItems.Claimed claimed = search.claimed();
 				KvClaim<T> claim = (claimed != null) ? accept(consumer, claimed) : null;
-				if (claim != null || (claimed == null && !awaitItem(consumer, search.revision()))) {
+				if (claim != null || (claimed == null && !awaitItem(consumer, search))) {
 					return claim;
 				}
 				backoff.reset();
@@ -153,8 +172,8 @@ public final class KvQueue<T> {
 				consumer.check();
 				if (Futures.failedWith(ex, EtcdError.NO_SPACE)) {
 					throw EtcdError.NO_SPACE.exception(ex.getMessage() + ". No item of the queue '" + this.items.name()
-							+ "' can be claimed until there is space. Delete items with KvQueue.queued() or failed(), "
-							+ "or raise the quota");
+							+ "' can be claimed until there is space. Delete items with KvQueue.queued(), delayed() "
+							+ "or failed(), or raise the quota");
 				}
 				if (consumer.isExpired() || !CallFailures.isTransient(ex)) {
 					throw ex;
@@ -169,23 +188,30 @@ public final class KvQueue<T> {
 	/** Returns {@code null} if the item has failed, or is not claimed any more. */
 	private @Nullable KvClaim<T> accept(QueueConsumer consumer, QueueItems.Claimed claimed)
 			throws InterruptedException {
-		KvEntry item = claimed.item();
-		String id = claimed.id().toStringUtf8();
 		consumer.claimed(claimed.ownership(), claimed.ended());
 		KvClaim<T> claim = null;
 		try {
 			consumer.check();
-			if (item.version() > this.attemptsMax) {
-				fail(consumer, claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
+			if (claimed.attempt() > this.policy.maxAttempts()) {
+				fail(consumer, claimed,
+						"It was claimed " + (claimed.attempt() - 1) + " times without an acknowledgement");
 			}
-			else if (this.items.countAttempt(consumer, claimed)) {
-				// Decode after counting the attempt, since decoding can crash the worker.
-				T value = this.codec.decodeValueOf(item);
-				claim = new KvClaim<>(claimed.ownership(), id, value, item.version(), Requests.deleteOp(item.key()));
+			else {
+				T value = decode(consumer, claimed);
+				if (this.items.countAttempt(consumer, claimed)) {
+					claim = new KvClaim<>(claimed, value,
+							() -> this.items.release(claimed, this.policy.delayAfter(claimed.attempt())));
+				}
 			}
 		}
 		catch (KvDecodeException ex) {
-			fail(consumer, claimed, String.valueOf(ex.getMessage()));
+			String reason = String.valueOf(ex.getMessage());
+			if (this.items.skip(claimed, this.policy.unreadableTimeout(), reason)) {
+				consumer.await(claimed.ownership().release());
+			}
+			else {
+				fail(consumer, claimed, reason);
+			}
 		}
 		finally {
 			if (claim == null) {
@@ -193,6 +219,23 @@ public final class KvQueue<T> {
 			}
 		}
 		return claim;
+	}
+
+	/**
+	 * An unreadable item keeps its attempts for other instances, unless it crashes the
+	 * worker.
+	 */
+	private T decode(QueueConsumer consumer, QueueItems.Claimed claimed) {
+		try {
+			return this.codec.decodeValueOf(claimed.item());
+		}
+		catch (KvDecodeException ex) {
+			throw ex;
+		}
+		catch (Throwable ex) {
+			this.items.countAttempt(consumer, claimed);
+			throw ex;
+		}
 	}
 
 	private void fail(QueueConsumer consumer, QueueItems.Claimed claimed, String reason) throws InterruptedException {
@@ -203,32 +246,69 @@ public final class KvQueue<T> {
 	}
 
 	/** Returns whether to search again, since there may be a free item. */
-	private boolean awaitItem(QueueConsumer consumer, long revision) throws InterruptedException {
+	private boolean awaitItem(QueueConsumer consumer, QueueItems.Search search) throws InterruptedException {
 		if (consumer.isExpired()) {
 			return false;
 		}
 		if (!this.idle.contains(consumer)) {
 			this.idle.add(consumer);
 		}
-		KvWatch watch = (this.idle.peek() == consumer) ? this.items.watch(revision, consumer) : null;
-		try (watch) {
+		if (this.idle.peek() == consumer) {
+			awaitChange(consumer, search);
+		}
+		else {
 			consumer.awaitSignal();
 		}
 		consumer.check();
 		return !consumer.isExpired();
 	}
 
-	/**
-	 * Counts the items.
-	 * @return the number of free and claimed items, without the failed ones
-	 */
-	public long size() {
-		return this.items.size();
+	private void awaitChange(QueueConsumer consumer, QueueItems.Search search) throws InterruptedException {
+		KvWatch watch = this.items.watch(search.revision(), consumer);
+		long now = this.items.now();
+		Runnable cancel = this.context.timer()
+			.schedule(consumer::wake, Duration.ofMillis(Math.max(0, search.nextRead() - now)));
+		try (watch) {
+			// The clock may have jumped before the task was scheduled.
+			if (this.items.now() < search.nextRead()) {
+				consumer.awaitSignal();
+			}
+		}
+		finally {
+			cancel.run();
+		}
 	}
 
 	/**
-	 * The free and the claimed items, in their order. Reading and deleting them needs no
-	 * claim, so it also works in a full store. It does not keep workers from the items.
+	 * Counts the items.
+	 * @return the number of free, claimed and delayed items, without the failed ones
+	 */
+	public long size() {
+		Statistics statistics = statistics();
+		return statistics.depth() + statistics.delayed();
+	}
+
+	/**
+	 * Reads the state of the queue with one request.
+	 * @return the numbers for all instances
+	 */
+	public Statistics statistics() {
+		return this.items.statistics();
+	}
+
+	/**
+	 * The items that were added with a delay or wait for another attempt, in the order of
+	 * their times. Delete one to cancel it.
+	 * @return the items by keys that end with their ids
+	 */
+	public KvValues<T> delayed() {
+		return KvValues.of(this.client, this.items.delayedPrefix(), this.codec);
+	}
+
+	/**
+	 * The free and the claimed items in their order, without the {@link #delayed()} ones.
+	 * Reading and deleting them needs no claim, so it also works in a full store. It does
+	 * not keep workers from the items.
 	 * @return the items by their ids
 	 */
 	public KvValues<T> queued() {
@@ -253,6 +333,18 @@ public final class KvQueue<T> {
 			count += this.items.retry(item.entry()) ? 1 : 0;
 		}
 		return count;
+	}
+
+	/**
+	 * The state of a queue.
+	 *
+	 * @param depth the number of items that are free or claimed
+	 * @param delayed the number of items that are not due yet
+	 * @param failed the number of items that were given up
+	 * @param age how long ago the oldest free or claimed item was added or became due; 0
+	 * if there is none, or if it was not added by a {@code KvQueue}
+	 */
+	public record Statistics(long depth, long delayed, long failed, Duration age) {
 	}
 
 }

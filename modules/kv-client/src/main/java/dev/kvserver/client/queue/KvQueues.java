@@ -1,9 +1,14 @@
 package dev.kvserver.client.queue;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.internal.Keys;
@@ -21,7 +26,7 @@ public final class KvQueues implements AutoCloseable {
 	/** The prefix of the keys, unless another one is given. */
 	public static final String DEFAULT_PREFIX = "queues/";
 
-	private static final int ATTEMPTS_MAX = 10;
+	private static final int REPORTED_MAX = 100;
 
 	private static final int IDLE_LEASES_MAX = 32;
 
@@ -37,6 +42,11 @@ public final class KvQueues implements AutoCloseable {
 
 	/** The workers that wait for an item or hold a claim. */
 	private final Set<QueueConsumer> consumers = ConcurrentHashMap.newKeySet();
+
+	/** The first view of each name. Guarded by itself, like the observers. */
+	private final Map<String, KvQueue<?>> reported = new HashMap<>();
+
+	private final List<Consumer<KvQueue<?>>> observers = new ArrayList<>();
 
 	/**
 	 * Creates queues with the default prefix and a time to live of 10 seconds.
@@ -63,14 +73,14 @@ public final class KvQueues implements AutoCloseable {
 	}
 
 	/**
-	 * Creates a view of a queue whose items are claimed up to 10 times.
+	 * Creates a view of a queue with the {@link KvRetryPolicy#DEFAULT default policy}.
 	 * @param <T> the type of the items
 	 * @param name the name of the queue, not empty
 	 * @param codec converts the items
 	 * @return the queue; all workers of an instance should use the same object
 	 */
 	public <T> KvQueue<T> queue(String name, KvCodec<T> codec) {
-		return queue(name, codec, ATTEMPTS_MAX);
+		return queue(name, codec, KvRetryPolicy.DEFAULT);
 	}
 
 	/**
@@ -83,12 +93,40 @@ public final class KvQueues implements AutoCloseable {
 	 * @return the queue; all workers of an instance should use the same object
 	 */
 	public <T> KvQueue<T> queue(String name, KvCodec<T> codec, int attemptsMax) {
-		if (attemptsMax < 1) {
-			throw new IllegalArgumentException("attemptsMax: " + attemptsMax + " (expected: above 0)");
-		}
+		KvRetryPolicy defaults = KvRetryPolicy.DEFAULT;
+		return queue(name, codec, new KvRetryPolicy(attemptsMax, defaults.initialDelay(), defaults.maxDelay(),
+				defaults.unreadableTimeout()));
+	}
+
+	/**
+	 * Creates a view of a queue, without sending a request.
+	 * @param <T> the type of the items
+	 * @param name the name of the queue, not empty
+	 * @param codec converts the items
+	 * @param policy applies to the items that are taken with this view
+	 * @return the queue; all workers of an instance should use the same object
+	 */
+	public <T> KvQueue<T> queue(String name, KvCodec<T> codec, KvRetryPolicy policy) {
 		String escaped = Keys.escape(Keys.checkName(name));
 		QueueItems items = new QueueItems(this.context, this.sessions, name, this.prefix + escaped + "/");
-		return new KvQueue<>(this.client, items, this.consumers, codec, attemptsMax);
+		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy);
+		synchronized (this.reported) {
+			if (this.reported.size() < REPORTED_MAX && this.reported.putIfAbsent(name, queue) == null) {
+				this.observers.forEach((observer) -> observer.accept(queue));
+			}
+		}
+		return queue;
+	}
+
+	/**
+	 * Reports the queues that were or will be used with this object, for monitoring.
+	 * @param observer called once for each of the first 100 names; must not block
+	 */
+	public void observe(Consumer<KvQueue<?>> observer) {
+		synchronized (this.reported) {
+			this.observers.add(observer);
+			this.reported.values().forEach(observer);
+		}
 	}
 
 	/**

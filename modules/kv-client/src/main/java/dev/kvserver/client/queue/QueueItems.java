@@ -1,11 +1,13 @@
 package dev.kvserver.client.queue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,8 +35,10 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.ResponseOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +48,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   queued/&lt;id&gt;          the value; its version is 1 + the number of attempts
+ *   delayed/&lt;due&gt;/&lt;attempts&gt;/&lt;id&gt;  the same, after earlier attempts
  *   claims/&lt;id&gt;/&lt;lease&gt;  like the key of a lock
  *   failed/&lt;id&gt;          the value of an item that was given up
  * </pre>
@@ -55,6 +60,9 @@ import org.slf4j.LoggerFactory;
  * <p>
  * A second write counts the attempt. The claim itself must not, since its response may
  * never reach the worker, and a version cannot be decreased.
+ * <p>
+ * Delayed items are sorted by their time, so those that are not due cost nothing. Those
+ * that are due are claimed where they are, before the others.
  * <p>
  * etcd visits all keys of a range to count them, whatever the limit is. So a long queue
  * is read in windows, and as a whole only if the window has no free item.
@@ -71,6 +79,11 @@ final class QueueItems {
 
 	private static final int WINDOW_ITEMS = 512;
 
+	/**
+	 * How far ahead delayed items are read. An idle worker reads again after that time.
+	 */
+	private static final long LOOKAHEAD_MILLIS = 60_000;
+
 	private final ClientContext client;
 
 	private final SessionPool sessions;
@@ -83,12 +96,23 @@ final class QueueItems {
 
 	private final ByteString claims;
 
+	private final ByteString delayed;
+
+	/** The items that cannot be decoded here, and until when they are left to others. */
+	private final Map<ItemKey, Long> unreadable = new ConcurrentHashMap<>();
+
 	private final Semaphore claiming = new Semaphore(CLAIMING_MAX, true);
 
 	private volatile @Nullable Window window;
 
 	/** The number of claims in the last read. */
 	private volatile long claimCount;
+
+	/**
+	 * Whether delayed items were due in the last read. Their claims are outside the
+	 * window.
+	 */
+	private volatile boolean hasDueItems;
 
 	QueueItems(ClientContext client, SessionPool sessions, String name, String prefix) {
 		this.client = client;
@@ -97,6 +121,7 @@ final class QueueItems {
 		this.prefix = prefix;
 		this.items = Keys.of(prefix + "queued/");
 		this.claims = Keys.of(prefix + "claims/");
+		this.delayed = Keys.of(prefix + "delayed/");
 	}
 
 	String name() {
@@ -115,19 +140,55 @@ final class QueueItems {
 		return this.items.concat(id);
 	}
 
-	/**
-	 * Ids start with the current revision. That orders them without a clock, and without
-	 * a key for which producers would compete.
-	 */
-	String add(ByteString value) {
-		long revision = this.client.range(Requests.range(this.items)).getHeader().getRevision();
-		String id = "%016x-%016x".formatted(revision, ThreadLocalRandom.current().nextLong());
-		Futures.await(this.client.putAsync(Requests.put(key(Keys.of(id)), value, 0)));
-		return id;
+	long now() {
+		return this.client.timer().now().toEpochMilli();
 	}
 
-	long size() {
-		return this.client.range(keys(this.items).setCountOnly(true).build()).getCount();
+	private ByteString dueAt(long time) {
+		return this.delayed.concat(Keys.of("%012x/".formatted(time)));
+	}
+
+	private ByteString delayedKey(ByteString id, Duration delay, long attempts) {
+		return dueAt(ItemKey.after(now(), delay)).concat(Keys.of(attempts + "/")).concat(id);
+	}
+
+	private ItemKey parse(KeyValue item) {
+		return item.getKey().startsWith(this.items) ? ItemKey.queued(this.items, item)
+				: ItemKey.delayed(this.delayed, item);
+	}
+
+	String delayedPrefix() {
+		return this.delayed.toStringUtf8();
+	}
+
+	String add(ByteString value, Duration delay) {
+		ByteString id = ItemKey.newId(this.client.range(Requests.range(this.items)).getHeader().getRevision(), now());
+		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, delay, 0) : key(id);
+		Futures.await(this.client.putAsync(Requests.put(key, value, 0)));
+		return id.toStringUtf8();
+	}
+
+	KvQueue.Statistics statistics() {
+		long now = now();
+		TxnRequest.Builder request = TxnRequest.newBuilder();
+		Stream
+			.of(keys(this.items), keys(this.delayed).setRangeEnd(dueAt(now + 1)),
+					keys(this.delayed).setKey(dueAt(now + 1)), keys(Keys.of(failedPrefix())))
+			.forEach((range) -> request.addSuccess(Requests.op(range.setLimit(1).build())));
+		List<RangeResponse> ranges = this.client.background()
+			.txn(request.build())
+			.getResponsesList()
+			.stream()
+			.map(ResponseOp::getResponseRange)
+			.toList();
+		long age = ranges.stream()
+			.limit(2)
+			.flatMap((range) -> range.getKvsList().stream())
+			.mapToLong((item) -> parse(item).age(now))
+			.max()
+			.orElse(0);
+		return new KvQueue.Statistics(ranges.get(0).getCount() + ranges.get(1).getCount(), ranges.get(2).getCount(),
+				ranges.get(3).getCount(), Duration.ofMillis(age));
 	}
 
 	/** Claims the first free item, if there is one. */
@@ -145,11 +206,11 @@ final class QueueItems {
 					Claimed claimed = claimOneOf(consumer,
 							page.free().subList(0, Math.min(CANDIDATES_MAX, page.free().size())));
 					if (claimed != null) {
-						return new Search(claimed, page.revision());
+						return new Search(claimed, page.revision(), page.nextRead());
 					}
 				}
 				else if (within == null && !page.more()) {
-					return new Search(null, page.revision());
+					return new Search(null, page.revision(), page.nextRead());
 				}
 				else if (!page.more()) {
 					this.window = null;
@@ -162,34 +223,103 @@ final class QueueItems {
 	}
 
 	private Page read(QueueConsumer consumer, @Nullable Window within) throws InterruptedException {
-		long limit = this.claimCount + ((within != null) ? CANDIDATES_MAX : WINDOW_ITEMS);
-		RangeRequest.Builder readClaims = keys(this.claims);
-		RangeRequest.Builder readItems = keys(this.items).setLimit(limit);
-		if (within != null) {
-			readClaims.setKey(this.claims.concat(within.first()));
-			readItems.setKey(key(within.first())).setRangeEnd(key(within.end()));
-		}
-		TxnResponse response = consumer.await(this.client.background()
-			.txnAsync(TxnRequest.newBuilder()
-				.addSuccess(Requests.op(readClaims.build()))
-				.addSuccess(Requests.op(readItems.build()))
-				.build()));
+		long now = now();
+		TxnResponse response = consumer.await(this.client.background().txnAsync(readRequest(within, now)));
+		long revision = response.getHeader().getRevision();
 		RangeResponse held = response.getResponses(0).getResponseRange();
 		RangeResponse first = response.getResponses(1).getResponseRange();
+		RangeResponse soon = response.getResponses(2).getResponseRange();
 		Set<ByteString> claimed = held.getKvsList()
 			.stream()
 			.flatMap((claim) -> idsOfClaim(claim.getKey()))
 			.collect(Collectors.toSet());
-		List<ByteString> ids = first.getKvsList()
-			.stream()
-			.map((item) -> item.getKey().substring(this.items.size()))
-			.toList();
-		List<ByteString> free = ids.stream().filter((id) -> !claimed.contains(id)).toList();
+		List<ItemKey> queued = first.getKvsList().stream().map(this::parse).toList();
+		List<ItemKey> timed = soon.getKvsList().stream().map(this::parse).toList();
+		List<ItemKey> all = Stream.concat(timed.stream(), queued.stream()).toList();
+		boolean more = first.getMore() || (soon.getMore() && timed.get(timed.size() - 1).due() <= now);
 		this.claimCount = held.getKvsCount();
-		if (within == null && free.size() > CANDIDATES_MAX) {
-			this.window = new Window(ids.get(0), ids.get(ids.size() - 1));
+		this.hasDueItems = timed.stream().anyMatch((item) -> item.due() <= now);
+		if (within == null) {
+			Set<ItemKey> existing = Set.copyOf(all);
+			this.unreadable.keySet().removeIf((item) -> item.modRevision() <= revision && !existing.contains(item));
+			List<ByteString> ids = queued.stream().filter((item) -> freeAt(item) <= now).map(ItemKey::id).toList();
+			if (ids.stream().filter((id) -> !claimed.contains(id)).count() > CANDIDATES_MAX) {
+				this.window = new Window(ids.get(0), ids.get(Math.min(ids.size(), claimed.size() + WINDOW_ITEMS) - 1));
+			}
 		}
-		return new Page(free, first.getMore(), response.getHeader().getRevision());
+		List<ItemKey> free = all.stream()
+			.filter((item) -> freeAt(item) <= now && !claimed.contains(item.id()))
+			.toList();
+		long nextRead = all.stream()
+			.mapToLong(this::freeAt)
+			.filter((time) -> time > now)
+			.reduce(now + LOOKAHEAD_MILLIS, Math::min);
+		return new Page(free, more, revision, nextRead);
+	}
+
+	/** Reads the claims, the first queued items, and the first delayed ones. */
+	private TxnRequest readRequest(@Nullable Window within, long now) {
+		long skipped = this.claimCount + this.unreadable.size();
+		RangeRequest.Builder readClaims = keys(this.claims);
+		RangeRequest.Builder readItems = keys(this.items)
+			.setLimit(skipped + ((within != null) ? CANDIDATES_MAX : WINDOW_ITEMS));
+		RangeRequest.Builder readDelayed = keys(this.delayed).setRangeEnd(dueAt(now + LOOKAHEAD_MILLIS))
+			.setLimit(skipped + CANDIDATES_MAX);
+		if (within != null) {
+			readClaims.setKey(this.hasDueItems ? this.claims : this.claims.concat(within.first()));
+			readItems.setKey(key(within.first())).setRangeEnd(key(within.end()));
+		}
+		return TxnRequest.newBuilder()
+			.addSuccess(Requests.op(readClaims.build()))
+			.addSuccess(Requests.op(readItems.build()))
+			.addSuccess(Requests.op(readDelayed.build()))
+			.build();
+	}
+
+	private long freeAt(ItemKey item) {
+		return this.unreadable.getOrDefault(item, item.due());
+	}
+
+	/**
+	 * Leaves an unreadable item to other instances; returns {@code false} if their time
+	 * is over.
+	 */
+	boolean skip(Claimed claimed, Duration timeout, String reason) {
+		long now = now();
+		if (this.unreadable.isEmpty() && !timeout.isZero()) {
+			logger.warn("The queue '{}' has items that are left to other instances for {}. {}", this.name, timeout,
+					reason);
+		}
+		return this.unreadable.computeIfAbsent(claimed.key(), (key) -> ItemKey.after(now, timeout)) > now;
+	}
+
+	/**
+	 * Ends a claim without waiting. If the item cannot be moved, it returns without the
+	 * delay.
+	 */
+	void release(Claimed claimed, Duration delay) {
+		if (delay.isZero() || !claimed.ownership().isHeld()) {
+			claimed.ownership().close();
+			return;
+		}
+		KvEntry item = claimed.item();
+		// The item may have been deleted, or written again after the count of its
+		// attempt.
+		TxnRequest move = TxnRequest.newBuilder()
+			.addCompare(Requests.createdAt(item.key(), item.createRevision()))
+			.addCompare(Compare.newBuilder()
+				.setKey(item.key())
+				.setTarget(Compare.CompareTarget.VERSION)
+				.setResult(Compare.CompareResult.LESS)
+				.setVersion(item.version() + 2))
+			.addSuccess(Requests.putOp(delayedKey(claimed.id(), delay, claimed.attempt()), item.value(), item.lease()))
+			.addSuccess(Requests.deleteOp(item.key()))
+			.build();
+		Futures.onDone(claimed.ownership().releaseWith(List.of(Requests.op(move))), (moved, failure) -> {
+			if (failure != null) {
+				logger.debug("An item of the queue '{}' may return without its delay", this.name, failure);
+			}
+		});
 	}
 
 	private static RangeRequest.Builder keys(ByteString prefix) {
@@ -203,11 +333,11 @@ final class QueueItems {
 			.mapToObj((slash) -> key.substring(this.claims.size(), slash));
 	}
 
-	private @Nullable Claimed claimOneOf(QueueConsumer consumer, List<ByteString> ids) throws InterruptedException {
+	private @Nullable Claimed claimOneOf(QueueConsumer consumer, List<ItemKey> candidates) throws InterruptedException {
 		Session session = takeSession(consumer);
 		TxnResponse response;
 		try {
-			response = consumer.await(this.client.background().txnAsync(claimRequest(ids, session.id())));
+			response = consumer.await(this.client.background().txnAsync(claimRequest(candidates, session.id())));
 		}
 		catch (InterruptedException | RuntimeException ex) {
 			// The claim may exist. It is deleted with its lease.
@@ -218,13 +348,13 @@ final class QueueItems {
 			throw ex;
 		}
 		long token = response.getHeader().getRevision();
-		for (ByteString id : ids) {
+		for (ItemKey candidate : candidates) {
 			if (response.getSucceeded()) {
 				CompletableFuture<Void> ended = new CompletableFuture<>();
 				OwnedKey ownership = new OwnedKey(this.client.background(), this.sessions, session, this.name,
-						LockKeys.key(claimsOf(id), session.id()), token, () -> ended.complete(null));
-				return new Claimed(id, KvEntry.of(response.getResponses(0).getResponseRange().getKvs(0)), ownership,
-						ended);
+						LockKeys.key(claimsOf(candidate.id()), session.id()), token, () -> ended.complete(null));
+				KeyValue item = response.getResponses(0).getResponseRange().getKvs(0);
+				return new Claimed(parse(item), KvEntry.of(item), ownership, ended);
 			}
 			response = response.getResponses(0).getResponseTxn();
 		}
@@ -248,18 +378,19 @@ final class QueueItems {
 	}
 
 	/** If the first item is free, then claim it, else if the second one is free... */
-	private TxnRequest claimRequest(List<ByteString> ids, long lease) {
-		if (ids.isEmpty()) {
+	private TxnRequest claimRequest(List<ItemKey> candidates, long lease) {
+		if (candidates.isEmpty()) {
 			return TxnRequest.getDefaultInstance();
 		}
-		ByteString item = key(ids.get(0));
-		ByteString claimsOfItem = claimsOf(ids.get(0));
+		ByteString item = candidates.get(0).key();
+		ByteString claimsOfItem = claimsOf(candidates.get(0).id());
 		return TxnRequest.newBuilder()
 			.addCompare(Requests.createdAt(item, 0).toBuilder().setResult(Compare.CompareResult.GREATER))
 			.addCompare(LockKeys.none(claimsOfItem))
 			.addSuccess(Requests.getOp(item))
 			.addSuccess(Requests.putOp(LockKeys.key(claimsOfItem, lease), ByteString.EMPTY, lease))
-			.addFailure(RequestOp.newBuilder().setRequestTxn(claimRequest(ids.subList(1, ids.size()), lease)))
+			.addFailure(
+					RequestOp.newBuilder().setRequestTxn(claimRequest(candidates.subList(1, candidates.size()), lease)))
 			.build();
 	}
 
@@ -347,19 +478,24 @@ final class QueueItems {
 		});
 	}
 
-	/** Whether an item was added, or a claim has ended without deleting its item. */
+	/**
+	 * Whether an item was added or may have been corrected, or a claim has ended without
+	 * deleting its item.
+	 */
 	private boolean freesItem(List<KvEvent> events) {
 		List<ByteString> freed = new ArrayList<>();
 		List<ByteString> deleted = new ArrayList<>();
 		for (KvEvent event : events) {
 			if (event.key().startsWith(this.claims) && event.isDelete()) {
-				idsOfClaim(event.key()).map(this::key).forEach(freed::add);
+				idsOfClaim(event.key()).forEach(freed::add);
 			}
-			else if (event.key().startsWith(this.items) && event.entry().version() == 1) {
-				return true;
-			}
-			else if (event.isDelete()) {
-				deleted.add(event.key());
+			else if (event.key().startsWith(this.items) || event.key().startsWith(this.delayed)) {
+				if (event.isDelete()) {
+					deleted.add(parse(KeyValue.newBuilder().setKey(event.key()).build()).id());
+				}
+				else if (event.entry().version() == 1 || !this.unreadable.isEmpty()) {
+					return true;
+				}
 			}
 		}
 		return !Set.copyOf(deleted).containsAll(freed);
@@ -370,17 +506,29 @@ final class QueueItems {
 	}
 
 	/**
-	 * The ids without a claim among the first items, and whether there are more items.
+	 * The free ones among the first items, and whether there are more items.
 	 */
-	private record Page(List<ByteString> free, boolean more, long revision) {
+	private record Page(List<ItemKey> free, boolean more, long revision, long nextRead) {
 	}
 
-	/** A claim, or {@code null} if no item was free at the revision. */
-	record Search(@Nullable Claimed claimed, long revision) {
+	/**
+	 * A claim, or {@code null} if no item was free at the revision. One may become free
+	 * without an event at the time of the next read.
+	 */
+	record Search(@Nullable Claimed claimed, long revision, long nextRead) {
 	}
 
-	/** A claimed item as read before the claim. Its version is the attempt number. */
-	record Claimed(ByteString id, KvEntry item, OwnedKey ownership, CompletableFuture<Void> ended) {
+	/** A claimed item as read before the claim. */
+	record Claimed(ItemKey key, KvEntry item, OwnedKey ownership, CompletableFuture<Void> ended) {
+
+		ByteString id() {
+			return this.key.id();
+		}
+
+		long attempt() {
+			return this.key.attempts() + this.item.version();
+		}
+
 	}
 
 }

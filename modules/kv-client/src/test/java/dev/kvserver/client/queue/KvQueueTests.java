@@ -1,6 +1,7 @@
 package dev.kvserver.client.queue;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -13,12 +14,14 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
+import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTxn;
 import dev.kvserver.client.value.KvTypedEntry;
@@ -48,6 +51,8 @@ class KvQueueTests {
 
 	private final TwoInstances instances = new TwoInstances();
 
+	private final VirtualTimer timer = new VirtualTimer();
+
 	private final KvClient client = this.instances.far;
 
 	private final KvQueue<Integer> near = queue(this.instances.near);
@@ -60,7 +65,15 @@ class KvQueueTests {
 	}
 
 	private static KvQueue<Integer> queue(KvClient client) {
-		return new KvQueues(client, "", LONG).queue("a", NUMBERS, 3);
+		return new KvQueues(client, "", LONG).queue("a", NUMBERS,
+				new KvRetryPolicy(3, Duration.ZERO, Duration.ZERO, Duration.ZERO));
+	}
+
+	/** A queue with the default delays, whose leases outlast them. */
+	private <T> KvQueue<T> timed(KvCodec<T> codec, int attempts) {
+		KvClient timed = this.instances.client(this.instances.store,
+				(builder) -> builder.timer(this.timer).requestTimeout(Duration.ofDays(1)));
+		return new KvQueues(timed, "", Duration.ofDays(1)).queue("a", codec, attempts);
 	}
 
 	/** A queue whose responses to claims pass through a function. */
@@ -135,6 +148,69 @@ class KvQueueTests {
 		assertThat(List.of(again.id(), again.attempt())).isEqualTo(List.of(poison, 1L));
 		assertThat(List.of(good, again)).allMatch(KvClaim::acknowledge);
 		assertThat(this.client.getAll("")).isEmpty();
+	}
+
+	@Test
+	void delaysGrowAndAttemptsAreKeptAcrossInstances() throws Exception {
+		KvQueue<Integer> queue = timed(NUMBERS, 4);
+		String id = queue.add(1);
+		KvClaim<Integer> claim = queue.take();
+		for (int millis : new int[] { 1_000, 2_000, 4_000 }) {
+			claim.close();
+			this.timer.advance(Duration.ofMillis(millis - 1));
+			assertThat(queue.poll(Duration.ZERO)).isNull();
+			this.timer.advance(Duration.ofMillis(1));
+			queue = timed(NUMBERS, 4);
+			claim = requireNonNull(queue.poll(Duration.ZERO));
+		}
+		assertThat(claim.attempt()).isEqualTo(4);
+		claim.close();
+		assertThat(queue.poll(Duration.ZERO)).isNull();
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/failed/" + id);
+	}
+
+	@Test
+	void delayedItemsHoldNothingBackAndWakeUpAWorker() throws Exception {
+		KvQueue<Integer> queue = timed(NUMBERS, 3);
+		queue.add(-2, ChronoUnit.FOREVER.getDuration());
+		queue.add(-1, Duration.ofHours(1));
+		queue.add(1);
+		this.timer.advance(Duration.ofSeconds(5));
+		assertThat(queue.statistics()).isEqualTo(new KvQueue.Statistics(1, 2, 0, Duration.ofSeconds(5)));
+		assertThat(queue.take().value()).isOne();
+		Future<KvClaim<Integer>> waiting = this.instances.start(queue::take);
+		assertThat(queue.poll(Duration.ZERO)).isNull();
+		this.timer.advance(Duration.ofHours(1));
+		assertThat(get(waiting).value()).isEqualTo(-1);
+		assertThat(queue.poll(Duration.ZERO)).isNull();
+		assertThat(queue.delayed().list().map(KvTypedEntry::value)).containsExactly(-1, -2);
+	}
+
+	@Test
+	void deletedItemDoesNotReturnWithADelay() throws Exception {
+		KvQueue<Integer> queue = timed(NUMBERS, 3);
+		queue.add(1);
+		try (KvClaim<Integer> claim = queue.take()) {
+			queue.queued().delete(claim.id());
+		}
+		assertThat(queue.poll(Duration.ZERO)).isNull();
+		assertThat(this.client.getAll("")).isEmpty();
+	}
+
+	@Test
+	void unreadableItemsAreLeftToOtherInstancesForATime() throws Exception {
+		KvQueue<Integer> old = timed(NUMBERS, 1);
+		KvQueue<String> next = timed(KvCodec.text(), 1);
+		IntStream.range(0, 40).forEach((i) -> next.add("text", Duration.ofSeconds(i % 2)));
+		old.add(1);
+		this.timer.advance(Duration.ofSeconds(1));
+		assertThat(old.take().acknowledge()).isTrue();
+		assertThat(old.poll(Duration.ZERO)).isNull();
+		assertThat(requireNonNull(next.poll(Duration.ZERO)).acknowledge()).isTrue();
+		assertThat(old.size()).isEqualTo(39);
+		this.timer.advance(Duration.ofMinutes(15));
+		assertThat(old.poll(Duration.ZERO)).isNull();
+		assertThat(old.statistics()).isEqualTo(new KvQueue.Statistics(0, 0, 39, Duration.ZERO));
 	}
 
 	@Test

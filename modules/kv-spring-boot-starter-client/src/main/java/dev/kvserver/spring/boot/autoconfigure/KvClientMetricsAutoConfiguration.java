@@ -1,9 +1,13 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.internal.actuator.ClientMeters;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
 import dev.kvserver.spring.boot.internal.actuator.EncryptionMeters;
+import dev.kvserver.spring.boot.internal.actuator.ListenerMeters;
+import dev.kvserver.spring.boot.internal.actuator.QueueMeters;
+import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
@@ -17,8 +21,8 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for the meters of locks and leaders,
- * and {@code grpc.client.*} for calls to external servers.
+ * {@link EnableAutoConfiguration Auto-configuration} for the meters of locks, leaders,
+ * queues and listeners, and {@code grpc.client.*} for calls to external servers.
  * <p>
  * All beans are binders, and none depends on the registry. The registry depends on the
  * application's filters and customizers, whose classes may need locks or a client.
@@ -39,6 +43,18 @@ public final class KvClientMetricsAutoConfiguration {
 	@ConditionalOnMissingBean
 	EncryptionMeters kvEncryptionMeters(ObjectProvider<KvClient> clients) {
 		return new EncryptionMeters(clients);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	QueueMeters kvQueueMeters(ObjectProvider<KvQueues> queues) {
+		return new QueueMeters(queues);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	ListenerMeters kvListenerMeters(ObjectProvider<KvListenerBeanPostProcessor> listeners) {
+		return new ListenerMeters(listeners);
 	}
 
 	@Bean

@@ -1,10 +1,18 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.lang.reflect.Type;
+import java.util.function.Function;
+
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.internal.codec.JsonCodec;
 import dev.kvserver.spring.boot.internal.listener.ApplicationValueConverter;
 import dev.kvserver.spring.boot.internal.listener.ApplicationValueConverter.JsonValues;
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.listener.KvListenerLifecycle;
+import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -25,7 +33,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for methods annotated with
- * {@link dev.kvserver.spring.boot.listener.KvListener}. Each context of a hierarchy
+ * {@link dev.kvserver.spring.boot.listener.KvListener} or
+ * {@link dev.kvserver.spring.boot.listener.KvQueueListener}. Each context of a hierarchy
  * starts the listeners of its own beans.
  */
 @AutoConfiguration(after = KvClientAutoConfiguration.class,
@@ -57,6 +66,14 @@ public final class KvListenerAutoConfiguration {
 	}
 
 	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+	QueueListenerLifecycle kvQueueListenerLifecycle(KvListenerBeanPostProcessor listeners,
+			ObjectProvider<KvQueues> queues, ObjectProvider<KvTemplate> templates) {
+		return new QueueListenerLifecycle(listeners, queues, templates);
+	}
+
+	@Bean
 	@ConditionalOnMissingBean
 	KvValueConverter kvValueConverter(ConfigurableBeanFactory beans, ObjectProvider<JsonValues> json) {
 		ConversionService service = beans.getConversionService();
@@ -72,7 +89,8 @@ public final class KvListenerAutoConfiguration {
 		@ConditionalOnBean(JsonMapper.class)
 		@ConditionalOnMissingBean
 		JsonValues kvJsonValues(JsonMapper mapper) {
-			return (value, type) -> mapper.readValue(value, mapper.constructType(type));
+			Function<Type, KvCodec<?>> codecs = JsonCodec.codecs(() -> mapper);
+			return (value, type) -> codecs.apply(type).decode(value);
 		}
 
 	}

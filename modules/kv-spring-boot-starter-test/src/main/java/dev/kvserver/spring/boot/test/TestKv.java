@@ -69,6 +69,10 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	private volatile Runnable afterReset = () -> {
 	};
 
+	/** Lets the application finish what depends on the current time. */
+	private volatile Runnable beforeAdvance = () -> {
+	};
+
 	TestKv(KvServer server, Clock clock, Namespace namespace) {
 		this.server = server;
 		this.plain = server.store();
@@ -81,6 +85,10 @@ public final class TestKv implements AssertProvider<KvAssert> {
 
 	void afterReset(Runnable action) {
 		this.afterReset = action;
+	}
+
+	void beforeAdvance(Runnable action) {
+		this.beforeAdvance = action;
 	}
 
 	/** Returns the store for the application, with faults and namespaces. */
@@ -336,6 +344,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 */
 	public void advance(Duration time) {
 		VirtualClock virtual = virtualClock();
+		this.beforeAdvance.run();
 		this.server.controls().settle(TIMEOUT);
 		virtual.advance(time);
 		this.server.controls().settle(TIMEOUT);

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.test;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
@@ -9,6 +10,7 @@ import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.data.KvLocalState;
+import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
@@ -46,10 +48,15 @@ public final class TestKvAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	TestKv testKv(KvServer server, Clock clock, Environment environment, ObjectProvider<KvLocalState> states) {
+	TestKv testKv(KvServer server, Clock clock, Environment environment, ObjectProvider<KvLocalState> states,
+			ObjectProvider<QueueListenerLifecycle> listeners) {
 		Namespace namespace = environment.getProperty("kv.test.namespace", Namespace.class, Namespace.SHARED);
 		TestKv kv = new TestKv(server, clock, namespace);
 		kv.afterReset(() -> states.forEach(KvLocalState::discardLocalState));
+		// A call that has just failed must begin its delay first. The test may also block
+		// a call.
+		kv.beforeAdvance(() -> listeners
+			.forEach((each) -> each.currentCalls().completeOnTimeout(null, 2, TimeUnit.SECONDS).join()));
 		return kv;
 	}
 

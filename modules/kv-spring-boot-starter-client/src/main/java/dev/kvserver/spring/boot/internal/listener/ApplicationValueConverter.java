@@ -59,14 +59,14 @@ public final class ApplicationValueConverter implements KvValueConverter {
 			Class<?> plain = requireNonNull(ResolvableType.forType(type).resolve());
 			return requireNonNull(this.conversions.convert(value.toStringUtf8(), plain), "The value is empty");
 		}
-		return requireNonNull(this.json).read(value.toByteArray(), type);
+		return requireNonNull(this.json).read(value, type);
 	}
 
 	/** Reads JSON. */
 	@FunctionalInterface
 	public interface JsonValues {
 
-		Object read(byte[] value, Type type);
+		Object read(ByteString value, Type type);
 
 	}
 

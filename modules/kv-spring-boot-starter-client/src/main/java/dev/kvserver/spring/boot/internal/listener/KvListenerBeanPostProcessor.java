@@ -1,9 +1,8 @@
 package dev.kvserver.spring.boot.internal.listener;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +10,7 @@ import java.util.function.Consumer;
 
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.listener.KvListener;
+import dev.kvserver.spring.boot.listener.KvQueueListener;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -19,23 +19,23 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 
 /**
- * Finds bean methods that are annotated with {@link KvListener}. It does not depend on
- * the client, so that it also processes the beans that the client depends on.
+ * Finds bean methods that are annotated with {@link KvListener} or
+ * {@link KvQueueListener}. It does not depend on the client, so that it also processes
+ * the beans that the client depends on.
  */
 public final class KvListenerBeanPostProcessor implements BeanPostProcessor, BeanFactoryAware {
 
 	private final Set<Class<?>> withoutListeners = ConcurrentHashMap.newKeySet();
 
-	/** Guarded by itself. */
-	private final List<KvListenerMethod> found = new ArrayList<>();
+	private final ListenerRegistry<KvListenerMethod> keyListeners = new ListenerRegistry<>();
 
-	/** Guarded by {@link #found}. */
-	private @Nullable Consumer<KvListenerMethod> consumer;
+	private final ListenerRegistry<QueueListenerMethod> queueListeners = new ListenerRegistry<>();
 
 	private @Nullable ConfigurableBeanFactory beanFactory;
 
@@ -56,11 +56,16 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 		if (bean instanceof AopInfrastructureBean || this.withoutListeners.contains(type)) {
 			return bean;
 		}
-		Map<Method, KvListener> methods = methods(type);
-		if (methods.isEmpty()) {
+		if (!listens(type)) {
 			this.withoutListeners.add(type);
+			return bean;
 		}
-		methods.forEach((method, annotation) -> add(bean, beanName, method, annotation));
+		methods(type, KvListener.class).forEach((method, annotation) -> this.keyListeners
+			.add(new KvListenerMethod(bean, beanName, callable(bean, beanName, method, annotation),
+					request(method, annotation), annotation.encrypted())));
+		methods(type, KvQueueListener.class)
+			.forEach((method, annotation) -> this.queueListeners.add(new QueueListenerMethod(bean, beanName,
+					callable(bean, beanName, method, annotation), annotation, this::resolve)));
 		return bean;
 	}
 
@@ -68,38 +73,29 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 	 * Whether a type has listeners. Its beans must be created when the application
 	 * starts, since other beans may not depend on them.
 	 * @param type the type
-	 * @return whether it has methods annotated with {@link KvListener}
+	 * @return whether it has methods with one of the annotations
 	 */
 	public static boolean listens(Class<?> type) {
-		return !methods(type).isEmpty();
+		return !methods(type, KvListener.class).isEmpty() || !methods(type, KvQueueListener.class).isEmpty();
 	}
 
-	private static Map<Method, KvListener> methods(Class<?> type) {
-		if (!AnnotationUtils.isCandidateClass(type, KvListener.class)) {
+	private static <A extends Annotation> Map<Method, A> methods(Class<?> type, Class<A> annotation) {
+		if (!AnnotationUtils.isCandidateClass(type, annotation)) {
 			return Map.of();
 		}
 		return MethodIntrospector.selectMethods(type,
-				(MethodIntrospector.MetadataLookup<@Nullable KvListener>) (method) -> AnnotatedElementUtils
-					.findMergedAnnotation(method, KvListener.class));
+				(MethodIntrospector.MetadataLookup<@Nullable A>) (method) -> AnnotatedElementUtils
+					.findMergedAnnotation(method, annotation));
 	}
 
-	private void add(Object bean, String beanName, Method method, KvListener annotation) {
+	private Method callable(Object bean, String beanName, Method method, Annotation annotation) {
 		ConfigurableBeanFactory factory = this.beanFactory;
 		if (factory != null && factory.containsBean(beanName) && !factory.isSingleton(beanName)) {
-			throw new IllegalStateException("@KvListener method '" + method.toGenericString() + "' of bean '" + beanName
-					+ "' would never be removed: the bean must be a singleton");
+			throw new IllegalStateException(
+					"@" + annotation.annotationType().getSimpleName() + " method '" + method.toGenericString()
+							+ "' of bean '" + beanName + "' would never be removed: the bean must be a singleton");
 		}
-		Method callable = AopUtils.selectInvocableMethod(method, bean.getClass());
-		KvListenerMethod listener = new KvListenerMethod(bean, beanName, callable, request(method, annotation),
-				annotation.encrypted());
-		Consumer<KvListenerMethod> current;
-		synchronized (this.found) {
-			this.found.add(listener);
-			current = this.consumer;
-		}
-		if (current != null) {
-			current.accept(listener);
-		}
+		return AopUtils.selectInvocableMethod(method, bean.getClass());
 	}
 
 	private KvWatchRequest request(Method method, KvListener annotation) {
@@ -122,28 +118,25 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 
 	private String resolve(String value) {
 		ConfigurableBeanFactory factory = this.beanFactory;
-		String resolved = (factory != null) ? factory.resolveEmbeddedValue(value) : value;
+		String resolved = (factory != null) ? new EmbeddedValueResolver(factory).resolveStringValue(value) : value;
 		return (resolved != null) ? resolved : "";
 	}
 
 	/**
-	 * Passes all listeners to a consumer, including those of beans that are created
-	 * later.
-	 * @param consumer receives the listeners
+	 * Reports all listeners, including those of beans that are created later.
+	 * @param observer receives each of them
 	 */
-	void attach(Consumer<KvListenerMethod> consumer) {
-		List<KvListenerMethod> before;
-		synchronized (this.found) {
-			this.consumer = consumer;
-			before = List.copyOf(this.found);
-		}
-		before.forEach(consumer);
+	public void observe(Consumer<ListenerInvoker> observer) {
+		this.keyListeners.attach(observer, (listener) -> observer.accept(listener.invoker()));
+		this.queueListeners.attach(observer, (listener) -> observer.accept(listener.invoker()));
 	}
 
-	void detach() {
-		synchronized (this.found) {
-			this.consumer = null;
-		}
+	ListenerRegistry<KvListenerMethod> keyListeners() {
+		return this.keyListeners;
+	}
+
+	ListenerRegistry<QueueListenerMethod> queueListeners() {
+		return this.queueListeners;
 	}
 
 }

@@ -60,7 +60,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 			}
 			this.stopped = new CompletableFuture<>();
 		}
-		this.listeners.attach(this::watch);
+		this.listeners.keyListeners().attach(this, this::watch);
 	}
 
 	private void watch(KvListenerMethod listener) {
@@ -94,7 +94,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	@Override
 	public void stop() {
-		this.listeners.detach();
+		this.listeners.keyListeners().detach(this);
 		synchronized (this) {
 			this.stopped.complete(null);
 			this.watches.forEach(KvWatch::close);

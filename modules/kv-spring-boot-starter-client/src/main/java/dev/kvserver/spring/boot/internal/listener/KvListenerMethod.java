@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.internal.listener;
 
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -15,9 +14,7 @@ import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * A bean method that is annotated with {@link KvListener}.
@@ -26,9 +23,7 @@ final class KvListenerMethod {
 
 	private static final Log logger = LogFactory.getLog(KvListenerMethod.class);
 
-	private final Object bean;
-
-	private final Method method;
+	private final ListenerInvoker invoker;
 
 	private final KvListenerParameters parameters;
 
@@ -37,8 +32,6 @@ final class KvListenerMethod {
 	private final boolean encrypted;
 
 	private final String name;
-
-	private final String spanName;
 
 	/**
 	 * Validates the method.
@@ -50,12 +43,10 @@ final class KvListenerMethod {
 	 * not for deletions
 	 */
 	KvListenerMethod(Object bean, String beanName, Method method, KvWatchRequest request, boolean encrypted) {
-		this.bean = bean;
-		this.method = method;
+		this.invoker = new ListenerInvoker(KvListener.class, bean, beanName, method);
 		this.request = request;
 		this.encrypted = encrypted;
-		this.name = "@KvListener method '" + method.toGenericString() + "' of bean '" + beanName + "'";
-		this.spanName = beanName + "." + method.getName();
+		this.name = this.invoker.name();
 		KvListenerParameters found = KvListenerParameters.of(method, bean.getClass());
 		if (found == null) {
 			throw new IllegalStateException(
@@ -67,12 +58,11 @@ final class KvListenerMethod {
 					+ ClassUtils.resolvePrimitiveIfNecessary(type).getSimpleName() + " instead of " + type
 					+ ", or only the type PUT");
 		}
-		if (ListenerResult.lacksAdapter(method.getReturnType())) {
-			throw new IllegalStateException(
-					this.name + " returns a Flow, which cannot be collected: add kotlinx-coroutines-reactor");
-		}
 		this.parameters = found;
-		ReflectionUtils.makeAccessible(method);
+	}
+
+	ListenerInvoker invoker() {
+		return this.invoker;
 	}
 
 	String name() {
@@ -103,27 +93,8 @@ final class KvListenerMethod {
 			throw new IllegalStateException(this.name + " cannot be called: values cannot be converted to "
 					+ type.getTypeName() + ". Types that are not simple need a JsonMapper, or a KvValueConverter");
 		}
+		this.invoker.runsWhile(() -> !stopped.isDone());
 		return new WatchListener(stopped, converter, tracer);
-	}
-
-	/** Calls the method. The result is done when its work is. */
-	private CompletableFuture<Void> call(@Nullable Object[] arguments) {
-		CompletableFuture<Void> end = new CompletableFuture<>();
-		try {
-			if (KotlinDetector.isSuspendingFunction(this.method)) {
-				SuspendingCall.start(this.bean, this.method, arguments, end);
-			}
-			else {
-				ListenerResult.follow(this.method.invoke(this.bean, arguments), end);
-			}
-		}
-		catch (InvocationTargetException ex) {
-			end.completeExceptionally(ex.getTargetException());
-		}
-		catch (ReflectiveOperationException | RuntimeException | Error ex) {
-			end.completeExceptionally(ex);
-		}
-		return end;
 	}
 
 	/** Returns keys and revisions, but no values, which may be secret. */
@@ -176,10 +147,8 @@ final class KvListenerMethod {
 						+ ", since the value cannot be converted: " + ex.getClass().getName());
 				// The message may contain the value.
 				logger.debug("Failed to convert the value", ex);
-				KvTracer.Span span = startSpan(List.of(event));
-				if (span != null) {
-					span.end(null, new IllegalArgumentException("The value cannot be converted"));
-				}
+				KvListenerMethod.this.invoker.skip(this.tracer, event,
+						new IllegalArgumentException("The value cannot be converted"));
 				return;
 			}
 			invoke(List.of(event), arguments);
@@ -190,21 +159,10 @@ final class KvListenerMethod {
 		 * wait on the server.
 		 */
 		private void invoke(List<KvEvent> events, @Nullable Object... arguments) {
-			KvTracer.Span span = startSpan(events);
-			CompletableFuture<Void> end = (span != null) ? span.run(() -> call(arguments)) : call(arguments);
-			Throwable failure = CompletableFuture.anyOf(end, this.stopped).handle((any, ex) -> ex).join();
-			end.cancel(false);
+			Throwable failure = KvListenerMethod.this.invoker.invoke(this.tracer, events, this.stopped, arguments);
 			if (failure != null) {
-				// The future wraps each failure.
-				logger.error(KvListenerMethod.this.name + " has failed with " + describe(events), failure.getCause());
+				logger.error(KvListenerMethod.this.name + " has failed with " + describe(events), failure);
 			}
-			if (span != null) {
-				span.end(null, failure);
-			}
-		}
-
-		private KvTracer.@Nullable Span startSpan(List<KvEvent> events) {
-			return (this.tracer != null) ? this.tracer.listener(KvListenerMethod.this.spanName, events) : null;
 		}
 
 		@Override
@@ -218,6 +176,7 @@ final class KvListenerMethod {
 
 		@Override
 		public void onFailed(RuntimeException cause) {
+			KvListenerMethod.this.invoker.runsWhile(() -> false);
 			logger.error(KvListenerMethod.this.name + " is no longer called, since the server has rejected the watch",
 					cause);
 		}

@@ -1,0 +1,118 @@
+package dev.kvserver.spring.boot.internal.listener;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
+import org.springframework.util.ReflectionUtils;
+
+import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.client.watch.KvEvent;
+
+/** Calls the method of a listener of keys or of a queue. */
+public final class ListenerInvoker {
+
+	private final Object bean;
+
+	private final Method method;
+
+	private final String name;
+
+	private final String id;
+
+	private final List<BiConsumer<Duration, @Nullable Throwable>> observers = new CopyOnWriteArrayList<>();
+
+	private volatile BooleanSupplier running = () -> false;
+
+	ListenerInvoker(Class<?> annotation, Object bean, String beanName, Method method) {
+		this.bean = bean;
+		this.method = method;
+		this.name = "@" + annotation.getSimpleName() + " method '" + method.toGenericString() + "' of bean '" + beanName
+				+ "'";
+		this.id = beanName + "." + method.getName();
+		if (ListenerResult.lacksAdapter(method.getReturnType())) {
+			throw new IllegalStateException(
+					this.name + " returns a Flow, which cannot be collected: add kotlinx-coroutines-reactor");
+		}
+		ReflectionUtils.makeAccessible(method);
+	}
+
+	/** The name in messages. */
+	String name() {
+		return this.name;
+	}
+
+	/** The name in spans and meters. */
+	public String id() {
+		return this.id;
+	}
+
+	/** Whether the listener is started, and not rejected by the server. */
+	public boolean isRunning() {
+		return this.running.getAsBoolean();
+	}
+
+	void runsWhile(BooleanSupplier condition) {
+		this.running = condition;
+	}
+
+	/** Reports the duration and the failure of each later call. */
+	public void observe(BiConsumer<Duration, @Nullable Throwable> observer) {
+		this.observers.add(observer);
+	}
+
+	/** Reports a call that could not be made. */
+	void skip(@Nullable KvTracer tracer, KvEvent event, RuntimeException reason) {
+		if (tracer != null) {
+			tracer.listener(this.id, List.of(event)).end(null, reason);
+		}
+		this.observers.forEach((observer) -> observer.accept(Duration.ZERO, reason));
+	}
+
+	/**
+	 * Calls the method in a span, and waits until its work is done or cancelled. Returns
+	 * its failure, if any.
+	 */
+	@Nullable Throwable invoke(@Nullable KvTracer tracer, List<KvEvent> events, CompletableFuture<?> cancelled,
+			@Nullable Object[] arguments) {
+		long start = System.nanoTime();
+		KvTracer.Span span = (tracer != null) ? tracer.listener(this.id, events) : null;
+		CompletableFuture<Void> end = (span != null) ? span.run(() -> call(arguments)) : call(arguments);
+		Throwable failure = CompletableFuture.anyOf(end, cancelled).handle((any, ex) -> ex).join();
+		end.cancel(false);
+		if (span != null) {
+			span.end(null, failure);
+		}
+		this.observers.forEach((observer) -> observer.accept(Duration.ofNanos(System.nanoTime() - start), failure));
+		return (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause() : failure;
+	}
+
+	/** Calls the method. The result is done when its work is. */
+	private CompletableFuture<Void> call(@Nullable Object[] arguments) {
+		CompletableFuture<Void> end = new CompletableFuture<>();
+		try {
+			if (KotlinDetector.isSuspendingFunction(this.method)) {
+				SuspendingCall.start(this.bean, this.method, arguments, end);
+			}
+			else {
+				ListenerResult.follow(this.method.invoke(this.bean, arguments), end);
+			}
+		}
+		catch (InvocationTargetException ex) {
+			end.completeExceptionally(ex.getTargetException());
+		}
+		catch (ReflectiveOperationException | RuntimeException | Error ex) {
+			end.completeExceptionally(ex);
+		}
+		return end;
+	}
+
+}

@@ -1,0 +1,105 @@
+package dev.kvserver.spring.boot.internal.listener;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.SmartLifecycle;
+
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.spring.boot.data.KvTemplate;
+
+/**
+ * Starts and stops the workers of queue listeners. They are paused between tests, so that
+ * a cached context does not take the items of another one.
+ */
+public final class QueueListenerLifecycle implements SmartLifecycle {
+
+	private final ListenerRegistry<QueueListenerMethod> listeners;
+
+	private final ObjectProvider<KvQueues> queues;
+
+	private final ObjectProvider<KvTemplate> templates;
+
+	/** Guarded by this. */
+	private final List<QueueWorker> workers = new ArrayList<>();
+
+	private volatile boolean running;
+
+	public QueueListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvQueues> queues,
+			ObjectProvider<KvTemplate> templates) {
+		this.listeners = listeners.queueListeners();
+		this.queues = queues;
+		this.templates = templates;
+	}
+
+	@Override
+	public void start() {
+		synchronized (this) {
+			if (this.running) {
+				return;
+			}
+			this.running = true;
+		}
+		this.listeners.attach(this, this::startWorkers);
+	}
+
+	private void startWorkers(QueueListenerMethod listener) {
+		// Called without the lock, since this can create beans.
+		List<QueueWorker> created = listener.createWorkers(this.queues.getObject(), this.templates.getObject());
+		synchronized (this) {
+			if (this.running) {
+				this.workers.addAll(created);
+				created.forEach(QueueWorker::start);
+			}
+		}
+	}
+
+	@Override
+	public void stop() {
+		stopWorkers().join();
+	}
+
+	/**
+	 * If Spring stops waiting, a later phase revokes the claims, which interrupts the
+	 * calls.
+	 */
+	@Override
+	public void stop(Runnable callback) {
+		Futures.onDone(stopWorkers(), (nothing, never) -> callback.run());
+	}
+
+	private synchronized CompletableFuture<Void> stopWorkers() {
+		this.running = false;
+		this.listeners.detach(this);
+		CompletableFuture<Void> ended = all(QueueWorker::stop);
+		this.workers.clear();
+		return ended;
+	}
+
+	/**
+	 * The calls that are running now.
+	 * @return completes when their items are acknowledged, or are being returned
+	 */
+	public CompletableFuture<Void> currentCalls() {
+		return all(QueueWorker::currentCall);
+	}
+
+	private synchronized CompletableFuture<Void> all(Function<QueueWorker, CompletableFuture<Void>> action) {
+		return CompletableFuture.allOf(this.workers.stream().map(action).toArray(CompletableFuture<?>[]::new));
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	@Override
+	public int getPhase() {
+		return KvListenerLifecycle.PHASE;
+	}
+
+}
