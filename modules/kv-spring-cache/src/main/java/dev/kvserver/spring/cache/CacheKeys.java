@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Method;
+import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -23,14 +23,18 @@ import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Currency;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,7 +42,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ObjectUtils;
-import org.springframework.util.ReflectionUtils;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -46,12 +49,15 @@ import static java.util.Objects.requireNonNull;
 /**
  * Converts keys to text that is the same in each process, and different for keys that are
  * not equal. {@code toString()} is neither: it may contain an identity hash code, and is
- * the same for {@code 1} and {@code "1"}. Other types than those known here are rejected.
+ * the same for {@code 1} and {@code "1"}. Keys of other types are local.
  */
 final class CacheKeys {
 
 	/** Longer texts are hashed. */
 	private static final int LENGTH_MAX = 256;
+
+	/** Stands for a part without a stable text. In all others, it is escaped. */
+	private static final String UNKNOWN = "\0";
 
 	/** Types whose instances are equal exactly if their {@code toString()} is. */
 	private static final Set<Class<?>> PLAIN = Set.of(Boolean.class, Byte.class, Short.class, Integer.class, Long.class,
@@ -62,13 +68,19 @@ final class CacheKeys {
 	private CacheKeys() {
 	}
 
-	/**
-	 * Returns the text of a key.
-	 * @throws IllegalArgumentException if the key has no such text
-	 */
-	static String id(Object key) {
-		String text = text(key);
-		return (text.length() > LENGTH_MAX) ? "sha256:" + sha256(text) : text;
+	static EntryId id(Object key) {
+		String text;
+		try {
+			text = text(key);
+		}
+		catch (RuntimeException ex) {
+			// For example, a lazy collection of a detached entity cannot be read.
+			text = UNKNOWN;
+		}
+		if (text.contains(UNKNOWN)) {
+			return EntryId.local(key);
+		}
+		return EntryId.of((text.length() > LENGTH_MAX) ? "sha256:" + sha256(text) : text);
 	}
 
 	private static String text(@Nullable Object key) {
@@ -101,13 +113,14 @@ final class CacheKeys {
 		if (key.getClass() == SimpleKey.class) {
 			return join("(", elements((SimpleKey) key).map(CacheKeys::argument), ")");
 		}
-		if (key instanceof List<?> list) {
+		// A subclass with an equality of its own differs from a copy of its elements.
+		if (key instanceof List<?> list && key.equals(new ArrayList<>(list))) {
 			return join("[", list.stream().map(CacheKeys::text), "]");
 		}
-		if (key instanceof Set<?> set) {
+		if (key instanceof Set<?> set && key.equals(new HashSet<>(set))) {
 			return join("Set[", set.stream().map(CacheKeys::text).sorted(), "]");
 		}
-		if (key instanceof Map<?, ?> map) {
+		if (key instanceof Map<?, ?> map && key.equals(new HashMap<>(map))) {
 			return join("{",
 					map.entrySet().stream().map((each) -> text(each.getKey()) + "=" + text(each.getValue())).sorted(),
 					"}");
@@ -115,13 +128,7 @@ final class CacheKeys {
 		if (key instanceof Optional<?> optional) {
 			return "Optional[" + text(optional.orElse(null)) + "]";
 		}
-		if (key instanceof Record) {
-			Stream<RecordComponent> components = Stream.of(key.getClass().getRecordComponents());
-			return join(key.getClass().getName() + "(", components.map((each) -> text(read(each, key))), ")");
-		}
-		throw new IllegalArgumentException("A " + key.getClass().getTypeName() + " cannot be a cache key or a part "
-				+ "of one, since other instances could not identify it. Use strings, numbers, enums, UUIDs, the types "
-				+ "of java.time, or records and collections of them, for example with key = \"#order.id\"");
+		return (key instanceof Record && RecordEquality.isImplicit(key.getClass())) ? components(key) : UNKNOWN;
 	}
 
 	/** Only a {@link SimpleKey} compares arrays by their content. */
@@ -144,10 +151,21 @@ final class CacheKeys {
 		}
 	}
 
-	private static @Nullable Object read(RecordComponent component, Object key) {
-		Method accessor = component.getAccessor();
-		ReflectionUtils.makeAccessible(accessor);
-		return ReflectionUtils.invokeMethod(accessor, key);
+	/** Like the implicit {@code equals}, this uses the fields. */
+	private static String components(Object key) {
+		Class<?> type = key.getClass();
+		try {
+
+			StringJoiner text = new StringJoiner(",", type.getName() + "(", ")");
+			for (RecordComponent component : type.getRecordComponents()) {
+				Field field = type.getDeclaredField(component.getName());
+				text.add(field.trySetAccessible() ? text(field.get(key)) : UNKNOWN);
+			}
+			return text.toString();
+		}
+		catch (ReflectiveOperationException ex) {
+			return UNKNOWN;
+		}
 	}
 
 	private static String join(String open, Stream<String> parts, String close) {

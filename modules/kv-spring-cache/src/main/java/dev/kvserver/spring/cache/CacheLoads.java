@@ -3,6 +3,7 @@ package dev.kvserver.spring.cache;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -48,7 +49,7 @@ final class CacheLoads {
 	private final KvLocks locks;
 
 	/** The latest load of each id. */
-	private final Map<String, Load> running = new ConcurrentHashMap<>();
+	private final Map<EntryId, Load> running = new ConcurrentHashMap<>();
 
 	CacheLoads(String cache, KvTimer timer, ChangeFeed feed, NearCache copy, CacheWriter writer,
 			@Nullable SharedValues shared, KvLocks locks) {
@@ -61,12 +62,8 @@ final class CacheLoads {
 		this.locks = locks;
 	}
 
-	/**
-	 * Begins a lookup when the store has confirmed the copy, or has failed to.
-	 * @throws IllegalArgumentException if the key cannot be used
-	 */
-	CompletableFuture<CacheMiss> begin(Object key) {
-		String id = CacheKeys.id(key);
+	/** Begins a lookup when the store has confirmed the copy, or has failed to. */
+	CompletableFuture<CacheMiss> begin(Object key, EntryId id) {
 		return this.feed.confirm()
 			.thenCompose((epoch) -> (epoch == null) ? CompletableFuture.<@Nullable FeedEpoch>completedFuture(null)
 					: this.writer.settled(id).thenCompose((settled) -> this.feed.confirm()))
@@ -108,8 +105,8 @@ final class CacheLoads {
 	}
 
 	private boolean needsStore(LookupResult found) {
-		return this.shared != null && found.value() == null && found.miss().epoch() != null
-				&& found.miss().marker() != CacheMiss.NO_STORE;
+		return this.shared != null && !found.miss().id().isLocal() && found.value() == null
+				&& found.miss().epoch() != null && found.miss().marker() != CacheMiss.NO_STORE;
 	}
 
 	/**
@@ -118,7 +115,7 @@ final class CacheLoads {
 	 * @return completes, always normally, when other instances can find the value
 	 */
 	CompletableFuture<?> fill(CacheMiss miss, @Nullable Object value) {
-		SharedValues store = this.shared;
+		SharedValues store = miss.id().isLocal() ? null : this.shared;
 		ByteString bytes = (store != null) ? store.encode(value) : ByteString.EMPTY;
 		if (store == null || miss.marker() <= 0) {
 			this.copy.store(miss, value);
@@ -138,7 +135,12 @@ final class CacheLoads {
 
 	/** Returns a running load whose value the caller may use, or else its own. */
 	Load join(Load own) {
-		return this.running.merge(own.miss.id(), own, (other, same) -> mayUse(other.miss, own.miss) ? other : own);
+		Load before = this.running.get(own.miss.id());
+		Load load = this.running.merge(own.miss.id(), own, (other, same) -> mayUse(other.miss, own.miss) ? other : own);
+		if (before != null && load == own && !this.copy.isCurrent(before.miss)) {
+			end(before);
+		}
+		return load;
 	}
 
 	/** Without the store, only the age of a load limits how stale its value is. */
@@ -147,13 +149,13 @@ final class CacheLoads {
 		return (earlier.epoch() != null) ? this.copy.isCurrent(earlier) && (later.epoch() != null || recent) : recent;
 	}
 
-	/** Stops later callers from joining the running load of an ID, or all loads. */
-	void abandon(String id) {
-		if (id.equals(CacheChange.ALL)) {
-			this.running.clear();
+	/** Stops later callers from waiting for the running load of an ID, or all loads. */
+	void abandon(EntryId id) {
+		if (id.equals(EntryId.ALL)) {
+			this.running.values().forEach(this::end);
 		}
 		else {
-			this.running.remove(id);
+			Optional.ofNullable(this.running.get(id)).ifPresent(this::end);
 		}
 	}
 
@@ -168,10 +170,14 @@ final class CacheLoads {
 			}
 			long beginNanos = this.timer.nanoTime();
 			CompletableFuture<KvOwnership> lock = this.locks
-				.acquireAsync(this.cache + "/" + URLEncoder.encode(load.miss.id(), UTF_8));
+				.acquireAsync(this.cache + "/" + URLEncoder.encode(load.miss.id().text(), UTF_8));
 			limit(lock, beginNanos);
 			return lock.<LookupResult>handle((hold, failure) -> {
 				load.hold = hold;
+				if (load.ended) {
+					end(load);
+					return LookupResult.nothing(found.miss().localOnly());
+				}
 				return (hold != null || this.feed.confirmed(this.timer.nanoTime()) != null) ? found
 						: LookupResult.nothing(found.miss().localOnly());
 			}).thenCompose(this::mark);
@@ -194,9 +200,17 @@ final class CacheLoads {
 		var unused = lock.whenComplete((hold, failure) -> cancel.run());
 	}
 
-	/** Called when the value of a load was stored, or the load has failed. */
-	void end(Load load) {
+	/** Stops later callers from joining a load. */
+	void close(Load load) {
 		this.running.remove(load.miss.id(), load);
+	}
+
+	/**
+	 * Called when the value of a load was stored, or the load has failed or is obsolete.
+	 */
+	void end(Load load) {
+		close(load);
+		load.ended = true;
 		KvOwnership hold = load.hold;
 		if (hold != null) {
 			hold.close();
@@ -211,9 +225,12 @@ final class CacheLoads {
 		/** The thread that calls a blocking loader. */
 		final @Nullable Thread thread;
 
-		private final CacheMiss miss;
+		final CacheMiss miss;
 
 		private volatile @Nullable KvOwnership hold;
+
+		/** A load that has stopped waiting for its lock can end before it gets it. */
+		private volatile boolean ended;
 
 		Load(CacheMiss miss, @Nullable Thread thread) {
 			this.miss = miss;

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * may still be stored.
  *
  * @param key the key
- * @param id the text of the key
+ * @param id identifies the entry
  * @param epoch the epoch of the lookup; {@code null} if the value must not be stored
  * @param revision a revision that was committed before the load began
  * @param nanos the time of the lookup
  * @param marker the revision that created the marker of a shared cache, 0 for none
  */
-record CacheMiss(Object key, String id, @Nullable FeedEpoch epoch, long revision, long nanos, long marker) {
+record CacheMiss(Object key, EntryId id, @Nullable FeedEpoch epoch, long revision, long nanos, long marker) {
 
 	/** The marker value after a store failure. The store is not queried again. */
 	static final long NO_STORE = -1;

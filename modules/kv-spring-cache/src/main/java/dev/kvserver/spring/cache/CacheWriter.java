@@ -12,14 +12,17 @@ import java.util.concurrent.atomic.LongAdder;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import io.grpc.Status;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
@@ -52,10 +55,10 @@ final class CacheWriter {
 	private final LongAdder failures = new LongAdder();
 
 	/** The last change of each id, while it is under way and nobody waits for it. */
-	private final Map<String, CompletableFuture<?>> deferred = new ConcurrentHashMap<>();
+	private final Map<EntryId, Pending> deferred = new ConcurrentHashMap<>();
 
 	/** The ids to evict, which are blocked once each. Guarded by this. */
-	private final Set<String> lost = new LinkedHashSet<>();
+	private final Set<EntryId> lost = new LinkedHashSet<>();
 
 	/** Whether an eviction of a lost id is scheduled or under way. Guarded by this. */
 	private boolean repeating;
@@ -74,22 +77,20 @@ final class CacheWriter {
 	 * @param waits whether the caller waits for the result
 	 * @return whether this instance or the store had an entry
 	 */
-	CompletableFuture<Boolean> evict(String id, boolean waits) {
-		CompletableFuture<?> done = begin(id, waits);
+	CompletableFuture<Boolean> evict(EntryId id, boolean waits) {
+		Pending pending = begin(id, null, waits);
 		boolean present = this.copy.block(id);
 		return sendEviction(id, this.client).whenComplete((deleted, failure) -> {
-			this.deferred.remove(id, done);
+			this.deferred.remove(id, pending);
 			end(id, failure);
-			done.complete(null);
+			pending.done().complete(null);
 		}).thenApply((deleted) -> deleted || present);
 	}
 
-	private CompletableFuture<Boolean> sendEviction(String id, ClientContext sender) {
+	private CompletableFuture<Boolean> sendEviction(EntryId id, ClientContext sender) {
 		CacheChange change = new CacheChange(true, this.cache, id);
 		FeedEpoch epoch = this.feed.epoch();
-		TxnRequest deletions = TxnRequest.newBuilder()
-			.addAllSuccess((this.shared != null) ? this.shared.evict(id) : List.of())
-			.build();
+		TxnRequest deletions = deletions(id).build();
 		TxnRequest request = deletions.toBuilder().addSuccess(this.feed.announce(change)).build();
 		return CompletableFuture.completedFuture(request).thenCompose(sender::txnAsync).thenApply((response) -> {
 			acknowledged(change, epoch, response);
@@ -102,6 +103,11 @@ final class CacheWriter {
 		});
 	}
 
+	private TxnRequest.Builder deletions(EntryId id) {
+		return TxnRequest.newBuilder()
+			.addAllSuccess((this.shared != null && !id.isLocal()) ? this.shared.evict(id) : List.of());
+	}
+
 	private static boolean isNoSpace(Throwable failure) {
 		return NestedExceptionUtils.getMostSpecificCause(failure) instanceof EtcdException ex
 				&& ex.error() == EtcdError.NO_SPACE;
@@ -111,19 +117,20 @@ final class CacheWriter {
 	 * Sets an entry, and removes it from the copies of other instances.
 	 * @param earlier the miss that the value may have been loaded after
 	 * @param waits whether the caller waits for the result
+	 * @return why the store has refused the value, if it is only kept in this instance
 	 */
-	CompletableFuture<?> put(Object key, String id, @Nullable Object value, @Nullable CacheMiss earlier,
-			boolean waits) {
+	CompletableFuture<@Nullable KvException> put(Object key, EntryId id, @Nullable Object value,
+			@Nullable CacheMiss earlier, boolean waits) {
 		ByteString bytes;
 		try {
-			bytes = (this.shared != null) ? this.shared.encode(value) : ByteString.EMPTY;
+			bytes = (this.shared != null && !id.isLocal()) ? this.shared.encode(value) : ByteString.EMPTY;
 		}
 		catch (RuntimeException ex) {
 			// The value has changed, although the new one cannot be stored.
 			var unused = evict(id, false);
 			throw ex;
 		}
-		CompletableFuture<?> done = begin(id, waits);
+		Pending pending = begin(id, new SimpleValueWrapper(value), waits);
 		this.copy.block(id);
 		return this.feed.confirm().thenCompose((confirmed) -> {
 			FeedEpoch epoch = this.feed.epoch();
@@ -133,7 +140,7 @@ final class CacheWriter {
 			// The value was not loaded after a miss, so no earlier eviction affects it.
 			return sendPut(new CacheMiss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
 		}).whenComplete((written, failure) -> {
-			if (!waits && !this.deferred.remove(id, done) && failure == null) {
+			if (!waits && !this.deferred.remove(id, pending) && failure == null) {
 				// The caller's next change may have reached the store first.
 				lose(id, false);
 			}
@@ -141,28 +148,56 @@ final class CacheWriter {
 			if (written != null) {
 				this.copy.store(written.miss(), written.loadedAt(), value, Long.MAX_VALUE);
 			}
-			done.complete(null);
-		});
+			pending.done().complete(null);
+		}).<@Nullable KvException>thenApply((written) -> (written != null) ? written.refusal() : null);
 	}
 
 	private CompletableFuture<@Nullable Written> sendPut(CacheMiss miss, ByteString bytes) {
 		CacheChange change = new CacheChange(false, this.cache, miss.id());
-		RequestOp announcement = this.feed.announce(change);
-		CompletableFuture<TxnResponse> sent = (this.shared != null) ? this.shared.put(miss, bytes, announcement)
-				: this.client.txnAsync(TxnRequest.newBuilder().addSuccess(announcement).build());
-		return sent.thenApply((response) -> {
-			acknowledged(change, miss.epoch(), response);
-			long revision = response.getHeader().getRevision();
-			return response.getSucceeded() ? new Written(miss.marked(revision, 0), Math.min(miss.revision(), revision))
-					: null;
-		});
+		if (this.shared == null || miss.id().isLocal()) {
+			return sendLocalPut(change, miss, null);
+		}
+		return this.shared.put(miss, bytes, this.feed.announce(change))
+			.<@Nullable Written>thenApply((response) -> written(change, miss, response, null))
+			.exceptionallyCompose((failure) -> (failure.getCause() instanceof KvException ex && mayBeTooLarge(ex))
+					? sendLocalPut(change, miss, ex) : CompletableFuture.<@Nullable Written>failedFuture(failure));
+	}
+
+	/** Both etcd and gRPC limit the size of a request, with different codes. */
+	private static boolean mayBeTooLarge(KvException failure) {
+		return failure.code() == Status.Code.INVALID_ARGUMENT || failure.code() == Status.Code.RESOURCE_EXHAUSTED;
+	}
+
+	/** Announces a value that only this instance keeps. */
+	private CompletableFuture<@Nullable Written> sendLocalPut(CacheChange change, CacheMiss miss,
+			@Nullable KvException refusal) {
+		return this.client.txnAsync(deletions(miss.id()).addSuccess(this.feed.announce(change)).build())
+			.thenApply((response) -> written(change, miss, response, refusal));
+	}
+
+	private @Nullable Written written(CacheChange change, CacheMiss miss, TxnResponse response,
+			@Nullable KvException refusal) {
+		acknowledged(change, miss.epoch(), response);
+		long revision = response.getHeader().getRevision();
+		return response.getSucceeded()
+				? new Written(miss.marked(revision, 0), Math.min(miss.revision(), revision), refusal) : null;
 	}
 
 	/** Completes, always normally, after the changes of a key that nobody waits for. */
-	CompletableFuture<?> settled(String id) {
-		CompletableFuture<?> none = CompletableFuture.completedFuture(null);
-		return CompletableFuture.allOf(this.deferred.getOrDefault(id, none),
-				this.deferred.getOrDefault(CacheChange.ALL, none));
+	CompletableFuture<?> settled(EntryId id) {
+		return CompletableFuture.allOf(done(id), done(EntryId.ALL));
+	}
+
+	private CompletableFuture<?> done(EntryId id) {
+		Pending pending = this.deferred.get(id);
+		return (pending != null) ? pending.done() : CompletableFuture.completedFuture(null);
+	}
+
+	/** Returns the value of a recent put that is under way, and that nobody waits for. */
+	@Nullable ValueWrapper pendingValue(EntryId id) {
+		Pending pending = this.deferred.get(id);
+		return (pending != null && this.feed.isRecent(pending.nanos(), this.client.timer().nanoTime()))
+				? pending.value() : null;
 	}
 
 	long failureCount() {
@@ -175,18 +210,18 @@ final class CacheWriter {
 		this.lost.clear();
 	}
 
-	private CompletableFuture<?> begin(String id, boolean waits) {
-		CompletableFuture<?> done = new CompletableFuture<>();
-		if (id.equals(CacheChange.ALL)) {
+	private Pending begin(EntryId id, @Nullable ValueWrapper value, boolean waits) {
+		Pending pending = new Pending(new CompletableFuture<>(), value, this.client.timer().nanoTime());
+		if (id.equals(EntryId.ALL)) {
 			this.deferred.clear();
 		}
 		if (waits) {
 			this.deferred.remove(id);
 		}
 		else {
-			this.deferred.put(id, done);
+			this.deferred.put(id, pending);
 		}
-		return done;
+		return pending;
 	}
 
 	/** The instance sees its change at once, without waiting for the watch. */
@@ -197,7 +232,7 @@ final class CacheWriter {
 		}
 	}
 
-	private void end(String id, @Nullable Throwable failure) {
+	private void end(EntryId id, @Nullable Throwable failure) {
 		if (failure != null) {
 			this.failures.increment();
 			if (lose(id, true)) {
@@ -210,7 +245,7 @@ final class CacheWriter {
 	}
 
 	/** Queues an eviction for retry. Returns whether this started the retry loop. */
-	private synchronized boolean lose(String id, boolean failed) {
+	private synchronized boolean lose(EntryId id, boolean failed) {
 		add(id);
 		if (this.repeating) {
 			return false;
@@ -228,19 +263,19 @@ final class CacheWriter {
 		return Duration.ZERO;
 	}
 
-	private synchronized void add(String id) {
+	private synchronized void add(EntryId id) {
 		if (this.lost.size() == LOST_MAX) {
-			this.copy.block(CacheChange.ALL);
+			this.copy.block(EntryId.ALL);
 			forget();
-			this.lost.add(CacheChange.ALL);
+			this.lost.add(EntryId.ALL);
 		}
-		else if (!this.lost.contains(CacheChange.ALL) && this.lost.add(id)) {
+		else if (!this.lost.contains(EntryId.ALL) && this.lost.add(id)) {
 			this.copy.block(id);
 		}
 	}
 
 	private void repeat() {
-		String id = takeLost();
+		EntryId id = takeLost();
 		if (id == null) {
 			return;
 		}
@@ -254,12 +289,12 @@ final class CacheWriter {
 	}
 
 	/** Takes the next ID to evict, which stays blocked in the local copy. */
-	private synchronized @Nullable String takeLost() {
+	private synchronized @Nullable EntryId takeLost() {
 		if (this.feed.isClosed() && !this.lost.isEmpty()) {
 			logger.warn("The cache '" + this.cache + "' is closed before all its evictions were stored");
 			forget();
 		}
-		String id = this.lost.isEmpty() ? null : this.lost.iterator().next();
+		EntryId id = this.lost.isEmpty() ? null : this.lost.iterator().next();
 		this.lost.remove(id);
 		this.repeating = id != null;
 		return id;
@@ -270,8 +305,14 @@ final class CacheWriter {
 	 *
 	 * @param miss has the revision of the put
 	 * @param loadedAt the revision after which an eviction makes the value obsolete
+	 * @param refusal why the store does not have the value
 	 */
-	private record Written(CacheMiss miss, long loadedAt) {
+	private record Written(CacheMiss miss, long loadedAt, @Nullable KvException refusal) {
+
+	}
+
+	/** A change that is under way, with the value of a put and the time of its start. */
+	private record Pending(CompletableFuture<?> done, @Nullable ValueWrapper value, long nanos) {
 
 	}
 

@@ -2,6 +2,7 @@ package dev.kvserver.spring.cache;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -10,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.spi.KvTimer;
@@ -33,6 +36,8 @@ import org.springframework.core.NestedExceptionUtils;
  * that was acknowledged before the check was sent has then been applied. Lookups start
  * the checks, so an idle application sends none.
  * <p>
+ * The watch also covers the shared values, which other clients may delete or overwrite.
+ * <p>
  * The watch is not resumed, since the next server may have another history. The
  * {@link FeedEpoch} ends with the stream, and the copies are emptied. Thread-safe.
  */
@@ -48,6 +53,11 @@ final class ChangeFeed implements AutoCloseable {
 	private final KvTimer timer;
 
 	private final ByteString key;
+
+	private final ByteString values;
+
+	/** Identifies this instance in its changes of local keys. */
+	private final String sender = UUID.randomUUID().toString();
 
 	private final long stalenessNanos;
 
@@ -75,10 +85,11 @@ final class ChangeFeed implements AutoCloseable {
 
 	private boolean closed;
 
-	ChangeFeed(ClientContext client, String key, Duration maxStaleness) {
+	ChangeFeed(ClientContext client, String prefix, Duration maxStaleness) {
 		this.store = client.background().store();
 		this.timer = client.timer();
-		this.key = ByteString.copyFromUtf8(key);
+		this.key = Keys.of(prefix + "changes");
+		this.values = Keys.of(prefix + "values/");
 		this.stalenessNanos = TimeUnit.NANOSECONDS.convert(maxStaleness);
 		this.intervalNanos = this.stalenessNanos / 2;
 		this.timeoutNanos = Math.min(this.stalenessNanos, TimeUnit.NANOSECONDS.convert(client.requestTimeout()));
@@ -96,7 +107,7 @@ final class ChangeFeed implements AutoCloseable {
 
 	/** The operation that tells all instances of a change. */
 	RequestOp announce(CacheChange change) {
-		return Requests.putOp(this.key, ByteString.copyFromUtf8(change.text()), 0);
+		return Requests.putOp(this.key, ByteString.copyFromUtf8(change.text(this.sender)), 0);
 	}
 
 	/** The current epoch, even if it is not confirmed. */
@@ -187,8 +198,11 @@ final class ChangeFeed implements AutoCloseable {
 		this.stream = begun;
 		// The check ends when the server has accepted the watch.
 		begun.waiting = check;
-		begun.watch = this.store
-			.watch(WatchCreateRequest.newBuilder().setKey(this.key).setStartRevision(revision + 1).build(), begun);
+		begun.watch = this.store.watch(WatchCreateRequest.newBuilder()
+			.setKey(this.key)
+			.setRangeEnd(Keys.prefixEnd(this.values))
+			.setStartRevision(revision + 1)
+			.build(), begun);
 	}
 
 	private synchronized void checked(Check check, @Nullable Throwable failure) {
@@ -316,17 +330,37 @@ final class ChangeFeed implements AutoCloseable {
 		}
 
 		private boolean apply(KeyValue next) {
-			CacheChange change = CacheChange.parse(next.getValue().toStringUtf8());
+			if (!next.getKey().equals(ChangeFeed.this.key)) {
+				applyToValue(next);
+				return true;
+			}
+			String text = next.getValue().toStringUtf8();
+			CacheChange change = CacheChange.parse(text);
 			if (change == null || next.getVersion() != this.last.getVersion() + 1) {
 				return false;
 			}
 			this.last = next;
 			this.period.committed(next.getModRevision());
 			NearCache copy = ChangeFeed.this.copies.get(change.cache());
-			if (copy != null) {
+			// The writer applies its own change of a local key, and only to that key.
+			boolean own = change.id().equals(EntryId.ALL_LOCAL) && text.endsWith(ChangeFeed.this.sender);
+			if (copy != null && !own) {
 				copy.apply(change, this.period, next.getModRevision());
 			}
 			return true;
+		}
+
+		private void applyToValue(KeyValue next) {
+			boolean createdByCache = next.getVersion() == 1 && DeadlineLeases.deadline(next.getLease()) != null;
+			if (createdByCache || !next.getKey().startsWith(ChangeFeed.this.values)) {
+				return;
+			}
+			String[] names = next.getKey().substring(ChangeFeed.this.values.size()).toStringUtf8().split("/", 2);
+			NearCache copy = ChangeFeed.this.copies.get(names[0]);
+			if (copy != null && names.length == 2) {
+				this.period.committed(next.getModRevision());
+				copy.replaced(EntryId.of(names[1]), next.getModRevision());
+			}
 		}
 
 		@Override

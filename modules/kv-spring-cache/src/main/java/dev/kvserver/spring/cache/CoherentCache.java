@@ -3,8 +3,10 @@ package dev.kvserver.spring.cache;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.kvserver.client.spi.KvTimer;
@@ -12,6 +14,8 @@ import dev.kvserver.spring.cache.CacheLoads.Load;
 import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.cache.support.SimpleValueWrapper;
 
 /**
@@ -39,25 +43,30 @@ final class CoherentCache implements Cache {
 	/** Whether changes and loads wait for the store. */
 	private final boolean waits;
 
+	/** Whether changes wait for the commit of a transaction. */
+	private final boolean transactional;
+
 	/** The miss of an invocation. */
 	private volatile @Nullable CacheMiss missed;
 
-	CoherentCache(String name, Parts parts) {
-		this(name, parts, Caller.UNKNOWN, true);
+	CoherentCache(String name, Parts parts, boolean transactional) {
+		this(name, parts, Caller.UNKNOWN, true, transactional);
 	}
 
-	private CoherentCache(String name, Parts parts, Caller caller, boolean waits) {
+	private CoherentCache(String name, Parts parts, Caller caller, boolean waits, boolean transactional) {
 		this.name = name;
 		this.parts = parts;
 		this.copy = parts.copy();
 		this.hits = parts.counts().hits();
 		this.caller = caller;
 		this.waits = waits;
+		this.transactional = transactional;
 	}
 
 	/** What the views of a cache share. */
 	record Parts(NearCache copy, CacheLoads loads, CacheWriter writer, KvTimer timer, Counts counts,
-			ThreadLocal<@Nullable CacheMiss> lastMiss) {
+			ThreadLocal<@Nullable CacheMiss> lastMiss, BoundedWait boundedWait,
+			Supplier<CacheErrorHandler> errorHandler) {
 
 	}
 
@@ -90,7 +99,13 @@ final class CoherentCache implements Cache {
 	 * @param blocking whether the method may block
 	 */
 	CoherentCache forInvocation(boolean loads, boolean blocking) {
-		return new CoherentCache(this.name, this.parts, loads ? Caller.CACHEABLE : Caller.CHANGE, blocking);
+		return new CoherentCache(this.name, this.parts, loads ? Caller.CACHEABLE : Caller.CHANGE, blocking,
+				this.transactional);
+	}
+
+	/** Returns a view whose changes wait for the commit of a transaction. */
+	CoherentCache transactionAware() {
+		return new CoherentCache(this.name, this.parts, this.caller, this.waits, true);
 	}
 
 	Parts parts() {
@@ -114,7 +129,7 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return hit;
 		}
-		LookupResult found = find(key).join();
+		LookupResult found = remember(find(key, CacheKeys.id(key)).join());
 		if (this.caller == Caller.UNKNOWN) {
 			this.parts.lastMiss().set((found.value() == null) ? found.miss() : null);
 		}
@@ -139,8 +154,11 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return CompletableFuture.completedFuture(hit);
 		}
-		CompletableFuture<@Nullable ValueWrapper> found = find(key).thenApply(LookupResult::value);
-		return (found.isDone() && found.join() == null) ? null : detach(found);
+		EntryId id = CacheKeys.id(key);
+		ValueWrapper value = remember(
+				this.parts.boundedWait().forStore(find(key, id), LookupResult.nothing(bypass(key, id))))
+			.value();
+		return (value != null) ? CompletableFuture.completedFuture(value) : null;
 	}
 
 	private @Nullable ValueWrapper hit(Object key) {
@@ -151,13 +169,22 @@ final class CoherentCache implements Cache {
 		return entry;
 	}
 
-	private CompletableFuture<LookupResult> find(Object key) {
-		return this.parts.loads().begin(key).thenCompose(this.parts.loads()::find).thenApply((found) -> {
-			if (this.caller == Caller.CACHEABLE) {
-				this.missed = found.miss();
-			}
-			return count(found);
-		});
+	private CompletableFuture<LookupResult> find(Object key, EntryId id) {
+		ValueWrapper pending = this.parts.writer().pendingValue(id);
+		return (pending != null) ? CompletableFuture.completedFuture(new LookupResult(bypass(key, id), pending, 0))
+				: this.parts.loads().begin(key, id).thenCompose(this.parts.loads()::find);
+	}
+
+	/** Returns a miss after which nothing is stored. */
+	private CacheMiss bypass(Object key, EntryId id) {
+		return this.copy.miss(key, id, null);
+	}
+
+	private LookupResult remember(LookupResult found) {
+		if (this.caller == Caller.CACHEABLE) {
+			this.missed = found.miss();
+		}
+		return count(found);
 	}
 
 	private LookupResult count(LookupResult found) {
@@ -172,7 +199,7 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return (T) hit.get();
 		}
-		Load own = new Load(this.parts.loads().begin(key).join(), Thread.currentThread());
+		Load own = new Load(this.parts.loads().begin(key, CacheKeys.id(key)).join(), Thread.currentThread());
 		Load load = this.parts.loads().join(own);
 		if (load == own) {
 			load(own, valueLoader);
@@ -200,7 +227,7 @@ final class CoherentCache implements Cache {
 			LookupResult found = count(this.parts.loads().claim(load).join());
 			Object value = (found.value() != null) ? found.value().get() : loader.call();
 			if (found.value() == null) {
-				fill(found.miss(), value).join();
+				fillOrReport(found.miss(), value).join();
 			}
 			this.parts.loads().end(load);
 			load.value.complete(value);
@@ -218,39 +245,57 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return CompletableFuture.completedFuture((T) hit.get());
 		}
-		return (CompletableFuture<T>) detach(this.parts.loads().begin(key)).thenCompose((miss) -> {
-			Load own = new Load(miss, null);
-			Load load = this.parts.loads().join(own);
-			if (load == own) {
-				loadAsync(own, valueLoader);
+		EntryId id = CacheKeys.id(key);
+		ValueWrapper pending = this.parts.writer().pendingValue(id);
+		if (pending != null) {
+			this.hits.increment();
+			return CompletableFuture.completedFuture((T) pending.get());
+		}
+		Load own = new Load(this.parts.boundedWait().forStore(this.parts.loads().begin(key, id), bypass(key, id)),
+				null);
+		Load load = this.parts.loads().join(own);
+		if (load == own) {
+			loadAsync(own, valueLoader);
+		}
+		else {
+			this.hits.increment();
+		}
+		return (CompletableFuture<T>) load.value.copy();
+	}
+
+	/** Calls the loader on this thread. Callers get its value before the store does. */
+	private <T> void loadAsync(Load load, Supplier<CompletableFuture<T>> loader) {
+		var unused = CompletableFuture.completedFuture(load).thenCompose((own) -> {
+			LookupResult found = count(this.parts.boundedWait()
+				.forLoad(this.parts.loads().claim(own), LookupResult.nothing(own.miss.localOnly())));
+			if (found.value() != null) {
+				complete(own, found.value().get(), CompletableFuture.completedFuture(null));
+				return CompletableFuture.allOf();
 			}
-			else {
-				this.hits.increment();
+			return loader.get().thenAccept((value) -> complete(own, value, fillOrReport(found.miss(), value)));
+		}).whenComplete((done, failure) -> {
+			if (failure != null) {
+				this.parts.loads().end(load);
+				load.value.completeExceptionally(failure);
 			}
-			return load.value;
 		});
 	}
 
-	private <T> void loadAsync(Load load, Supplier<CompletableFuture<T>> loader) {
-		var unused = detach(this.parts.loads().claim(load)).thenApply(this::count)
-			.<@Nullable Object>thenCompose(
-					(found) -> (found.value() != null) ? CompletableFuture.completedFuture(found.value().get())
-							: loader.get()
-								.thenCompose((value) -> fill(found.miss(), value).thenApply((stored) -> value)))
-			.whenComplete((value, failure) -> {
-				this.parts.loads().end(load);
-				if (failure != null) {
-					load.value.completeExceptionally(failure);
-				}
-				else {
-					load.value.complete(value);
-				}
-			});
+	private void complete(Load load, @Nullable Object value, CompletableFuture<?> stored) {
+		this.parts.loads().close(load);
+		var unused = stored.thenRun(() -> this.parts.loads().end(load));
+		load.value.complete(value);
 	}
 
-	/** Many lookups wait for one check, so a stage of the caller must not delay them. */
-	private static <T extends @Nullable Object> CompletableFuture<T> detach(CompletableFuture<T> future) {
-		return future.isDone() ? future : future.thenApplyAsync((value) -> value);
+	/** Spring would take an exception for one of the loader, and not ask the handler. */
+	private CompletableFuture<?> fillOrReport(CacheMiss miss, @Nullable Object value) {
+		try {
+			return fill(miss, value);
+		}
+		catch (RuntimeException ex) {
+			errorHandler().handleCachePutError(ex, this, miss.key(), value);
+			return CompletableFuture.completedFuture(null);
+		}
 	}
 
 	private CompletableFuture<?> fill(CacheMiss miss, @Nullable Object value) {
@@ -260,27 +305,40 @@ final class CoherentCache implements Cache {
 
 	@Override
 	public void put(Object key, @Nullable Object value) {
-		if (this.caller == Caller.CACHEABLE) {
-			// There is no miss if the lookup has failed, or was not made.
-			CacheMiss miss = this.missed;
-			if (miss != null && miss.key().equals(key)) {
-				finish(fill(miss, value));
-			}
+		Consumer<RuntimeException> report = (ex) -> errorHandler().handleCachePutError(ex, this, key, value);
+		if (this.caller != Caller.CACHEABLE) {
+			EntryId id = CacheKeys.id(key);
+			change(() -> write(key, id, value), id, report);
 			return;
 		}
-		String id = CacheKeys.id(key);
+		// There is no miss if the lookup has failed, or was not made.
+		CacheMiss miss = this.missed;
+		if (miss != null && miss.key().equals(key)) {
+			change(() -> fill(miss, value), miss.id(), report);
+		}
+	}
+
+	private CompletableFuture<?> write(Object key, EntryId id, @Nullable Object value) {
 		CacheMiss earlier = takeLastMiss(id);
 		this.parts.loads().abandon(id);
 		this.parts.counts().puts().increment();
-		finish(this.parts.writer().put(key, id, value, earlier, this.waits));
+		// Other caches accept large values, so only a handler of the application hears of
+		// them.
+		boolean handled = errorHandler().getClass() != SimpleCacheErrorHandler.class
+				&& (this.caller == Caller.CHANGE || isInTransaction());
+		return this.parts.writer().put(key, id, value, earlier, this.waits).thenAccept((refusal) -> {
+			if (refusal != null && handled) {
+				throw refusal;
+			}
+		});
 	}
 
 	/**
 	 * Returns the miss of this thread that the value of a put may have been loaded after.
 	 */
-	private @Nullable CacheMiss takeLastMiss(String id) {
+	private @Nullable CacheMiss takeLastMiss(EntryId id) {
 		CacheMiss last = this.parts.lastMiss().get();
-		if (last == null || !(id.equals(last.id()) || id.equals(CacheChange.ALL))) {
+		if (last == null || !(id.equals(last.id()) || id.equals(EntryId.ALL))) {
 			return null;
 		}
 		this.parts.lastMiss().remove();
@@ -301,39 +359,89 @@ final class CoherentCache implements Cache {
 
 	@Override
 	public void evict(Object key) {
-		finish(remove(CacheKeys.id(key)));
+		EntryId id = CacheKeys.id(key);
+		change(() -> remove(id), id, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
 	}
 
 	@Override
 	public boolean evictIfPresent(Object key) {
-		return Boolean.TRUE.equals(finish(remove(CacheKeys.id(key))));
+		return Boolean.TRUE
+			.equals(finish(remove(CacheKeys.id(key)), (ex) -> errorHandler().handleCacheEvictError(ex, this, key)));
 	}
 
 	@Override
 	public void clear() {
-		finish(remove(CacheChange.ALL));
+		change(() -> remove(EntryId.ALL), EntryId.ALL, (ex) -> errorHandler().handleCacheClearError(ex, this));
 	}
 
 	@Override
 	public boolean invalidate() {
-		return Boolean.TRUE.equals(finish(remove(CacheChange.ALL)));
+		return Boolean.TRUE.equals(finish(remove(EntryId.ALL), (ex) -> errorHandler().handleCacheClearError(ex, this)));
 	}
 
-	private CompletableFuture<Boolean> remove(String id) {
+	private CompletableFuture<Boolean> remove(EntryId id) {
 		takeLastMiss(id);
 		this.parts.loads().abandon(id);
 		this.parts.counts().removals().increment();
 		return this.parts.writer().evict(id, this.waits);
 	}
 
-	/** Returns {@code null} if the caller must not block. The writer logs failures. */
-	private @Nullable Object finish(CompletableFuture<?> request) {
+	/**
+	 * Makes a change now, or after the commit.
+	 * @param id what to evict if the outcome of the transaction is unknown
+	 * @param report gets a failure that occurs after this method has returned
+	 */
+	private void change(Supplier<CompletableFuture<?>> change, EntryId id, Consumer<RuntimeException> report) {
+		if (isInTransaction()) {
+			DeferredChange.register(() -> finishOrReport(change, report),
+					() -> finishOrReport(() -> remove(id), report));
+		}
+		else {
+			finish(change.get(), report);
+		}
+	}
+
+	private boolean isInTransaction() {
+		return this.transactional && DeferredChange.isInTransaction();
+	}
+
+	private void finishOrReport(Supplier<CompletableFuture<?>> change, Consumer<RuntimeException> report) {
 		try {
-			return this.waits ? request.join() : null;
+			finish(change.get(), report);
+		}
+		catch (RuntimeException ex) {
+			report.accept(ex);
+		}
+	}
+
+	/** If the caller must not block, returns {@code null} and reports a failure later. */
+	private @Nullable Object finish(CompletableFuture<?> request, Consumer<RuntimeException> report) {
+		if (this.waits) {
+			return join(request);
+		}
+		// On a small machine, the default executor would start a thread for each failure.
+		var unused = request.exceptionallyAsync((failure) -> {
+			report.accept(unwrap(failure));
+			return null;
+		}, ForkJoinPool.commonPool()::execute);
+		return null;
+	}
+
+	private static @Nullable Object join(CompletableFuture<?> request) {
+		try {
+			return request.join();
 		}
 		catch (CompletionException ex) {
-			throw (ex.getCause() instanceof RuntimeException failure) ? failure : ex;
+			throw unwrap(ex);
 		}
+	}
+
+	private static RuntimeException unwrap(Throwable wrapper) {
+		return (wrapper.getCause() instanceof RuntimeException cause) ? cause : new CompletionException(wrapper);
+	}
+
+	private CacheErrorHandler errorHandler() {
+		return this.parts.errorHandler().get();
 	}
 
 }

@@ -53,7 +53,7 @@ final class InvocationResolver implements CacheResolver {
 		}
 		if (cache.getClass() == TransactionAwareCacheDecorator.class
 				&& ((TransactionAwareCacheDecorator) cache).getTargetCache() instanceof CoherentCache target) {
-			return new TransactionAwareCacheDecorator(view(target, context));
+			return view(target.transactionAware(), context);
 		}
 		return cache;
 	}

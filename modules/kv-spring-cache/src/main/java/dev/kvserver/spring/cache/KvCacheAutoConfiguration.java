@@ -19,6 +19,7 @@ import org.springframework.boot.cache.autoconfigure.CacheProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
@@ -41,7 +42,8 @@ public final class KvCacheAutoConfiguration {
 	@ConditionalOnBean(KvClient.class)
 	@Conditional(NoCacheType.class)
 	KvCacheManager cacheManager(KvClient client, KvCacheProperties properties, CacheProperties common,
-			ObjectProvider<CacheManagerCustomizer<?>> customizers) {
+			ObjectProvider<CacheManagerCustomizer<?>> customizers, ApplicationContext context) {
+		ProviderSettings.copy(context, common, properties);
 		KvCacheManager manager = new KvCacheManager(client, properties);
 		new CacheManagerCustomizers(customizers.orderedStream().toList()).customize(manager);
 		common.getCacheNames().forEach(manager::getCache);

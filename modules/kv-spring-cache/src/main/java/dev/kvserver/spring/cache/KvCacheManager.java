@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.kvserver.client.KvClient;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
-import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
@@ -35,8 +37,7 @@ import static java.util.Objects.requireNonNullElse;
  * is first used, and accepts {@code null} values.
  * <p>
  * Lookups do not fail if the store does: they miss. Puts and evictions block until the
- * store has acknowledged them, and throw the exceptions of {@link KvClient} otherwise. A
- * key that other instances could not identify causes an {@link IllegalArgumentException}.
+ * store has acknowledged them, and throw the exceptions of {@link KvClient} otherwise.
  * Thread-safe.
  */
 public final class KvCacheManager implements CacheManager, KvLocalState, AutoCloseable {
@@ -45,7 +46,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	private static final Duration LOCK_TIME = Duration.ofSeconds(5);
 
 	/** Times in nanoseconds and leases must not overflow. */
-	private static final Duration DURATION_MAX = Duration.ofDays(36_500);
+	static final Duration DURATION_MAX = Duration.ofDays(36_500);
 
 	private final ClientContext client;
 
@@ -56,6 +57,8 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	private final KvLocks locks;
 
 	private final Map<String, Cache> caches = new ConcurrentHashMap<>();
+
+	private volatile Supplier<CacheErrorHandler> errorHandler = SimpleCacheErrorHandler::new;
 
 	private final List<CacheWriter> writers = new CopyOnWriteArrayList<>();
 
@@ -77,7 +80,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 			this.client.encryption().requireSecret();
 		}
 		this.properties = properties;
-		this.feed = new ChangeFeed(this.client, properties.getPrefix() + "changes", properties.getMaxStaleness());
+		this.feed = new ChangeFeed(this.client, properties.getPrefix(), properties.getMaxStaleness());
 		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME);
 		this.serialization = new KvSerialization(ClassUtils.getDefaultClassLoader());
 	}
@@ -124,6 +127,11 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.codecs.put(name, (KvCodec<Object>) codec);
 	}
 
+	/** Sets the handler of failures that Spring's interceptor cannot catch. */
+	void setErrorHandler(Supplier<CacheErrorHandler> errorHandler) {
+		this.errorHandler = errorHandler;
+	}
+
 	@Override
 	public Cache getCache(String name) {
 		Cache cache = this.caches.get(name);
@@ -145,9 +153,10 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		CacheLoads loads = new CacheLoads(storedName, timer, this.feed, copy, writer, shared, this.locks);
 		this.feed.register(storedName, copy);
 		this.writers.add(writer);
-		Cache cache = new CoherentCache(name,
-				new CoherentCache.Parts(copy, loads, writer, timer, new CoherentCache.Counts(), new ThreadLocal<>()));
-		return this.properties.isTransactionAware() ? new TransactionAwareCacheDecorator(cache) : cache;
+		return new CoherentCache(name,
+				new CoherentCache.Parts(copy, loads, writer, timer, new CoherentCache.Counts(), new ThreadLocal<>(),
+						new BoundedWait(this.properties.getMaxStaleness()), () -> this.errorHandler.get()),
+				this.properties.isTransactionAware());
 	}
 
 	@Override

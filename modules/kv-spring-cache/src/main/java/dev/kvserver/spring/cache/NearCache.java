@@ -39,7 +39,10 @@ final class NearCache {
 	private final Cache<Object, Entry> entries;
 
 	/** Changes name their entry by the text of its key. */
-	private final Map<String, Entry> byId = new ConcurrentHashMap<>();
+	private final Map<EntryId, Entry> byId = new ConcurrentHashMap<>();
+
+	/** The entries with local keys, which are not in {@link #byId}. */
+	private final Map<EntryId, Entry> byLocalId = new ConcurrentHashMap<>();
 
 	private final LongAdder displaced = new LongAdder();
 
@@ -48,10 +51,15 @@ final class NearCache {
 
 	private final long[] evictedAt = new long[SLOTS];
 
+	/** When values in the store were deleted or replaced. */
+	private final long[] replacedAt = new long[SLOTS];
+
 	private long clearedAt;
 
+	private long localClearedAt;
+
 	/** The number of unacknowledged changes of this instance, by id. */
-	private final Map<String, Integer> blocked = new HashMap<>();
+	private final Map<EntryId, Integer> blocked = new HashMap<>();
 
 	private long sweptNanos;
 
@@ -66,7 +74,7 @@ final class NearCache {
 
 	private void displaced(@Nullable Object key, @Nullable Entry entry, RemovalCause cause) {
 		if (entry != null) {
-			this.byId.remove(entry.id, entry);
+			index(entry.id).remove(entry.id, entry);
 			this.displaced.increment();
 		}
 	}
@@ -80,11 +88,11 @@ final class NearCache {
 		// Read the epoch first: a later confirmation may already have evicted the entry.
 		FeedEpoch epoch = this.feed.confirmed(nowNanos);
 		Entry entry = this.entries.getIfPresent(key);
-		return (entry != null && entry.epoch == epoch && !entry.isExpired(nowNanos)) ? entry : null;
+		return (entry != null && epoch != null && entry.epoch == epoch && !entry.isExpired(nowNanos)) ? entry : null;
 	}
 
 	/** Called before a value is loaded. */
-	synchronized CacheMiss miss(Object key, String id, @Nullable FeedEpoch epoch) {
+	synchronized CacheMiss miss(Object key, EntryId id, @Nullable FeedEpoch epoch) {
 		long revision = (epoch != null) ? epoch.revision() : 0;
 		return new CacheMiss(key, id, isBlocked(id) ? null : epoch, revision, this.timer.nanoTime(), 0);
 	}
@@ -93,12 +101,12 @@ final class NearCache {
 	synchronized boolean isCurrent(CacheMiss miss) {
 		FeedEpoch epoch = miss.epoch();
 		return epoch != null && !epoch.hasEnded() && !isBlocked(miss.id())
-				&& Math.max(this.clearedAt, this.changedAt[slot(miss.id())]) <= miss.revision();
+				&& Math.max(clearedAt(miss.id()), this.changedAt[slot(miss.id())]) <= miss.revision();
 	}
 
 	/** Whether an eviction of the key is known after a revision. */
-	synchronized boolean isEvictedAfter(String id, long revision) {
-		return Math.max(this.clearedAt, this.evictedAt[slot(id)]) > revision;
+	synchronized boolean isEvictedAfter(EntryId id, long revision) {
+		return Math.max(clearedAt(id), this.evictedAt[slot(id)]) > revision;
 	}
 
 	/** Stores a value that was loaded after a miss, unless it is obsolete. */
@@ -114,7 +122,8 @@ final class NearCache {
 	 * @param remainingNanos limits the time to live
 	 */
 	synchronized void store(CacheMiss miss, long loadedAt, @Nullable Object value, long remainingNanos) {
-		if (!isCurrent(miss) || isEvictedAfter(miss.id(), loadedAt)) {
+		if (!isCurrent(miss) || isEvictedAfter(miss.id(), loadedAt)
+				|| this.replacedAt[slot(miss.id())] > miss.revision()) {
 			return;
 		}
 		long nowNanos = this.timer.nanoTime();
@@ -124,7 +133,7 @@ final class NearCache {
 		}
 		Entry entry = new Entry(miss, loadedAt, value, nowNanos + Math.min(remainingNanos, this.timeToLiveNanos));
 		remove(miss.id(), (previous) -> true);
-		this.byId.put(entry.id, entry);
+		index(entry.id).put(entry.id, entry);
 		this.entries.put(entry.key, entry);
 	}
 
@@ -133,8 +142,11 @@ final class NearCache {
 		if (epoch.hasEnded()) {
 			return;
 		}
-		if (change.id().equals(CacheChange.ALL)) {
+		if (change.id().equals(EntryId.ALL)) {
 			this.clearedAt = Math.max(this.clearedAt, revision);
+		}
+		else if (change.id().equals(EntryId.ALL_LOCAL)) {
+			this.localClearedAt = Math.max(this.localClearedAt, revision);
 		}
 		else {
 			int slot = slot(change.id());
@@ -145,16 +157,25 @@ final class NearCache {
 	}
 
 	/**
+	 * Removes the copy of a shared value that was deleted or replaced in the store. Loads
+	 * stay current, since the value may only have expired.
+	 */
+	synchronized void replaced(EntryId id, long revision) {
+		this.replacedAt[slot(id)] = revision;
+		remove(id, (entry) -> entry.revision < revision);
+	}
+
+	/**
 	 * Removes an entry, or all, and stores none until {@link #unblock} is called as
 	 * often.
 	 * @return whether there was an entry that had not expired
 	 */
-	synchronized boolean block(String id) {
+	synchronized boolean block(EntryId id) {
 		this.blocked.merge(id, 1, Integer::sum);
 		return remove(id, (entry) -> true);
 	}
 
-	synchronized void unblock(String id) {
+	synchronized void unblock(EntryId id) {
 		this.blocked.computeIfPresent(id, (same, count) -> (count > 1) ? count - 1 : null);
 	}
 
@@ -163,7 +184,9 @@ final class NearCache {
 		removeIf((entry) -> true);
 		Arrays.fill(this.changedAt, 0);
 		Arrays.fill(this.evictedAt, 0);
+		Arrays.fill(this.replacedAt, 0);
 		this.clearedAt = 0;
+		this.localClearedAt = 0;
 	}
 
 	/** The number of entries, including expired ones that were not removed yet. */
@@ -176,32 +199,50 @@ final class NearCache {
 		return this.displaced.sum();
 	}
 
-	private boolean isBlocked(String id) {
-		return this.blocked.containsKey(id) || this.blocked.containsKey(CacheChange.ALL);
+	private Map<EntryId, Entry> index(EntryId id) {
+		return id.isLocal() ? this.byLocalId : this.byId;
 	}
 
-	private static int slot(String id) {
+	private long clearedAt(EntryId id) {
+		return Math.max(this.clearedAt, id.isLocal() ? this.localClearedAt : 0);
+	}
+
+	private boolean isBlocked(EntryId id) {
+		return this.blocked.containsKey(id) || this.blocked.containsKey(EntryId.ALL);
+	}
+
+	private static int slot(EntryId id) {
 		return Math.floorMod(id.hashCode(), SLOTS);
 	}
 
-	private boolean remove(String id, Predicate<Entry> obsolete) {
-		if (id.equals(CacheChange.ALL)) {
+	private boolean remove(EntryId id, Predicate<Entry> obsolete) {
+		if (id.equals(EntryId.ALL)) {
 			return removeIf(obsolete);
 		}
-		Entry entry = this.byId.get(id);
+		if (id.equals(EntryId.ALL_LOCAL)) {
+			return removeIf(this.byLocalId, obsolete);
+		}
+		Entry entry = index(id).get(id);
 		return entry != null && obsolete.test(entry) && remove(entry);
 	}
 
 	private boolean removeIf(Predicate<Entry> obsolete) {
+		boolean removed = removeIf(this.byId, obsolete);
+		return removeIf(this.byLocalId, obsolete) || removed;
+	}
+
+	private boolean removeIf(Map<EntryId, Entry> index, Predicate<Entry> obsolete) {
 		boolean removed = false;
-		for (Entry entry : this.byId.values()) {
+		for (Entry entry : index.values()) {
 			removed |= obsolete.test(entry) && remove(entry);
 		}
 		return removed;
 	}
 
 	private boolean remove(Entry entry) {
-		this.byId.remove(entry.id, entry);
+		// Caffeine does not find a key that was mutated.
+		entry.epoch = null;
+		index(entry.id).remove(entry.id, entry);
 		return this.entries.asMap().remove(entry.key, entry) && !entry.isExpired(this.timer.nanoTime());
 	}
 
@@ -210,11 +251,12 @@ final class NearCache {
 
 		private final Object key;
 
-		private final String id;
+		private final EntryId id;
 
 		private final @Nullable Object value;
 
-		private final FeedEpoch epoch;
+		/** Is {@code null} after the removal. */
+		private volatile @Nullable FeedEpoch epoch;
 
 		private final long revision;
 

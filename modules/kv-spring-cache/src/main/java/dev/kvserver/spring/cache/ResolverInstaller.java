@@ -27,7 +27,7 @@ import static java.util.Objects.requireNonNull;
 /**
  * Puts an {@link InvocationResolver} in front of the resolvers of Spring's cache
  * interceptors: the default one, and those of operations that name a cache manager or a
- * resolver.
+ * resolver. Also gives the managers the error handler.
  */
 final class ResolverInstaller implements SmartInitializingSingleton {
 
@@ -48,6 +48,9 @@ final class ResolverInstaller implements SmartInitializingSingleton {
 		if (interceptor.getCacheResolver() == null) {
 			// The interceptor has not resolved its cache manager yet.
 			interceptor.afterSingletonsInstantiated();
+		}
+		for (KvCacheManager manager : this.beans.getBeansOfType(KvCacheManager.class).values()) {
+			manager.setErrorHandler(interceptor::getErrorHandler);
 		}
 		interceptor.setCacheResolver(new InvocationResolver(requireNonNull(interceptor.getCacheResolver())));
 		interceptor.setCacheOperationSource(new Operations(requireNonNull(interceptor.getCacheOperationSource())));

@@ -167,7 +167,7 @@ final class SharedValues {
 	}
 
 	/** The operations that evict an entry, or all. The first one deletes the values. */
-	List<RequestOp> evict(String id) {
+	List<RequestOp> evict(EntryId id) {
 		return List.of(deleteOp(this.values, id), deleteOp(this.misses, id));
 	}
 
@@ -184,9 +184,9 @@ final class SharedValues {
 		return ByteString.copyFromUtf8(this.misses + miss.id());
 	}
 
-	/** Deletes an entry, or {@link CacheChange#ALL}, below a prefix. */
-	private static RequestOp deleteOp(String prefix, String id) {
-		return id.equals(CacheChange.ALL) ? Requests.op(Requests.deletePrefix(Keys.of(prefix)))
+	/** Deletes an entry, or {@link EntryId#ALL}, below a prefix. */
+	private static RequestOp deleteOp(String prefix, EntryId id) {
+		return id.equals(EntryId.ALL) ? Requests.op(Requests.deletePrefix(Keys.of(prefix)))
 				: Requests.deleteOp(Keys.of(prefix + id));
 	}
 

@@ -14,11 +14,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.interceptor.SimpleKey;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 class CacheKeysTests {
 
@@ -26,6 +26,36 @@ class CacheKeysTests {
 	}
 
 	record Holder(Object content) {
+	}
+
+	@SuppressWarnings("serial")
+	static final class TenantList extends ArrayList<String> {
+
+		@Override
+		public boolean equals(@Nullable Object other) {
+			return other == this;
+		}
+
+		@Override
+		public int hashCode() {
+			return System.identityHashCode(this);
+		}
+
+	}
+
+	/** Has its own equality, and one hash code for all instances, as many entities do. */
+	record Name(String text) {
+
+		@Override
+		public final boolean equals(@Nullable Object other) {
+			return other instanceof Name name && this.text.equalsIgnoreCase(name.text);
+		}
+
+		@Override
+		public int hashCode() {
+			return 1;
+		}
+
 	}
 
 	@Test
@@ -38,8 +68,9 @@ class CacheKeysTests {
 				Optional.of(1), Map.of(1, 2), Map.of(2, 1), new Seat("a", 1), new Seat("a", 2), DayOfWeek.MONDAY,
 				"MONDAY", LocalDate.EPOCH, Locale.GERMANY, String.class, "x".repeat(999) + "a", "x".repeat(999) + "b")
 			.map(CacheKeys::id)
+			.map(EntryId::text)
 			.map(ByteString::copyFromUtf8)).doesNotHaveDuplicates()
-			.doesNotContain(ByteString.copyFromUtf8(CacheChange.ALL));
+			.doesNotContain(ByteString.copyFromUtf8(EntryId.ALL.text()));
 	}
 
 	@Test
@@ -54,16 +85,15 @@ class CacheKeysTests {
 	@Test
 	void textsAreStable() {
 		assertThat(CacheKeys.id(new SimpleKey("a\n", 42L, null, new Seat("b", 1))))
-			.isEqualTo("(\"a\\u000a\",Long:42,null,dev.kvserver.spring.cache.CacheKeysTests$Seat(\"b\",Integer:1))");
-		assertThat(CacheKeys.id("x".repeat(2_000_000))).startsWith("sha256:").hasSize(71);
+			.hasToString("(\"a\\u000a\",Long:42,null,dev.kvserver.spring.cache.CacheKeysTests$Seat(\"b\",Integer:1))");
+		assertThat(CacheKeys.id("x".repeat(2_000_000)).text()).startsWith("sha256:").hasSize(71);
 	}
 
 	@Test
-	void keysWithoutAKnownTextAreRejected() {
+	void keysWithoutAKnownTextAreLocal() {
 		for (Object key : List.of(new Object(), new byte[1], new AtomicLong(), new SimpleKey(1, new Object()),
-				List.of(new Object()), new Holder(new int[1]))) {
-			assertThatIllegalArgumentException().isThrownBy(() -> CacheKeys.id(key))
-				.withMessageContaining("cannot be a cache key");
+				List.of(new Object()), new Holder(new int[1]), new Name("a"), new TenantList())) {
+			assertThat(CacheKeys.id(key).localKey()).isSameAs(key);
 		}
 	}
 

@@ -13,6 +13,7 @@ import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKv;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -20,11 +21,15 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.cache.actuate.endpoint.CachesEndpoint;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.CacheConfig;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.context.annotation.Import;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
@@ -107,6 +112,16 @@ class CachingApplicationTests {
 	}
 
 	@Test
+	void asynchronousMethodRunsOnTheThreadOfItsCaller() {
+		assertThat(this.library.threadName(1)).isCompletedWithValue(Thread.currentThread().getName());
+	}
+
+	@Test
+	void handlerOfTheApplicationAcceptsAValueThatCannotBeStored() {
+		assertThat(this.library.thread()).isSameAs(Thread.currentThread());
+	}
+
+	@Test
 	void clockExpiresEntriesAndMarkers() {
 		this.library.book(1, () -> "old");
 		this.library.price(1, () -> "old");
@@ -165,7 +180,20 @@ class CachingApplicationTests {
 	@EnableAutoConfiguration
 	@EnableCaching
 	@Import(Library.class)
-	static class Application {
+	static class Application implements CachingConfigurer {
+
+		/** Only accepts failures of puts. */
+		@Override
+		public CacheErrorHandler errorHandler() {
+			return new SimpleCacheErrorHandler() {
+
+				@Override
+				public void handleCachePutError(RuntimeException failure, Cache cache, Object key,
+						@Nullable Object value) {
+				}
+
+			};
+		}
 
 	}
 
@@ -190,6 +218,16 @@ class CachingApplicationTests {
 		@Cacheable(cacheNames = "prices", key = "#id", sync = true)
 		public String price(long id, Supplier<String> database) {
 			return database.get();
+		}
+
+		@Cacheable("prices")
+		public CompletableFuture<String> threadName(long id) {
+			return CompletableFuture.completedFuture(Thread.currentThread().getName());
+		}
+
+		@Cacheable(cacheNames = "prices", sync = true)
+		public Thread thread() {
+			return Thread.currentThread();
 		}
 
 		@CachePut(key = "#id")

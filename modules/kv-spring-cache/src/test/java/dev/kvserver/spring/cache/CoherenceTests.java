@@ -1,5 +1,7 @@
 package dev.kvserver.spring.cache;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -8,6 +10,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.spring.cache.CacheKeysTests.Name;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
 import org.junit.jupiter.api.AutoClose;
@@ -18,6 +21,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -62,6 +67,69 @@ class CoherenceTests {
 		call.get("a");
 		call.put("a", "one");
 		assertThat(this.one.afterTheBound().get("a")).isSameAs(entry);
+	}
+
+	@Test
+	void localKeysAreExactInTheirInstanceAndEvictEachOtherElsewhere() {
+		this.other.hold(new Name("a"), "old");
+		this.other.hold("text", "kept");
+		Object unserializable = new Object();
+		this.one.cache().put(new Name("A"), unserializable);
+		this.one.cache().put(new Name("b"), "two");
+		this.one.cache().evict(new Name("B"));
+		assertThat(this.one.afterTheBound().get(new Name("a"), Object.class)).isSameAs(unserializable);
+		assertThat(this.one.cache().get(new Name("b"))).isNull();
+		assertThat(this.other.afterTheBound().get(new Name("a"))).isNull();
+		assertThat(copy(this.other).find("text")).isNotNull();
+	}
+
+	@Test
+	void loadOfALocalKeyIsNeitherJoinedByAnotherNorStoredAfterAnEviction() {
+		this.one.cache().get(new Name("a"), () -> {
+			this.other.cache().evict(new Name("A"));
+			assertThat(this.one.afterTheBound().get(new Name("b"), () -> "two")).isEqualTo("two");
+			return "old";
+		});
+		assertThat(this.one.cache().get(new Name("a"))).isNull();
+	}
+
+	@Test
+	void mutatedKeyIsCleared() {
+		List<String> key = new ArrayList<>();
+		this.one.hold(key, "old");
+		key.add("a");
+		this.one.cache().clear();
+		key.clear();
+		assertThat(this.one.cache().get(key)).isNull();
+	}
+
+	@Test
+	void loaderRunsOnTheThreadOfTheCallerAfterAnIdleTime() {
+		assertThat(this.one.afterTheBound().retrieve("a")).isNull();
+		assertThat(this.one.afterTheBound().retrieve("a", () -> completedFuture(Thread.currentThread().getName())))
+			.isCompletedWithValue(Thread.currentThread().getName());
+		assertThat(this.one.afterTheBound().retrieve("a")).isCompleted();
+	}
+
+	@Test
+	void eventLoopLoadsWithoutASilentStore() {
+		this.one.hold("a", "old");
+		this.one.connection().set(State.SILENT);
+		Cache cache = this.one.afterTheBound();
+		Mono<String> thread = Mono
+			.fromFuture(() -> cache.retrieve("a", () -> completedFuture(Thread.currentThread().getName())));
+		assertThat(thread.subscribeOn(Schedulers.parallel()).block(Duration.ofSeconds(30))).startsWith("parallel");
+	}
+
+	@Test
+	void plainRequestsClearACache() {
+		List<Object> keys = List.of("a", new Name("a"));
+		keys.forEach((key) -> this.one.hold(key, "old"));
+		String prefix = this.instances.properties().getPrefix();
+		this.other.client().deleteAll(prefix + "misses/books/");
+		this.other.client().deleteAll(prefix + "values/books/");
+		this.other.client().put(prefix + "changes", "evict books *");
+		assertThat(keys).allMatch((key) -> this.one.afterTheBound().get(key) == null);
 	}
 
 	@Test
@@ -171,7 +239,7 @@ class CoherenceTests {
 		this.one.connection().set(State.WATCH_BEHIND);
 		this.other.client().deleteAll(this.instances.properties().getPrefix());
 		this.one.timer().skip(Instances.STALENESS);
-		CompletableFuture<String> value = this.one.cache().retrieve("a", () -> completedFuture("new"));
+		CompletableFuture<String> value = this.one.retrieveInBackground("a", "new");
 		await("an empty copy").until(() -> copy(this.one).size() == 0);
 		this.one.connection().set(State.UP);
 		assertThat(value.join()).isEqualTo("new");

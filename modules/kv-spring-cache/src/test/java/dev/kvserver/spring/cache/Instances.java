@@ -131,6 +131,13 @@ final class Instances implements AutoCloseable {
 			return cache();
 		}
 
+		/** Looks a key up on another thread, which may have to wait. */
+		CompletableFuture<String> retrieveInBackground(Object key, String value) {
+			return CompletableFuture.supplyAsync(
+					() -> cache().retrieve(key, () -> CompletableFuture.completedFuture(value)).join(),
+					(task) -> new Thread(task).start());
+		}
+
 	}
 
 	/** The time of the system, with jumps that no scheduled task notices. */

@@ -1,12 +1,14 @@
 package dev.kvserver.spring.cache;
 
-import java.util.UUID;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 import org.junit.jupiter.api.Test;
@@ -21,8 +23,10 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,6 +66,26 @@ class KvCacheAutoConfigurationTests {
 			.run((context) -> assertThat(context).hasSingleBean(CacheManager.class));
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "spring.cache.redis.time-to-live=30s, PT30S, 10000",
+			"'spring.cache.caffeine.spec=maximumSize=5,expireAfterAccess=1m', PT1M, 5",
+			"spring.cache.caffeine.spec=expireAfterWrite=1m kv.cache.timeToLive=2m, PT2M, 10000" })
+	void propertiesOfOtherProvidersAreDefaults(String properties, Duration timeToLive, long maxEntries) {
+		this.runner.withPropertyValues(properties.split(" ", -1))
+			.run((context) -> assertThat(context.getBean(KvCacheProperties.class))
+				.extracting("timeToLive", "maxEntries")
+				.containsExactly(timeToLive, maxEntries));
+	}
+
+	@Test
+	void beansForCaffeineAreDefaults() {
+		this.runner.withUserConfiguration(ForCaffeine.class).run((context) -> {
+			KvCacheProperties properties = context.getBean(KvCacheProperties.class);
+			assertThat(properties.getTimeToLive()).hasSeconds(5);
+			assertThat(properties.getCaches().get("vets")).extracting("maxEntries").isEqualTo(7L);
+		});
+	}
+
 	@Test
 	void customizersRunBeforeCachesAreCreated() {
 		List<String> names = new ArrayList<>();
@@ -95,6 +119,21 @@ class KvCacheAutoConfigurationTests {
 	@Configuration(proxyBeanMethods = false)
 	@EnableCaching
 	static class Caching {
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class ForCaffeine {
+
+		@Bean
+		Caffeine<Object, Object> caffeine() {
+			return Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(5));
+		}
+
+		@Bean
+		CacheManagerCustomizer<CaffeineCacheManager> vets() {
+			return (manager) -> manager.registerCustomCache("vets", Caffeine.newBuilder().maximumSize(7).build());
+		}
 
 	}
 

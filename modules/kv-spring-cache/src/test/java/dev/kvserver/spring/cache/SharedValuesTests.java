@@ -32,7 +32,6 @@ import org.springframework.cache.Cache.ValueWrapper;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -89,6 +88,27 @@ class SharedValuesTests {
 	}
 
 	@Test
+	void valuesThatAnotherClientDeletesOrOverwritesAreEvicted() {
+		List.of(1, 2, 3).forEach((key) -> this.one.hold(key, "old"));
+		ValueWrapper untouched = this.one.cache().get(3);
+		this.other.client().delete(this.prefix + "values/books/Integer:1");
+		this.other.client().put(this.prefix + "values/books/Integer:2", "other");
+		await("the evictions").until(() -> this.one.cache().get(1) == null && this.one.cache().get(2) == null);
+		assertThat(this.one.cache().get(3)).isSameAs(untouched);
+	}
+
+	@Test
+	void valueThatIsTooLargeStaysInItsInstance() {
+		for (int size : List.of(1_700_000, 5_000_000)) {
+			this.other.hold(size, "old");
+			byte[] value = new byte[size];
+			this.one.cache().put(size, value);
+			assertThat(this.one.afterTheBound().get(size, Object.class)).isSameAs(value);
+			assertThat(this.other.afterTheBound().get(size)).isNull();
+		}
+	}
+
+	@Test
 	void instanceWaitsForTheLoadOfAnother() {
 		CompletableFuture<String> loaded = beginLoad(this.one);
 		CompletableFuture<String> waiting = waitForLoad();
@@ -137,7 +157,7 @@ class SharedValuesTests {
 	}
 
 	private CompletableFuture<String> waitForLoad() {
-		CompletableFuture<String> waiting = this.other.cache().retrieve("a", () -> completedFuture("two"));
+		CompletableFuture<String> waiting = this.other.retrieveInBackground("a", "two");
 		await("a second request for the lock")
 			.until(() -> this.one.client().getAll(this.prefix + "loads/").size() == 2);
 		return waiting;

@@ -1,0 +1,124 @@
+package dev.kvserver.spring.cache;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+import com.github.benmanes.caffeine.cache.CacheLoader;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.CaffeineSpec;
+import com.github.benmanes.caffeine.cache.Policy;
+import dev.kvserver.spring.cache.KvCacheProperties.Settings;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizers;
+import org.springframework.boot.cache.autoconfigure.CacheProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cache.caffeine.CaffeineCache;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Takes the names, sizes and expiry of caches from an application's configuration for
+ * Caffeine or Redis, where {@code kv.cache} does not set them.
+ */
+final class ProviderSettings {
+
+	private static final Log logger = LogFactory.getLog(ProviderSettings.class);
+
+	private static final List<String> IGNORED_BEANS = List.of(CacheLoader.class.getName(),
+			"org.springframework.boot.cache.autoconfigure.JCacheManagerCustomizer",
+			"org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer",
+			"org.springframework.data.redis.cache.RedisCacheConfiguration");
+
+	private ProviderSettings() {
+	}
+
+	static void copy(ApplicationContext context, CacheProperties common, KvCacheProperties target) {
+		CaffeineCacheManager caffeine = caffeine(context, common);
+		List<String> names = List.copyOf(caffeine.getCacheNames());
+		// A cache that nobody has configured shows the defaults.
+		caffeine.setCacheNames(null);
+		Limits defaults = limits(caffeine, ProviderSettings.class.getName());
+		Binder binder = Binder.get(context.getEnvironment());
+		if (!binder.bind("kv.cache.time-to-live", String.class).isBound()) {
+			Optional<Duration> redis = Optional.ofNullable(common.getRedis().getTimeToLive())
+				.map((time) -> (time.isZero() || time.isNegative()) ? KvCacheManager.DURATION_MAX : clamp(time));
+			defaults.time().or(() -> redis).ifPresent(target::setTimeToLive);
+		}
+		if (!binder.bind("kv.cache.max-entries", String.class).isBound()) {
+			defaults.entries().ifPresent(target::setMaxEntries);
+		}
+		for (String name : names) {
+			Limits limits = limits(caffeine, name);
+			Settings settings = target.getCaches().computeIfAbsent(name, (absent) -> new Settings());
+			if (settings.getTimeToLive() == null && !limits.time().equals(defaults.time())) {
+				limits.time().ifPresent(settings::setTimeToLive);
+			}
+			if (settings.getMaxEntries() == null && !limits.entries().equals(defaults.entries())) {
+				limits.entries().ifPresent(settings::setMaxEntries);
+			}
+		}
+		logIgnoredBeans(context);
+	}
+
+	/** Configures a manager that is only asked for its settings. */
+	@SuppressWarnings("unchecked")
+	private static CaffeineCacheManager caffeine(ListableBeanFactory beans, CacheProperties common) {
+		CaffeineCacheManager manager = new CaffeineCacheManager();
+		// Caffeine refuses refreshAfterWrite without a loader.
+		manager.setCacheLoader((key) -> key);
+		String specification = common.getCaffeine().getSpec();
+		beans.getBeanProvider(Caffeine.class).ifUnique(manager::setCaffeine);
+		beans.getBeanProvider(CaffeineSpec.class).ifUnique(manager::setCaffeineSpec);
+		if (StringUtils.hasText(specification)) {
+			manager.setCacheSpecification(specification);
+		}
+		ResolvableType type = ResolvableType.forClassWithGenerics(CacheManagerCustomizer.class,
+				CaffeineCacheManager.class);
+		return new CacheManagerCustomizers(
+				beans.<CacheManagerCustomizer<?>>getBeanProvider(type).orderedStream().toList())
+			.customize(manager);
+	}
+
+	private static Limits limits(CaffeineCacheManager manager, String name) {
+		Policy<Object, Object> policy = ((CaffeineCache) requireNonNull(manager.getCache(name))).getNativeCache()
+			.policy();
+		Optional<Duration> time = policy.refreshAfterWrite()
+			.map(Policy.FixedRefresh::getRefreshesAfter)
+			.or(() -> policy.expireAfterWrite()
+				.or(policy::expireAfterAccess)
+				.map(Policy.FixedExpiration::getExpiresAfter));
+		return new Limits(time.map(ProviderSettings::clamp),
+				policy.eviction().filter((eviction) -> !eviction.isWeighted()).map(Policy.Eviction::getMaximum));
+	}
+
+	private static Duration clamp(Duration time) {
+		return Duration.ofMillis(Math.max(1, Math.min(time.toMillis(), KvCacheManager.DURATION_MAX.toMillis())));
+	}
+
+	private static void logIgnoredBeans(ApplicationContext context) {
+		ClassLoader loader = context.getClassLoader();
+		for (String type : IGNORED_BEANS) {
+			if (ClassUtils.isPresent(type, loader)) {
+				for (String bean : context.getBeanNamesForType(ClassUtils.resolveClassName(type, loader), true,
+						false)) {
+					logger.info("The bean '" + bean + "' configures another cache provider, and has no effect. "
+							+ "Set the expiry and the size of caches in 'kv.cache'");
+				}
+			}
+		}
+	}
+
+	private record Limits(Optional<Duration> time, Optional<Long> entries) {
+
+	}
+
+}

@@ -1,0 +1,151 @@
+package dev.kvserver.spring.cache;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.KvException;
+import dev.kvserver.spring.cache.FaultyConnection.State;
+import dev.kvserver.spring.cache.Instances.Instance;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.LoggingCacheErrorHandler;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Failures that Spring's interceptor cannot catch, such as those after a commit. */
+class CacheFailureTests {
+
+	@AutoClose
+	private final Instances instances = new Instances(true);
+
+	private final Instance one = this.instances.start();
+
+	private final Instance other = this.instances.start();
+
+	private final Cache cache = ((CoherentCache) this.one.cache()).transactionAware();
+
+	private final Database database = new Database();
+
+	private final TransactionTemplate transaction = new TransactionTemplate(this.database);
+
+	private final List<RuntimeException> handled = new CopyOnWriteArrayList<>();
+
+	@Test
+	void outageFailsTheCallerButSkipsNoEvictionOrCallback() {
+		List<String> keys = List.of("a", "b", "c");
+		keys.forEach((key) -> this.other.hold(key, "old"));
+		this.one.connection().set(State.DOWN);
+		assertThatThrownBy(() -> this.transaction.executeWithoutResult((status) -> {
+			this.cache.put("a", "new");
+			this.cache.evict("b");
+			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+				@Override
+				public void afterCommit() {
+					CacheFailureTests.this.cache.evict("c");
+				}
+
+			});
+		})).isInstanceOf(KvException.class);
+		this.one.connection().set(State.UP);
+		await("the evictions").until(() -> keys.stream().allMatch((key) -> this.other.cache().get(key) == null));
+	}
+
+	@Test
+	void handlerGetsTheFailuresAfterACommit() {
+		beLenient();
+		this.other.hold("c", "old");
+		this.transaction.executeWithoutResult((status) -> {
+			this.cache.put("a", new Object());
+			this.cache.put("b", new byte[1_700_000]);
+			this.cache.evict("c");
+		});
+		assertThat(this.handled).hasSize(2);
+		assertThat(this.other.afterTheBound().get("c")).isNull();
+	}
+
+	@Test
+	void rollbackChangesNothingAndAnUnknownOutcomeEvicts() {
+		this.one.hold("a", "old");
+		this.transaction.executeWithoutResult((status) -> {
+			this.cache.clear();
+			status.setRollbackOnly();
+		});
+		assertThat(this.cache.get("a", String.class)).isEqualTo("old");
+		this.database.disconnected = true;
+		assertThatThrownBy(() -> this.transaction.executeWithoutResult((status) -> this.cache.put("a", "new")))
+			.isInstanceOf(TransactionSystemException.class);
+		assertThat(this.cache.get("a")).isNull();
+	}
+
+	@Test
+	void handlerDecidesAboutALoadedValueThatCannotBeStored() {
+		Object value = new Object();
+		assertThatThrownBy(() -> this.cache.get("a", () -> value)).hasStackTraceContaining("Serializable");
+		beLenient();
+		assertThat(this.cache.get("a", () -> value)).isSameAs(value);
+		assertThat(this.cache.retrieve("b", () -> completedFuture(value))).isCompletedWithValue(value);
+		assertThat(this.handled).hasSize(2);
+	}
+
+	@Test
+	void handlerGetsTheFailureOfAChangeThatDoesNotBlock() {
+		beLenient();
+		this.one.connection().set(State.DOWN);
+		this.one.nonBlocking().evict("a");
+		await("the handler").until(() -> !this.handled.isEmpty());
+		assertThat(this.handled).singleElement().isInstanceOf(KvException.class);
+	}
+
+	private void beLenient() {
+		this.one.manager().setErrorHandler(() -> new LoggingCacheErrorHandler() {
+
+			@Override
+			protected void logCacheError(Supplier<String> message, RuntimeException failure) {
+				CacheFailureTests.this.handled.add(failure);
+			}
+
+		});
+	}
+
+	/** Has Spring's sequence of callbacks, and no data. */
+	@SuppressWarnings("serial")
+	private static final class Database extends AbstractPlatformTransactionManager {
+
+		private boolean disconnected;
+
+		@Override
+		protected Object doGetTransaction() {
+			return this;
+		}
+
+		@Override
+		protected void doBegin(Object transaction, TransactionDefinition definition) {
+		}
+
+		@Override
+		protected void doCommit(DefaultTransactionStatus status) {
+			if (this.disconnected) {
+				throw new TransactionSystemException("no response");
+			}
+		}
+
+		@Override
+		protected void doRollback(DefaultTransactionStatus status) {
+		}
+
+	}
+
+}
