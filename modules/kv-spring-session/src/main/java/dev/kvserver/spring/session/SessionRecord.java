@@ -28,7 +28,7 @@ import static org.springframework.session.FindByIndexNameSessionRepository.PRINC
  * @param id the id of the session
  * @param created when it was created, in whole milliseconds
  * @param accessed when it was accessed last, in whole milliseconds
- * @param timeout how long it lives without an access; negative for no limit
+ * @param timeout how long it lives without an access; 0 or less for no limit
  * @param attributes the encoded attributes by their names
  * @param indexes the hashes of the index values under which it is found
  */
@@ -78,8 +78,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	}
 
 	private Instant deadline() {
-		return (this.timeout.isNegative() || this.timeout.compareTo(TIMEOUT_MAX) > 0) ? Instant.MAX
-				: this.accessed.plus(this.timeout);
+		return (this.timeout.isNegative() || this.timeout.isZero() || this.timeout.compareTo(TIMEOUT_MAX) > 0)
+				? Instant.MAX : this.accessed.plus(this.timeout);
 	}
 
 	/** Whether the difference to another version of the session has to be stored. */
@@ -127,6 +127,10 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 
 	SessionRecord withIndexes(Set<String> hashes) {
 		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, this.attributes, hashes);
+	}
+
+	SessionRecord withoutAttributes() {
+		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, Map.of(), this.indexes);
 	}
 
 	ByteString encode() {

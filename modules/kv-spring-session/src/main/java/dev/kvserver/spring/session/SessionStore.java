@@ -45,6 +45,9 @@ final class SessionStore {
 
 	private static final int PARALLEL_READS_MAX = 64;
 
+	/** A larger session would not fit into a request twice, with the default limit. */
+	private static final int ANNOUNCED_BYTES_MAX = 750 * 1024;
+
 	private final ClientContext client;
 
 	private final SessionKeys keys;
@@ -384,8 +387,10 @@ final class SessionStore {
 			ByteString value = encode(this.key, this.next);
 			txn.addSuccess(Requests.putOp(Keys.of(this.key), value, this.leaseId));
 			if (createsKey()) {
+				SessionRecord announced = (value.size() <= ANNOUNCED_BYTES_MAX) ? this.next
+						: this.next.withoutAttributes();
 				txn.addSuccess(Requests.putOp(Keys.of(temporaryKey()),
-						(this.current == null) ? encode(temporaryKey(), this.next) : ByteString.EMPTY, this.leaseId));
+						(this.current == null) ? encode(temporaryKey(), announced) : ByteString.EMPTY, this.leaseId));
 			}
 			List<String> before = (this.current != null) ? this.keys.indexes(this.current.content()) : List.of();
 			List<String> after = this.keys.indexes(this.next);

@@ -1,12 +1,14 @@
 package dev.kvserver.spring.session;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -19,6 +21,7 @@ import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.SaveMode;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.events.SessionCreatedEvent;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -141,6 +144,27 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		assertThat(this.other.findById("copied")).isNull();
 		assertThat(this.other.findById("forged")).isNull();
 		assertThat(store.client().encryption().rejected()).isEqualTo(2);
+	}
+
+	/** As in the Servlet API. Redis deletes such a session. */
+	@Test
+	void timeoutOfZeroIsNoLimit() {
+		for (KvSession session : List.of(this.sessions.createSession(), saved(Map.of()))) {
+			session.setMaxInactiveInterval(Duration.ZERO);
+			session.setLastAccessedTime(Instant.EPOCH);
+			this.sessions.save(session);
+			assertThat(find(session).isExpired()).isFalse();
+			assertThat(find(session).getMaxInactiveInterval()).isZero();
+		}
+		assertThat(client().getAll("sessions/" + this.application + "/data/")).extracting(KvEntry::lease)
+			.containsExactly(0L, 0L);
+	}
+
+	@Test
+	void newSessionCanFillARequest() throws Exception {
+		KvSession session = saved(Map.of("upload", new byte[1_400_000]));
+		assertThat(find(session).<byte[]>getAttribute("upload")).hasSize(1_400_000);
+		next(SessionCreatedEvent.class, session);
 	}
 
 }

@@ -1,8 +1,10 @@
 package dev.kvserver.spring.session;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
@@ -10,6 +12,8 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.KvServerExtension;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +39,7 @@ import org.springframework.web.reactive.function.server.RouterFunction;
 import org.springframework.web.reactive.function.server.RouterFunctions;
 import org.springframework.web.reactive.function.server.ServerResponse;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -106,6 +111,23 @@ class SessionConfigurationTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.hasMessageContaining("kv.session.flush-mode"));
+	}
+
+	@Test
+	void metersCountSessions() {
+		this.servlet.run((context) -> {
+			MeterRegistry registry = new SimpleMeterRegistry();
+			context.getBean(SessionMeters.class).bindTo(registry);
+			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+			List<KvSession> created = Stream.generate(sessions::createSession).limit(3).toList();
+			created.forEach(sessions::save);
+			sessions.deleteById(created.get(0).getId());
+			await("the gauge").until(() -> registry.get("kv.session.active").gauge().value() == 2);
+			server.kv().advance(Duration.ofMinutes(31));
+			Map.of("created", 3, "deleted", 1, "expired", 2)
+				.forEach((type, count) -> await(type).until(
+						() -> registry.get("kv.session.events").tag("type", type).functionCounter().count() == count));
+		});
 	}
 
 	@Test

@@ -238,14 +238,6 @@ abstract class SessionContract<S extends Session> {
 	}
 
 	@Test
-	void timeoutOfZeroEndsASession() {
-		S session = saved(Map.of());
-		session.setMaxInactiveInterval(Duration.ZERO);
-		this.sessions.save(session);
-		assertThat(this.other.findById(session.getId())).isNull();
-	}
-
-	@Test
 	void negativeTimeoutIsNoLimit() {
 		S session = saved(Map.of());
 		session.setMaxInactiveInterval(Duration.ofSeconds(-1));
