@@ -6,6 +6,7 @@
 /** A binary string, with one character from 0 to 255 for each byte. */
 type Bytes = string;
 
+type Credentials = { authorization?: string, principal?: string, token?: string };
 type Header = { revision: number };
 type Interval = { key?: Bytes, range_end?: Bytes };
 type KeyValue = { key: Bytes, value?: Bytes, mod_revision: number, version?: number, lease?: string };
@@ -22,6 +23,9 @@ type Latency = { median_micros?: number, p99_micros?: number };
 type Counter = 'range_count' | 'put_count' | 'delete_count' | 'event_count';
 type UndoStep = { skipped?: string, lease?: string, deadline_millis?: number, companions?: RequestOp[] };
 type KeyDifference = { key: Bytes, from?: KeyState, to?: KeyState, current?: KeyState, undo: UndoStep };
+type Totals = { key_count?: number, data_bytes?: number };
+type Child = Totals & { key: Bytes, folder?: boolean };
+type Feature = { kind: string, prefix?: Bytes, names?: string[] };
 type Queue = { prefix: Bytes, contenders: KeyState[] };
 type PageRequest = { prefix?: Bytes, start?: Bytes, limit?: number };
 type SearchRequest = PageRequest & { text?: Bytes, in_values?: boolean };
@@ -45,6 +49,7 @@ interface WatchResponse {
 
 interface Overview {
 	viewer: { user?: string, root?: boolean, readable?: Interval[], writable?: Interval[] };
+	application?: { namespace?: string, features?: Feature[] };
 	member_id: string;
 	leader_id?: string;
 	now_millis: number;
@@ -60,7 +65,10 @@ interface Overview {
 /** The request and the response of each call, by its path. */
 interface Calls {
 	'auth/authenticate': [{ name: string, password: string }, { token: string }];
-	'inspect/children': [PageRequest & { revision?: number }, Header & { key_count?: number, data_bytes?: number }];
+	'inspect/children': [
+		PageRequest & { revision?: number, separator?: Bytes },
+		Header & Totals & { children?: Child[], next?: Bytes },
+	];
 	'inspect/difference': [DifferenceRequest, Header & { differences?: KeyDifference[], next?: Bytes }];
 	'inspect/overview': [{}, Overview];
 	'inspect/queues': [PageRequest, { queues?: Queue[], next?: Bytes }];

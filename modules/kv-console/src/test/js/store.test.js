@@ -109,9 +109,9 @@ describe('with a server', () => {
 	});
 
 	for (const [kind, modes, value, holds] of [
-		['lock', ['', ''], '', [true, false]],
+		['lock', ['', ''], 'holder=a', [true, false]],
 		['election', ['', ''], 'name', [true, false]],
-		['semaphore', ['', '', ''], '2', [true, true, false]],
+		['semaphore', ['', '', ''], '2 holder=a', [true, true, false]],
 		['read-write lock', ['read/', 'read/', 'write/', 'read/'], '', [true, true, false, false]],
 	]) {
 		it(`finds the holders in the queue of the kind ${kind}`, async () => {

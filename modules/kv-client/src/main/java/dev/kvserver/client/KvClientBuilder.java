@@ -16,6 +16,7 @@ import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ClientTracing;
 import dev.kvserver.client.internal.context.DelayedKvStore;
+import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.internal.context.ListenerExecutor;
 import dev.kvserver.client.internal.context.SystemTimer;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
@@ -206,10 +207,12 @@ public final class KvClientBuilder {
 		RequestTimeout timeouts = new RequestTimeout(this.requestTimeout, this.store instanceof GrpcKvStore, started);
 		ClientTracing tracing = (this.tracer != null)
 				? new ClientTracing(this.tracer, target, this.namespace, this.startsTraces, null) : null;
-		return new KvClient(new ClientContext(
-				new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace), timeouts, time, listeners,
-						this.initialBackoff, this.maxBackoff, new ValueEncryption(this.namespace, this.secrets)),
-				tracing, actions));
+		return new KvClient(
+				new ClientContext(
+						new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace), timeouts, time,
+								listeners, this.initialBackoff, this.maxBackoff,
+								new ValueEncryption(this.namespace, this.secrets), new FeatureRegistry(this.namespace)),
+						tracing, actions));
 	}
 
 	private static Duration positive(String name, Duration value) {

@@ -126,9 +126,9 @@ class SafetyTests {
 		expect(this.tab.dialog()).containsText("This affects clerk");
 		this.tab.agree("Revoke");
 		expect(users).hasText(new String[] { "root" });
-		this.tab.mayFail("auth/user/delete").press(this.tab.row("editor"), "Delete");
-		this.tab.press("Delete");
-		expect(this.tab.dialog()).containsText("declare");
+		expect(this.tab.row("declared in the settings").locator("b"))
+			.hasText(new String[] { "editor", "root", "flags" });
+		expect(this.tab.row("declared in the settings").locator("button")).hasCount(0);
 	}
 
 	private void grant(String type, String prefix) {
@@ -194,6 +194,9 @@ class SafetyTests {
 			expect(viewer.find(".detail h2")).hasText(shown);
 			expect(viewer.editor()).containsText("ff 00");
 			addMarkup(hostile, viewer);
+			for (String layout : List.of("queues/*/failed/a", "caches/values/*/a", "sessions/*/data/a")) {
+				hostile.client.put(layout.replace("*", MARKUP), MARKUP);
+			}
 			for (String screen : Tab.SCREENS) {
 				if (!screen.equals("live")) {
 					expect(viewer.show(screen).loaded(screen).main()).containsText(MARKUP);

@@ -68,6 +68,7 @@ class ScreenTests {
 		expect(this.tab.find("tbody .badge"))
 			.hasText(new String[] { "holds, read", "holds, read", "holds", "holds", "waits", "holds", "waits" });
 		expect(this.tab.find(".first small")).hasText(new String[] { "read-write lock", "semaphore of 2", "lock" });
+		expect(this.tab.row(":" + ProcessHandle.current().pid())).hasCount(7);
 	}
 
 	@Test

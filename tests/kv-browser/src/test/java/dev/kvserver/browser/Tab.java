@@ -29,8 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class Tab implements AutoCloseable {
 
 	/** The screens, by the names in their URLs. */
-	static final List<String> SCREENS = List.of("overview", "keys", "history", "live", "locks", "leases", "services",
-			"configuration", "load", "access", "maintenance");
+	static final List<String> SCREENS = List.of("overview", "keys", "history", "live", "application", "locks", "leases",
+			"services", "configuration", "load", "access", "maintenance");
 
 	private static final int TIMEOUT_MILLIS = 30_000;
 

@@ -260,15 +260,26 @@ final class Contender {
 		});
 	}
 
-	/** All keys of a semaphore have its number of permits as their value. */
+	/**
+	 * All values of a semaphore begin with its number of permits and a space. The
+	 * character after the space is "!".
+	 */
 	private List<RequestOp> countAndCheckPermits(List<RequestOp> queue) {
-		Compare samePermits = LockKeys.none(this.spec.awaitedPrefix())
+		TxnRequest ifSamePermits = TxnRequest.newBuilder()
+			.addCompare(allValues(Compare.CompareResult.GREATER, this.spec.permits() + " "))
+			.addCompare(allValues(Compare.CompareResult.LESS, this.spec.permits() + "!"))
+			.addAllSuccess(queue)
+			.build();
+		return List.of(Requests.op(LockKeys.oldest(this.spec.awaitedPrefix())), Requests.op(ifSamePermits));
+	}
+
+	private Compare allValues(Compare.CompareResult result, String bound) {
+		return LockKeys.none(this.spec.awaitedPrefix())
 			.toBuilder()
 			.setTarget(Compare.CompareTarget.VALUE)
-			.setValue(this.spec.value())
+			.setResult(result)
+			.setValue(ByteString.copyFromUtf8(bound))
 			.build();
-		return List.of(Requests.op(LockKeys.oldest(this.spec.awaitedPrefix())),
-				Requests.op(TxnRequest.newBuilder().addCompare(samePermits).addAllSuccess(queue).build()));
 	}
 
 	/**
@@ -279,10 +290,11 @@ final class Contender {
 		RangeResponse older = entered.getResponses(0).getResponseRange();
 		boolean free = older.getCount() < this.spec.permits();
 		if (!entered.getResponses(1).getResponseTxn().getSucceeded()) {
+			String permits = older.getKvs(0).getValue().toStringUtf8().split(" ", 2)[0];
 			reject(session,
 					new KvException(Status.Code.FAILED_PRECONDITION,
-							"The semaphore '%s' was requested with %d permits, but is in use with '%s'".formatted(
-									this.spec.name(), this.spec.permits(), older.getKvs(0).getValue().toStringUtf8()),
+							"The semaphore '%s' was requested with %d permits, but is in use with '%s'"
+								.formatted(this.spec.name(), this.spec.permits(), permits),
 							null));
 		}
 		else if (queued) {

@@ -22,6 +22,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ProcessIdentity;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.lease.KvOwnership;
@@ -50,6 +51,8 @@ public final class KvLocks implements AutoCloseable {
 	private final ClientContext client;
 
 	private final String prefix;
+
+	private final String holder;
 
 	private final SessionPool sessions;
 
@@ -86,7 +89,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Creates locks with a prefix.
+	 * Creates locks with a prefix. Their keys name the host and the id of this process.
 	 * @param client the client
 	 * @param prefix the prefix of the keys of all locks, such as {@code locks/}; may be
 	 * empty
@@ -95,6 +98,21 @@ public final class KvLocks implements AutoCloseable {
 	 * @param listener notified when locks are acquired and lost
 	 */
 	public KvLocks(KvClient client, String prefix, Duration timeToLive, KvLockListener listener) {
+		this(client, prefix, timeToLive, listener, ProcessIdentity.NAME);
+	}
+
+	/**
+	 * Creates locks like {@link #KvLocks(KvClient, String, Duration, KvLockListener)},
+	 * with another name for their holder.
+	 * @param client the client
+	 * @param prefix the prefix of the keys
+	 * @param timeToLive the time to live of the leases
+	 * @param listener notified when locks are acquired and lost
+	 * @param identity the name of this instance, which the console shows; need not be
+	 * unique
+	 */
+	public KvLocks(KvClient client, String prefix, Duration timeToLive, KvLockListener listener, String identity) {
+		this.holder = "holder=" + identity;
 		this.listener = listener;
 		this.client = ClientContext.of(client.store());
 		this.prefix = prefix;
@@ -159,7 +177,7 @@ public final class KvLocks implements AutoCloseable {
 		if (permits < 1) {
 			throw new IllegalArgumentException("permits: " + permits + " (expected: above 0)");
 		}
-		return new KvSemaphore(this, spec(LockSpec.Kind.PERMIT, name, Integer.toString(permits), permits));
+		return new KvSemaphore(this, spec(LockSpec.Kind.PERMIT, name, permits));
 	}
 
 	/**
@@ -168,14 +186,15 @@ public final class KvLocks implements AutoCloseable {
 	 * @return the lock; objects with the same name are the same lock
 	 */
 	public KvReadWriteLock readWriteLock(String name) {
-		return new KvReadWriteLock(this, spec(LockSpec.Kind.READ, name, "", 1), spec(LockSpec.Kind.WRITE, name, "", 1));
+		return new KvReadWriteLock(this, spec(LockSpec.Kind.READ, name, 1), spec(LockSpec.Kind.WRITE, name, 1));
 	}
 
 	private LockSpec lockOf(String name) {
-		return spec(LockSpec.Kind.LOCK, name, "", 1);
+		return spec(LockSpec.Kind.LOCK, name, 1);
 	}
 
-	private LockSpec spec(LockSpec.Kind kind, String name, String value, int permits) {
+	private LockSpec spec(LockSpec.Kind kind, String name, int permits) {
+		String value = (kind == LockSpec.Kind.PERMIT) ? permits + " " + this.holder : this.holder;
 		return new LockSpec(kind, Keys.checkName(name), this.prefix + name, ByteString.copyFromUtf8(value), permits);
 	}
 

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.value.KvCodec;
 
@@ -108,6 +109,7 @@ public final class KvQueues implements AutoCloseable {
 	 */
 	public <T> KvQueue<T> queue(String name, KvCodec<T> codec, KvRetryPolicy policy) {
 		String escaped = Keys.escape(Keys.checkName(name));
+		this.context.features().add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
 		QueueItems items = new QueueItems(this.context, this.sessions, name, this.prefix + escaped + "/");
 		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy);
 		synchronized (this.reported) {

@@ -150,6 +150,7 @@ class KvSemaphoreTests {
 		assertThatExceptionOfType(KvException.class).isThrownBy(larger::acquire)
 			.withMessage("The semaphore 'a' was requested with 3 permits, but is in use with '2'");
 		assertThatExceptionOfType(KvException.class).isThrownBy(this.locks.semaphore("a", 1)::tryAcquire);
+		assertThatExceptionOfType(KvException.class).isThrownBy(this.locks.semaphore("a", 20)::tryAcquire);
 		assertThat(this.instances.far.getAll("a/")).hasSize(1);
 		((OwnedKey) held).release().join();
 		assertThat(larger.tryAcquire()).isNotNull();

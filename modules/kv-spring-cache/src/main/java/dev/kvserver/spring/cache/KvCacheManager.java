@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvLocalState;
@@ -79,6 +80,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 				|| properties.getCaches().values().stream().map(Settings::getShared).anyMatch(Boolean.TRUE::equals)) {
 			this.client.encryption().requireSecret();
 		}
+		this.client.features().add(FeatureRegistry.Kind.CACHES, properties.getPrefix());
 		this.properties = properties;
 		this.feed = new ChangeFeed(this.client, properties.getPrefix(), properties.getMaxStaleness());
 		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME);
@@ -152,6 +154,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		CacheWriter writer = new CacheWriter(storedName, this.client, this.feed, copy, shared);
 		CacheLoads loads = new CacheLoads(storedName, timer, this.feed, copy, writer, shared, this.locks);
 		this.feed.register(storedName, copy);
+		this.client.features().add(FeatureRegistry.Kind.CACHES, this.properties.getPrefix(), storedName);
 		this.writers.add(writer);
 		return new CoherentCache(name,
 				new CoherentCache.Parts(copy, loads, writer, timer, new CoherentCache.Counts(), new ThreadLocal<>(),

@@ -20,6 +20,7 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -69,6 +70,7 @@ final class SessionStore {
 	SessionStore(KvClient client, SessionSettings settings) {
 		this.client = ClientContext.of(client.store());
 		this.client.encryption().requireSecret();
+		this.client.features().add(FeatureRegistry.Kind.SESSIONS, settings.prefix());
 		this.keys = new SessionKeys(settings.prefix());
 		this.leases = new SessionLeases(this.client, this.keys);
 		this.settings = settings;

@@ -37,6 +37,7 @@ import dev.kvserver.server.internal.service.auth.CallerRanges;
 import dev.kvserver.server.internal.service.inspect.LimitedReads;
 import dev.kvserver.server.internal.service.kv.TrafficReport;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.store.auth.DeclarationMetadata;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
@@ -154,6 +155,9 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 		MemberStates.describe(status, hasAutopilot, response);
 		describeKeys(caller, response);
 		if (caller.root()) {
+			DeclarationMetadata declared = new DeclarationMetadata(this.engine.auth().store().state(),
+					this.engine.membership().ids());
+			response.addAllDeclaredUsers(declared.protectedUsers()).addAllDeclaredRoles(declared.protectedRoles());
 			response.setResources(resources(status)).setActivity(activity(status));
 			Optional.ofNullable(this.engine.backupStatus())
 				.map(MemberInspection::backup)

@@ -28,6 +28,12 @@ public record CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> com
 	private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
 
 	/**
+	 * The console's token if {@code authorization} has a login of the application, whose
+	 * interceptor may also take {@code token} for one of its own.
+	 */
+	private static final Metadata.Key<String> SECOND_TOKEN = key("kv-token");
+
+	/**
 	 * Set by the JSON gateway. The certificate is then that of the gateway, not of the
 	 * caller.
 	 */
@@ -60,8 +66,8 @@ public record CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> com
 	/** The token in the metadata of a call, without prefix. */
 	public static @Nullable String token(Metadata headers) {
 		String token = first(headers, TOKEN);
-		if (token == null) {
-			token = first(headers, AUTHORIZATION);
+		if (token == null && headers.containsKey(AUTHORIZATION)) {
+			token = first(headers, headers.containsKey(SECOND_TOKEN) ? SECOND_TOKEN : AUTHORIZATION);
 		}
 		return (token != null && token.startsWith(BEARER)) ? token.substring(BEARER.length()) : token;
 	}

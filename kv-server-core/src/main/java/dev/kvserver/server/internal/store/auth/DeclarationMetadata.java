@@ -82,6 +82,16 @@ public final class DeclarationMetadata {
 			.toList();
 	}
 
+	/** Returns the users that clients cannot change. */
+	public List<String> protectedUsers() {
+		return fingerprints().isEmpty() ? List.of() : names(USER);
+	}
+
+	/** Returns the roles that clients cannot change, besides {@code root}. */
+	public List<String> protectedRoles() {
+		return fingerprints().isEmpty() ? List.of() : names(ROLE);
+	}
+
 	/** Returns the fingerprints of the current members that declare users. */
 	List<ByteString> fingerprints() {
 		return this.members.stream().filter(this::has).map(this::value).toList();

@@ -72,7 +72,7 @@ public final class KvServerTransportAutoConfiguration {
 			KvConsoleProperties consoleProperties, V2Setup v2) {
 		ApplicationServices services = new ApplicationServices(StandbyServer.application(context),
 				properties.getGrpc().getServices(), properties.getInterceptors());
-		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context.getClassLoader());
+		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, StandbyServer.application(context));
 		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),
 				chain.authenticator(), true, (console != null) ? console.webUi() : null, v2.apis());
 		Supplier<KvServerExtensions> all = () -> new KvServerExtensions(handlers.orderedStream().toList(),

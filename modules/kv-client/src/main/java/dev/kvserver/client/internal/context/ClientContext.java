@@ -120,6 +120,10 @@ public final class ClientContext {
 		return this.settings;
 	}
 
+	public FeatureRegistry features() {
+		return this.settings.features();
+	}
+
 	public ExpiringLeases expiring() {
 		return this.state.expiring();
 	}
@@ -308,7 +312,7 @@ public final class ClientContext {
 	 * What a client is built with. The store is within the namespace, and has no spans.
 	 */
 	public record Settings(KvStore store, RequestTimeout timeouts, KvTimer timer, ListenerExecutor listeners,
-			Duration initialBackoff, Duration maxBackoff, ValueEncryption encryption) {
+			Duration initialBackoff, Duration maxBackoff, ValueEncryption encryption, FeatureRegistry features) {
 	}
 
 	/** What all views of a client share. */

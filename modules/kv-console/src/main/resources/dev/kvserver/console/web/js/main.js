@@ -22,6 +22,7 @@ import { badge, empty, notice } from './ui/parts.js';
 const GROUPS = {
 	Store: { overview: 'Overview', keys: 'Keys', history: 'History', live: 'Live' },
 	Coordination: {
+		application: 'Application',
 		locks: 'Locks and leaders',
 		leases: 'Leases',
 		services: 'Services',
@@ -51,7 +52,7 @@ class Console extends Component {
 	}
 
 	render() {
-		const login = Boolean(session.error?.needsLogin);
+		const login = Boolean(session.challenge);
 		return html`
 			${session.overview ? this.#frame(login) : nothing}
 			${login ? html`<kv-login></kv-login>` : nothing}
@@ -74,7 +75,7 @@ class Console extends Component {
 		if (changed.has('route')) {
 			this.querySelector('.sidebar [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
 		}
-		if (session.error?.needsLogin) {
+		if (session.challenge) {
 			// They would stay above the login, and block it.
 			document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
 		}
@@ -99,7 +100,7 @@ class Console extends Component {
 	#main() {
 		const { overview, error } = session;
 		const state = error ? { tone: 'bad', label: 'Disconnected' } : clusterState(overview);
-		const user = overview.viewer.user;
+		const { user } = session;
 		return html`<div class="page">
 			<header class="top">
 				<a class="state ${state.tone}" href=${link('overview')}><i></i>${state.label}</a>
@@ -141,9 +142,9 @@ class Console extends Component {
 		}
 		// An element that was removed has released its charts and editors, so it cannot return.
 		const shown = this.#screen?.isConnected && this.#screen.localName === `kv-${screen}`;
-		if (!shown || this.#user !== session.viewer.user) {
+		if (!shown || this.#user !== session.user) {
 			this.#screen = document.createElement(`kv-${screen}`);
-			this.#user = session.viewer.user;
+			this.#user = session.user;
 		}
 		return Object.assign(this.#screen, { parameters });
 	}

@@ -1,7 +1,5 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 
@@ -15,7 +13,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.boot.system.ApplicationPid;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
@@ -25,6 +22,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.context.ProcessIdentity;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
@@ -46,10 +44,11 @@ public final class KvCoordinationAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	@ConditionalOnSingleCandidate(KvClient.class)
-	KvLocks kvLocks(KvClient client, KvLockProperties properties, ObjectProvider<KvLockListener> listeners) {
+	KvLocks kvLocks(KvClient client, KvLockProperties properties, ObjectProvider<KvLockListener> listeners,
+			KvLeaderProperties leader, Environment environment) {
 		checkPositive("kv.lock.time-to-live", properties.getTimeToLive());
 		return new KvLocks(client, properties.getPrefix(), properties.getTimeToLive(),
-				new LockListeners(listeners.orderedStream().toList()));
+				new LockListeners(listeners.orderedStream().toList()), identity(leader, environment));
 	}
 
 	@Bean
@@ -97,9 +96,8 @@ public final class KvCoordinationAutoConfiguration {
 			KvLeaderProperties properties, KvLeaderOnlyBeanPostProcessor methods,
 			ObjectProvider<EmbeddedServer> servers, KvConnectionDetails details) {
 		checkPositive("kv.leader.time-to-live", properties.getTimeToLive());
-		String identity = properties.getIdentity();
 		LeadershipLifecycle.Settings settings = new LeadershipLifecycle.Settings(properties.getPrefix(),
-				properties.getTimeToLive(), (identity != null) ? identity : identity(context.getEnvironment()),
+				properties.getTimeToLive(), identity(properties, context.getEnvironment()),
 				properties.getHandOverTimeout());
 		return new LeadershipLifecycle(context, clients::getObject, settings, methods, () -> {
 			if (details.getEndpoints().isEmpty()) {
@@ -134,17 +132,9 @@ public final class KvCoordinationAutoConfiguration {
 		return name.isEmpty() ? "application" : name;
 	}
 
-	private static String identity(Environment environment) {
-		return applicationName(environment) + "@" + host() + ":" + new ApplicationPid();
-	}
-
-	private static String host() {
-		try {
-			return InetAddress.getLocalHost().getHostName();
-		}
-		catch (UnknownHostException ex) {
-			return "localhost";
-		}
+	private static String identity(KvLeaderProperties properties, Environment environment) {
+		String identity = properties.getIdentity();
+		return (identity != null) ? identity : applicationName(environment) + "@" + ProcessIdentity.NAME;
 	}
 
 }

@@ -27,8 +27,8 @@ public class KvLeaderProperties implements KvPropertyGroup {
 	private Duration timeToLive = Duration.ofSeconds(10);
 
 	/**
-	 * Name of this instance that other instances see. Defaults to the names of the
-	 * application and the host, and the process ID.
+	 * Name of this instance that other instances see, also as the holder of locks.
+	 * Defaults to the names of the application and the host, and the process ID.
 	 */
 	private @Nullable String identity;
 

@@ -1,13 +1,17 @@
 package dev.kvserver.spring.boot.server.internal.lifecycle;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 
 import dev.kvserver.console.KvConsole;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvWebUi;
 import dev.kvserver.spring.boot.server.properties.KvConsoleProperties;
+import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -25,9 +29,9 @@ public record ConsoleSetup(KvWebUi webUi, Supplier<String> announcement) {
 
 	/** Returns the console that the properties ask for, {@code null} for none. */
 	public static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server,
-			@Nullable ClassLoader loader) {
-		if (ClassUtils.isPresent(CONSOLE_CLASS, loader)) {
-			return WithModule.of(properties, server);
+			ApplicationContext context) {
+		if (ClassUtils.isPresent(CONSOLE_CLASS, context.getClassLoader())) {
+			return WithModule.of(properties, server, context);
 		}
 		if (Boolean.TRUE.equals(properties.getEnabled())) {
 			throw new InvalidConfigurationPropertyValueException(ENABLED, true,
@@ -36,13 +40,20 @@ public record ConsoleSetup(KvWebUi webUi, Supplier<String> announcement) {
 		return null;
 	}
 
+	private static KvWebUi withApplication(KvWebUi ui, ApplicationContext context) {
+		List<ServerInterceptor> interceptors = new ArrayList<>(ui.interceptors());
+		interceptors.add(new ApplicationOverview(context));
+		return new KvWebUi(ui.files(), ui.methods(), interceptors);
+	}
+
 	/** Only loaded if {@code kv-console} is on the class path. */
 	private static final class WithModule {
 
-		static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server) {
+		static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server, ApplicationContext context) {
 			try {
 				KvConsole console = KvConsole.of(server.options(), properties.getEnabled(), properties.getReadOnly());
-				return (console != null) ? new ConsoleSetup(console.webUi(), () -> console.announcement(server)) : null;
+				return (console != null) ? new ConsoleSetup(withApplication(console.webUi(), context),
+						() -> console.announcement(server)) : null;
 			}
 			catch (IllegalArgumentException ex) {
 				throw new InvalidConfigurationPropertyValueException(ENABLED, true,

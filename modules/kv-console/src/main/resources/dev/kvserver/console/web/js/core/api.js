@@ -8,10 +8,10 @@ const BYTES = /^(key|keys|value|prefix|range_end|separator|start|next|text|blob)
 const NUMBER = /(^version|^lag|^term|^deleted|revision|TTL|_count|_bytes|_seconds|_millis|_micros)$/;
 
 /**
- * The token of the user. It is only in memory, since other pages of the application can have the same origin.
- * @type {string | undefined}
+ * The headers with the user's login. They are only in memory, since pages of the application can have the same origin.
+ * @type {Record<string, string>}
  */
-let token;
+let login = {};
 
 /** A failed call. The code is that of gRPC, and 0 if the server has not responded. */
 export class ApiError extends Error {
@@ -24,8 +24,14 @@ export class ApiError extends Error {
 		this.code = code;
 	}
 
+	/** Whether an interceptor of the application, such as that of Spring Security, asks for a login. */
+	get needsApplicationLogin() {
+		return this.code === 16 && !this.message.startsWith('etcdserver: ');
+	}
+
 	get needsLogin() {
-		return /^etcdserver: (user name is empty|invalid auth token|revision of auth store is old)/.test(this.message);
+		return this.needsApplicationLogin
+			|| /^etcdserver: (user name is empty|invalid auth token|revision of auth store is old)/.test(this.message);
 	}
 
 	/** Whether the same call can succeed later. */
@@ -35,11 +41,13 @@ export class ApiError extends Error {
 }
 
 /**
- * Sets the token for all later calls; undefined for none.
- * @param {string | undefined} next
+ * Sets the credentials for all later calls: the header for the application, and the token of a user of the server.
+ * @param {Credentials} credentials
  */
-export function useToken(next) {
-	token = next;
+export function useCredentials({ authorization, token }) {
+	// An interceptor of the application can take the usual header for a token of its own.
+	const name = authorization ? 'Grpc-Metadata-Kv-Token' : 'Grpc-Metadata-Token';
+	login = { ...(authorization && { Authorization: authorization }), ...(token && { [name]: token }) };
 }
 
 /**
@@ -86,7 +94,7 @@ export async function* stream(path, requests, signal) {
  * @param {AbortSignal} [signal]
  */
 async function post(path, requests, signal) {
-	const headers = { 'Content-Type': 'application/json', ...(token && { 'Grpc-Metadata-Token': token }) };
+	const headers = { 'Content-Type': 'application/json', ...login };
 	const body = requests.map(encode).join('\n');
 	const response = await connected(fetch(`api/${path}`, { method: 'POST', headers, body, signal }), signal);
 	if (!response.ok) {

@@ -1,5 +1,6 @@
 /** @import { ApiError } from './api.js' */
-import { call, useToken } from './api.js';
+import { call, useCredentials } from './api.js';
+import { fromText, toText } from './bytes.js';
 
 const INTERVAL_MILLIS = 1000;
 const TIMEOUT_MILLIS = 8000;
@@ -44,6 +45,27 @@ class Session extends EventTarget {
 	#timer;
 	#round = 0;
 
+	/** @type {Credentials} */
+	#credentials = {};
+
+	/** @type {ApiError | undefined} */
+	#refusal;
+
+	/** The error because of which the page asks for a login, if it does. */
+	get challenge() {
+		return this.error?.needsLogin ? this.error : this.#refusal;
+	}
+
+	/** The name with which the user has logged in to the application. */
+	get principal() {
+		return this.#credentials.principal;
+	}
+
+	/** Who has logged in, as in "alice as editor". Empty for nobody. */
+	get user() {
+		return [...new Set([this.principal, this.overview?.viewer.user])].filter(Boolean).join(' as ');
+	}
+
 	/** The overview, for code that only runs after a login. A logout can interrupt such code. */
 	get current() {
 		if (!this.overview) {
@@ -72,20 +94,47 @@ class Session extends EventTarget {
 	}
 
 	/**
+	 * Asks for a login although the overview needs none, or stops asking.
+	 * @param {ApiError} [refusal]
+	 */
+	askForLogin(refusal) {
+		this.#refusal = refusal;
+		this.dispatchEvent(new Event('change'));
+	}
+
+	/**
+	 * Logs in as a user of the server. A login to the application stays.
 	 * @param {string} name
 	 * @param {string} password
 	 */
 	async logIn(name, password) {
-		useToken(undefined);
-		useToken((await call('auth/authenticate', { name, password })).token);
-		if (name !== this.overview?.viewer.user) {
-			this.#forget();
+		this.#use({ ...this.#credentials, token: undefined });
+		const { token } = await call('auth/authenticate', { name, password });
+		await this.#enter({ ...this.#credentials, token }, name === this.overview?.viewer.user);
+	}
+
+	/**
+	 * Logs in as a user of the application.
+	 * @param {string} name
+	 * @param {string} password
+	 */
+	async logInWithBasic(name, password) {
+		const authorization = `Basic ${btoa(fromText(`${name}:${password}`))}`;
+		await this.#enter({ authorization, principal: name }, name === this.principal);
+	}
+
+	/** @param {string} text */
+	async logInWithBearer(text) {
+		const token = text.trim().replace(/^Bearer\s+/i, '');
+		if (!/^[!-~]+$/.test(token)) {
+			throw new Error('A token has only ASCII characters, and no spaces.');
 		}
-		await this.#poll();
+		const name = subjectOf(token);
+		await this.#enter({ authorization: `Bearer ${token}`, principal: name || 'token' }, name === this.principal);
 	}
 
 	async logOut() {
-		useToken(undefined);
+		this.#use({});
 		this.#forget();
 		await this.#poll();
 	}
@@ -96,10 +145,41 @@ class Session extends EventTarget {
 		await this.#poll();
 	}
 
+	/**
+	 * Keeps credentials unless they are refused. After those of the application, the server can still need a user.
+	 * @param {Credentials} credentials
+	 * @param {boolean} sameUser
+	 */
+	async #enter(credentials, sameUser) {
+		// Only this call gets them before they are accepted.
+		useCredentials(credentials);
+		const checked = call('inspect/overview', {}, AbortSignal.timeout(TIMEOUT_MILLIS));
+		useCredentials(this.#credentials);
+		await checked.catch((error) => {
+			if (error.needsApplicationLogin || !error.needsLogin) {
+				throw error;
+			}
+		});
+		// Work from before the first login belongs to this user.
+		if (!sameUser && this.user) {
+			this.#forget();
+		}
+		this.#use(credentials);
+		this.#refusal = undefined;
+		await this.changed();
+	}
+
+	/** @param {Credentials} credentials */
+	#use(credentials) {
+		this.#credentials = credentials;
+		useCredentials(credentials);
+	}
+
 	#forget() {
 		this.overview = undefined;
 		this.samples = [];
 		this.drafts.clear();
+		this.askForLogin(undefined);
 	}
 
 	async #poll() {
@@ -143,6 +223,19 @@ class Session extends EventTarget {
 			readLatency: now.activity.reads,
 			writeLatency: now.activity.writes,
 		}];
+	}
+}
+
+/**
+ * The subject of a JSON Web Token, only to show it. Empty for other tokens.
+ * @param {string} token
+ */
+function subjectOf(token) {
+	try {
+		const claims = atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/'));
+		return String(JSON.parse(toText(claims) ?? '').sub ?? '');
+	} catch {
+		return '';
 	}
 }
 

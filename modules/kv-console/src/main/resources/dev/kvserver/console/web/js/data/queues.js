@@ -2,11 +2,17 @@
 import { call } from '../core/api.js';
 import { readKeys } from './keys.js';
 
-/** Values of contenders are names, or numbers of permits. */
+/** Values of contenders are short names. */
 const VALUE_BYTES_MAX = 1024;
 
+/** What KvLocks writes: the permits of a semaphore, and the holder. */
+const HOLDER = /^(?:([1-9]\d*) )?holder=([^]*)$/;
+
+/** What ShedLock writes: the end of the lock. */
+const INSTANT = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/;
+
 /**
- * Returns a page of queues. Each has a "kind", and each of its contenders a "value", a "mode" and "holds".
+ * Returns a page of queues. Each has a "kind", and each of its contenders an "identity", a "mode" and "holds".
  * @param {PageRequest} request
  * @param {number} contendersMax
  * @param {AbortSignal} [signal]
@@ -27,23 +33,26 @@ export async function readQueues(request, contendersMax, signal) {
  * @param {Map<Bytes, KeyValue>} values
  */
 function interpret(queue, values) {
+	const valueOf = (/** @type {KeyState} */ { key }) => values.get(key)?.value ?? '';
 	const contenders = queue.contenders.map((contender) => ({
 		...contender,
-		value: values.get(contender.key)?.value ?? '',
+		identity: valueOf(contender).replace(INSTANT, 'until $&').replace(HOLDER, '$2'),
 		mode: /^(read|write)\//.exec(contender.key.slice(queue.prefix.length))?.[1],
 	}));
-	const [{ value, value_bytes: bytes }] = contenders;
+	const [first] = contenders;
+	const [named, permits] = HOLDER.exec(valueOf(first)) ?? [];
 	const described = (/** @type {string} */ kind, /** @type {number} */ holders) => ({
 		...queue,
 		kind,
+		permits,
 		contenders: contenders.map((each, i) => ({ ...each, holds: i < holders })),
 	});
 	if (contenders.some(({ mode }) => mode)) {
 		const writer = contenders.findIndex(({ mode }) => mode !== 'read');
 		return described('read-write lock', writer < 0 ? contenders.length : Math.max(1, writer));
 	}
-	if (/^[1-9]\d{0,8}$/.test(value) && contenders.every((each) => each.value === value)) {
-		return described('semaphore', Number(value));
+	if (permits) {
+		return described('semaphore', Number(permits));
 	}
-	return described(bytes ? 'election' : 'lock', 1);
+	return described(first.value_bytes && !named && !INSTANT.test(valueOf(first)) ? 'election' : 'lock', 1);
 }

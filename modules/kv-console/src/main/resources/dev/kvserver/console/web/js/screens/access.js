@@ -54,7 +54,8 @@ async function readAccess(signal) {
 
 function disabledNotice() {
 	return notice('warn', html`<strong>Authentication is disabled.</strong>
-		<span>Whoever can connect may read and write all keys. Set <code>kv.server.auth.enabled</code>, or run
+		<span>Whoever can ${session.principal ? 'log in' : 'connect'} may read and write all keys.
+			Set <code>kv.server.auth.enabled</code>, or run
 			<code>etcdctl auth enable</code>.</span>`);
 }
 
@@ -103,14 +104,15 @@ function usersCard(users, roles) {
 }
 
 function userRow(user, roles) {
-	const tags = user.roles.map((role) => tag(printableName(role), () => dialogs.revokeRole(user, role)));
+	const declared = session.overview.declared_users?.includes(user.name);
+	const tags = user.roles.map((role) => tag(printableName(role), declared, () => dialogs.revokeRole(user, role)));
 	const actions = html`${button('Grant', () => dialogs.grantRole(user, roles))}
 		${button('Password', () => dialogs.changePassword(user))}
 		${button('Delete', () => dialogs.deleteUser(user), 'risky')}`;
 	return [
 		html`<b>${printableName(user.name)}</b>`,
 		html`<span class="tags">${tags}</span>`,
-		session.mayAdminister ? actions : '',
+		offered(actions, declared),
 	];
 }
 
@@ -123,19 +125,27 @@ function rolesCard(roles, users) {
 function roleRow(role, users) {
 	const members = users.filter((user) => user.roles.includes(role.name));
 	const revoke = (permission) => dialogs.revokePermission(role, permission, members);
-	const tags = role.permissions.map((each) => tag(dialogs.permissionText(each), () => revoke(each)));
+	const declared = session.overview.declared_roles?.includes(role.name);
+	const tags = role.permissions.map((each) => tag(dialogs.permissionText(each), declared, () => revoke(each)));
 	const actions = html`${button('Grant', () => dialogs.grantPermission(role))}
 		${button('Delete', () => dialogs.deleteRole(role, members), 'risky')}`;
 	return [
 		html`<b>${printableName(role.name)}</b>`,
 		html`<span class="tags">${role.name === 'root' ? badge('info', 'everything') : tags}</span>`,
-		session.mayAdminister && role.name !== 'root' ? actions : '',
+		role.name !== 'root' ? offered(actions, declared) : '',
 	];
 }
 
-function tag(text, onRevoke) {
+function offered(actions, declared) {
+	if (declared) {
+		return html`<small>declared in the settings</small>`;
+	}
+	return session.mayAdminister ? actions : '';
+}
+
+function tag(text, declared, onRevoke) {
 	const revoke = html`<button class="quiet" aria-label="Revoke ${text}" @click=${onRevoke}>${icon('close')}</button>`;
-	return badge('', html`${text}${session.mayAdminister ? revoke : nothing}`);
+	return badge('', html`${text}${session.mayAdminister && !declared ? revoke : nothing}`);
 }
 
 customElements.define('kv-access', Access);

@@ -4,6 +4,7 @@ import { call } from '../core/api.js';
 import { fromText, printableName } from '../core/bytes.js';
 import { integer } from '../core/format.js';
 import { go, link } from '../core/route.js';
+import { session } from '../core/session.js';
 import { readConfiguration } from '../data/configuration.js';
 import { excerpt } from '../data/values.js';
 import { Screen } from '../ui/component.js';
@@ -30,13 +31,13 @@ class Configuration extends Screen {
 	});
 
 	get #settings() {
-		const { application, profiles = '', prefix = 'config/', format } = this.parameters;
+		const { application, profiles = '', prefix = 'config/', format } = { ...ownSettings(), ...this.parameters };
 		return { application, profiles, prefix, format: Object.hasOwn(FORMATS, format) ? format : 'key-value' };
 	}
 
 	render() {
 		const { profiles, prefix, format } = this.#settings;
-		const { known = [], application = this.parameters.application } = this.#result.value ?? {};
+		const { known = [], application = this.#settings.application } = this.#result.value ?? {};
 		const change = (name) => (value) => go('configuration', { ...this.parameters, [name]: value });
 		const summary = html`What an application imports with <code>spring.config.import=kv:</code>`;
 		const tab = (name) => {
@@ -49,11 +50,22 @@ class Configuration extends Screen {
 				${bytesField('Profiles', profiles, 'default', change('profiles'))}
 				${bytesField('Prefix', prefix, 'none', change('prefix'))}
 				${choice('Format', FORMATS, format, change('format'))}`)}
-			${known.length > 1 ? tabs(known.map(tab), 'Applications') : nothing}
+			${known.some((name) => name !== application) ? tabs(known.map(tab), 'Applications') : nothing}
 			${this.#result.render(({ sources, properties }) => html`
 				${sources.flatMap(({ errors }) => errors).map((error) => notice('bad', error))}
 				<div class="columns uneven">${propertiesCard(properties)}${sourcesCard(sources)}</div>`)}`;
 	}
+}
+
+/** The settings of the application that serves the console, if one does. */
+function ownSettings() {
+	const own = session.overview.application;
+	return own && {
+		application: own.name && fromText(own.name),
+		profiles: fromText(own.profiles?.join(',') ?? ''),
+		prefix: fromText(own.config_prefix ?? ''),
+		format: own.config_format,
+	};
 }
 
 /** The names that have configuration of their own. In the names of files, a profile cannot be told from a name. */

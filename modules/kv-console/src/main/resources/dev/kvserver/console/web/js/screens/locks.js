@@ -1,5 +1,5 @@
 /* Who holds each lock or leads each election, and who waits. The parameters are "prefix" and "start". */
-import { html, nothing } from 'lit';
+import { html } from 'lit';
 import { count, hex, integer } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { readQueues } from '../data/queues.js';
@@ -39,7 +39,7 @@ class Locks extends Screen {
 }
 
 function rows(queue) {
-	const kind = queue.kind === 'semaphore' ? `semaphore of ${queue.contenders[0].value}` : queue.kind;
+	const kind = queue.kind === 'semaphore' ? `semaphore of ${queue.permits}` : queue.kind;
 	const name = html`<span class="first">
 		<a class="key" href=${link('keys', { prefix: queue.prefix })}>${keyText(queue.prefix.slice(0, -1))}</a>
 		<small>${kind}</small>
@@ -51,7 +51,7 @@ function rows(queue) {
 	];
 }
 
-function cells(queue, { key, value, mode, holds, lease, create_revision: token }) {
+function cells(queue, { key, identity, mode, holds, lease, create_revision: token }) {
 	const release = () => confirmRevoke(lease, {
 		title: `Release ${keyText(queue.prefix.slice(0, -1))}`,
 		action: 'Release',
@@ -61,7 +61,7 @@ function cells(queue, { key, value, mode, holds, lease, create_revision: token }
 	const state = holds ? holding : 'waits';
 	return [
 		badge(holds ? 'good' : '', mode ? `${state}, ${mode}` : state),
-		html`<span class="key">${queue.kind === 'election' ? excerpt('', value) : nothing}</span>`,
+		html`<span class="key">${excerpt('', identity)}</span>`,
 		html`<a class="id" href=${link('leases', { first: lease })}>${hex(lease)}</a>`,
 		integer(token),
 		holds ? html`<kv-time-left .lease=${lease}></kv-time-left>` : '',

@@ -6,6 +6,7 @@ const PATHS = {
 	keys: 'M3 2v9.5h4M3 6h4M9 4.5h5v3H9zM9 10h5v3H9z',
 	history: 'M2.3 9.5A5.8 5.8 0 1 0 3 5M2.5 2v3.2h3.2M8 5v3.2l2.2 1.3',
 	live: 'M1.5 8h3l2-5 3 10 2-5h3',
+	application: 'M8 2l5.5 3v6L8 14l-5.5-3V5zM2.5 5L8 8l5.5-3M8 8v6',
 	locks: 'M3.5 7h9v6.5h-9zM5.5 7V5a2.5 2.5 0 0 1 5 0v2',
 	leases: 'M4 2h8M4 14h8M5 2v2.5L8 8l3-3.5V2M5 14v-2.5L8 8l3 3.5V14',
 	services: 'M2.5 2.5h11v4.5h-11zM2.5 9h11v4.5h-11zM5 4.75h.01M5 11.25h.01',

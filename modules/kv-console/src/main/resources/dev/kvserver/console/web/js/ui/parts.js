@@ -14,7 +14,7 @@ const EXPLANATIONS = [
 	[/has been compacted/, () => 'This revision was compacted. '
 		+ `The history now begins at revision ${integer(session.overview.oldest_revision)}.`],
 	[/future revision/, () => `This revision does not exist yet. The current one is ${integer(session.revision)}.`],
-	[/permission denied/, () => 'Your roles or the settings of the server do not allow this.'],
+	[/permission denied|^Access denied/i, () => 'Your roles or the settings of the server do not allow this.'],
 	[/no leader|timed out|leader changed/, () => 'The cluster has not responded. A change may still take effect.'],
 	[/space exceeded/, () => 'The store is full. Delete keys, then compact and defragment it under Maintenance.'],
 	[/too large/, () => 'The request is larger than the server allows.'],
@@ -26,8 +26,10 @@ const EXPLANATIONS = [
 
 export function problem(error) {
 	const explanation = EXPLANATIONS.find(([pattern]) => pattern.test(error.message))?.[1]();
+	const logIn = () => session.askForLogin(error);
 	return html`<div class="notice bad" role="alert">
 		<span>${explanation ?? error.message}</span>${explanation ? html`<code>${error.message}</code>` : nothing}
+		${error.needsApplicationLogin ? html`<button type="button" @click=${logIn}>Log in</button>` : nothing}
 	</div>`;
 }
 

@@ -1,0 +1,122 @@
+package dev.kvserver.spring.boot.server.internal.lifecycle;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.proto.inspectpb.Application;
+import dev.kvserver.proto.inspectpb.Feature;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
+import dev.kvserver.proto.inspectpb.Interval;
+import dev.kvserver.proto.inspectpb.OverviewResponse;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.spring.boot.properties.KvConfigProperties;
+
+/**
+ * Adds the application to the console's overview. As an interceptor, it only responds to
+ * callers who have passed all checks, and also works on a replica that forwards the call.
+ */
+final class ApplicationOverview implements KvServerInterceptor {
+
+	private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+	private final SingletonBeanRegistry beans;
+
+	/** Names of beans. The port opens before they exist, and must not create them. */
+	private final List<String> clients;
+
+	private final Application settings;
+
+	ApplicationOverview(ApplicationContext context) {
+		this.beans = (SingletonBeanRegistry) context.getAutowireCapableBeanFactory();
+		this.clients = List.of(context.getBeanNamesForType(KvClient.class, false, false));
+		this.settings = settings(context.getEnvironment());
+	}
+
+	private static Application settings(Environment environment) {
+		String[] active = environment.getActiveProfiles();
+		String namespace = environment.getProperty("kv.client.namespace", "");
+		KvConfigProperties config = Binder.get(environment).bindOrCreate("kv.config", KvConfigProperties.class);
+		return Application.newBuilder()
+			.setName(environment.getProperty("spring.application.name", ""))
+			.addAllProfiles(List.of((active.length > 0) ? active : environment.getDefaultProfiles()))
+			.setNamespace(namespace)
+			.setConfigPrefix(namespace + config.getPrefix())
+			.setConfigFormat(text(config.getFormat()))
+			.build();
+	}
+
+	@Override
+	public boolean isNonBlocking() {
+		return true;
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		if (!call.getMethodDescriptor()
+			.getFullMethodName()
+			.equals(InspectGrpc.getOverviewMethod().getFullMethodName())) {
+			return next.startCall(call, headers);
+		}
+		return next.startCall(new SimpleForwardingServerCall<>(call) {
+
+			@Override
+			@SuppressWarnings("unchecked")
+			public void sendMessage(A message) {
+				super.sendMessage((A) complete((OverviewResponse) message));
+			}
+
+		}, headers);
+	}
+
+	private OverviewResponse complete(OverviewResponse overview) {
+		Application.Builder application = this.settings.toBuilder();
+		List<Interval> readable = overview.getViewer().getReadableList();
+		for (String name : this.clients) {
+			if (this.beans.getSingleton(name) instanceof KvClient client) {
+				addFeatures(application, client, readable);
+			}
+		}
+		return overview.toBuilder().setApplication(application).build();
+	}
+
+	private static void addFeatures(Application.Builder application, KvClient client, List<Interval> readable) {
+		ClientContext.of(client.store()).features().all().forEach((location, names) -> {
+			ByteString prefix = ByteString.copyFromUtf8(location.prefix());
+			if (readable.stream().anyMatch((range) -> range.getKey().startsWith(prefix) || contains(range, prefix))) {
+				boolean whole = readable.stream().anyMatch((range) -> containsAll(range, prefix));
+				application.addFeatures(Feature.newBuilder()
+					.setKind(text(location.kind()))
+					.setPrefix(prefix)
+					.addAllNames(whole ? names : List.of()));
+			}
+		});
+	}
+
+	private static boolean contains(Interval range, ByteString key) {
+		return ORDER.compare(range.getKey(), key) <= 0
+				&& (range.getRangeEnd().isEmpty() || ORDER.compare(key, range.getRangeEnd()) < 0);
+	}
+
+	private static boolean containsAll(Interval range, ByteString prefix) {
+		return contains(range, prefix) && (range.getRangeEnd().isEmpty() || !range.getRangeEnd().startsWith(prefix));
+	}
+
+	private static String text(Enum<?> constant) {
+		return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+	}
+
+}

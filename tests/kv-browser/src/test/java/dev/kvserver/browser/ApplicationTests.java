@@ -1,0 +1,240 @@
+package dev.kvserver.browser;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import com.deque.html.axecore.playwright.AxeBuilder;
+import io.grpc.Metadata;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
+import org.springframework.grpc.server.security.GrpcSecurity;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.oauth2.jwt.BadJwtException;
+import org.springframework.security.oauth2.jwt.Jwt;
+import org.springframework.security.oauth2.jwt.JwtDecoder;
+import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
+import org.springframework.session.Session;
+import org.springframework.session.SessionRepository;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.queue.KvClaim;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.console.KvConsole;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.session.KvSessionRepository;
+import dev.kvserver.testing.Waiting;
+
+import static dev.kvserver.browser.Tab.expect;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The console of a Spring Boot application, behind Spring Security. */
+class ApplicationTests {
+
+	/** The subjects of the valid bearer tokens. */
+	private static final Map<String, String> TOKENS = new ConcurrentHashMap<>();
+
+	@AutoClose
+	private static final ConfigurableApplicationContext SHOP = start("kv.server.auth.enabled=true",
+			"kv.server.auth.bcrypt-cost=4", "kv.server.auth.users.root.password=root",
+			"kv.server.auth.users.clerk.password=clerk", "kv.server.auth.users.clerk.roles=queues",
+			"kv.server.auth.roles.queues.read=eu/queues/", "kv.server.auth.principals[0].name=alice",
+			"kv.server.auth.principals[0].user=root");
+
+	@AutoClose
+	private final Tab tab = open(SHOP);
+
+	private static ConfigurableApplicationContext start(String... properties) {
+		return new SpringApplicationBuilder(SecuredShop.class)
+			.properties("server.port=0", "kv.server.listen.addresses=localhost:0", "spring.grpc.server.enabled=false",
+					"spring.application.name=shop", "kv.client.namespace=eu/", "kv.cache.prefix=cached/",
+					"kv.cache.caches.prices.shared=true", "kv.session.prefix=logins", "kv.config.prefix=settings",
+					"kv.leader.identity=shop-0")
+			.properties(properties)
+			.run();
+	}
+
+	private static Tab open(ConfigurableApplicationContext application) {
+		return new Tab("http://localhost:" + application.getBean(KvServer.class).port() + KvConsole.PATH)
+			.mayFail("inspect/overview");
+	}
+
+	@Test
+	void showsTheApplicationAndRetriesItemsAndClearsCaches() throws Exception {
+		KvQueue<String> mails = failItems(SHOP, "mails/out", 17);
+		Cache local = fillCache(SHOP, "best sellers");
+		Cache shared = fillCache(SHOP, "prices");
+		addSession(SHOP.getBean(KvSessionRepository.class));
+		addSession(SHOP.getBean(KvSessionRepository.class));
+		this.tab.logIn("alice").show("application");
+		expect(this.tab.find("h1")).hasText("Application shop");
+		expect(this.tab.row("eu/logins/").locator(".number").first()).hasText("2");
+		expect(this.tab.row("prices").locator(".number").first()).hasText("1");
+		this.tab.row("mails/out").getByText("17 items").click();
+		this.tab.press(this.tab.row("item 3"), "Retry");
+		this.tab.agree("Retry");
+		expect(this.tab.row("mails/out").locator(".number")).hasText(new String[] { "1", "0", "0", "16 items" });
+		try (KvClaim<String> claim = mails.take()) {
+			assertThat(claim.value()).isEqualTo("item 3");
+			claim.acknowledge();
+		}
+		this.tab.press(this.tab.row("mails/out"), "Retry all");
+		this.tab.agree("Retry");
+		assertThat(mails.size()).isEqualTo(16);
+
+		this.tab.press(this.tab.row("prices"), "Clear");
+		this.tab.agree("Clear");
+		Waiting.await("an empty shared cache").until(() -> shared.get("a") == null);
+		expect(this.tab.row("best sellers")).isVisible();
+		this.tab.press("Clear by name");
+		this.tab.field("Name").fill("best sellers");
+		this.tab.agree("Clear");
+		Waiting.await("an empty local cache").until(() -> local.get("a") == null);
+
+		try (KvOwnership lock = SHOP.getBean(KvLocks.class).acquire("invoices")) {
+			expect(this.tab.show("locks").row(lock.name())).containsText("shop-0");
+		}
+		SHOP.getBean(KvClient.class).put("settings/shop/mail/host", "mx");
+		expect(this.tab.show("configuration").row("mail.host")).containsText("mx");
+	}
+
+	@Test
+	void bearerTokenCoversStreamsAndDownloadsUntilItEnds() {
+		TOKENS.put("valid", "alice");
+		this.tab.mayFail("").show("live?prefix=eu/news").field("Log in with").selectOption("bearer");
+		this.tab.enter("Token", "wrong");
+		expect(this.tab.find("kv-login")).containsText("has refused this login");
+		this.tab.enter("Token", "valid");
+		this.tab.loaded("live");
+		SHOP.getBean(KvClient.class).put("news", "streamed");
+		expect(this.tab.row("eu/news")).containsText("streamed");
+		this.tab.show("maintenance").press("Download");
+		assertThat(this.tab.page.waitForDownload(() -> this.tab.agree("Download")).path()).isNotEmptyFile();
+		TOKENS.remove("valid");
+		expect(this.tab.find("kv-login")).containsText("Your login has expired");
+	}
+
+	@Test
+	void principalWithoutAMappingAlsoLogsInToTheServer() throws Exception {
+		failItems(SHOP, "orders", 1);
+		fillCache(SHOP, "hidden");
+		this.tab.show("application").field("User").fill("bob");
+		this.tab.enter("Password", "wrong");
+		expect(this.tab.find("kv-login")).containsText("has refused this login");
+		this.tab.enter("Password", "bob");
+		expect(this.tab.find("kv-login")).containsText("No user of this server is mapped");
+		this.tab.logIn("clerk").show("application").loaded("application");
+		expect(this.tab.find(".top")).containsText("bob as clerk");
+		expect(this.tab.row("orders")).containsText("1 item");
+		expect(this.tab.find("main button")).hasCount(0);
+		assertThat(this.tab.main().textContent()).doesNotContain("hidden", "logins");
+		this.tab.mayFail("").press("Log out");
+		expect(this.tab.find("kv-login")).containsText("The application asks for a login");
+		expect(this.tab.main()).hasCount(0);
+	}
+
+	@Test
+	void refusedCallOffersALoginAndAReadOnlyConsoleOffersNoChanges() throws Exception {
+		try (ConfigurableApplicationContext shop = start("kv.console.read-only=true",
+				"open-method=inspectpb.Inspect/Overview"); Tab reader = open(shop)) {
+			failItems(shop, "orders", 1);
+			fillCache(shop, "prices");
+			reader.mayFail("inspect/children").show("application?failed=eu/queues/orders/");
+			reader.press(reader.find(".notice").first(), "Log in");
+			expect(reader.find("kv-login")).containsText("Cancel");
+			reader.field("User").fill("zoë");
+			reader.enter("Password", "zoë");
+			expect(reader.row("item 0")).isVisible();
+			expect(reader.row("prices")).isVisible();
+			expect(reader.find("main button")).hasCount(0);
+			assertThat(new AxeBuilder(reader.page).analyze().getViolations()).isEmpty();
+		}
+	}
+
+	private static KvQueue<String> failItems(ConfigurableApplicationContext application, String name, int count) {
+		KvQueue<String> queue = application.getBean(KvQueues.class).queue(name, KvCodec.text(), 1);
+		for (int i = 0; i < count; i++) {
+			queue.add("item " + i);
+		}
+		Waiting.await("the failure of all items").until(() -> {
+			for (KvClaim<String> claim = queue.poll(Duration.ZERO); claim != null; claim = queue.poll(Duration.ZERO)) {
+				claim.close();
+			}
+			return queue.size() == 0;
+		});
+		return queue;
+	}
+
+	private static Cache fillCache(ConfigurableApplicationContext application, String name) {
+		Cache cache = requireNonNull(application.getBean(CacheManager.class).getCache(name));
+		Waiting.await("a cached value").until(() -> {
+			cache.put("a", "cached");
+			return cache.get("a") != null;
+		});
+		return cache;
+	}
+
+	private static <S extends Session> void addSession(SessionRepository<S> sessions) {
+		sessions.save(sessions.createSession());
+	}
+
+	/**
+	 * Has the interceptor of docs/grpc.md, and also accepts each name as its password.
+	 */
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	@EnableCaching
+	static class SecuredShop {
+
+		@Bean
+		@GlobalServerInterceptor
+		AuthenticationProcessInterceptor security(GrpcSecurity grpc, @Value("${open-method:none/None}") String open)
+				throws Exception {
+			return grpc
+				.authorizeRequests((requests) -> requests.methods(open).permitAll().allRequests().authenticated())
+				.httpBasic(Customizer.withDefaults())
+				.oauth2ResourceServer((server) -> server.jwt(Customizer.withDefaults()))
+				.authenticationExtractor((headers, attributes, method) -> {
+					String token = headers.get(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER));
+					return (token != null) ? new BearerTokenAuthenticationToken(token) : null;
+				})
+				.build();
+		}
+
+		@Bean
+		UserDetailsService users() {
+			return (name) -> User.withUsername(name).password("{noop}" + name).build();
+		}
+
+		@Bean
+		JwtDecoder tokens() {
+			return (token) -> {
+				String subject = TOKENS.get(token);
+				if (subject == null) {
+					throw new BadJwtException("Unknown token");
+				}
+				return Jwt.withTokenValue(token).header("alg", "none").subject(subject).build();
+			};
+		}
+
+	}
+
+}
