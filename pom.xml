@@ -464,6 +464,13 @@
 			</modules>
 		</profile>
 		<profile>
+			<!-- Also builds an ordinary application with JPA and Spring Security, and tests it on KV Server. -->
+			<id>drop-in</id>
+			<modules>
+				<module>tests/kv-drop-in</module>
+			</modules>
+		</profile>
+		<profile>
 			<!-- Also builds the simulated StatefulSet, which needs the namespaces of Linux. -->
 			<id>statefulset</id>
 			<modules>
