@@ -36,7 +36,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.session.FlushMode;
 import org.springframework.session.IndexResolver;
 import org.springframework.session.MapSession;
-import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.ReactiveSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
@@ -77,7 +76,7 @@ public final class KvSessionAutoConfiguration {
 		return new SessionStore(client,
 				new SessionSettings(prefix(properties, environment, beans), timeout(timeout), properties.getSaveMode(),
 						codec, ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
-						indexes.getIfAvailable(PrincipalNameIndexResolver::new)));
+						indexes.getIfAvailable(PrincipalIndex::new)));
 	}
 
 	private static String prefix(KvSessionProperties properties, Environment environment, BeanFactory beans) {

@@ -36,7 +36,7 @@ record SessionKeys(String prefix) {
 	}
 
 	static String indexHash(String name, String value) {
-		return hash(name + '\0' + value);
+		return hash(PrincipalIndex.storedName(name) + '\0' + value);
 	}
 
 	String dataPrefix() {

@@ -16,7 +16,6 @@ import com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.function.Predicate.not;
-import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
 /**
  * The content of a session, which is the value of one key. Immutable.
@@ -104,7 +103,7 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		return before.attributes.keySet()
 			.stream()
 			.filter(not(this.attributes::containsKey))
-			.anyMatch((name) -> name.equals("SPRING_SECURITY_CONTEXT") || name.equals(PRINCIPAL_NAME_INDEX_NAME)
+			.anyMatch((name) -> name.equals("SPRING_SECURITY_CONTEXT") || PrincipalIndex.hasName(name)
 					|| name.endsWith("CsrfTokenRepository.CSRF_TOKEN"));
 	}
 

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.FlushMode;
-import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.SaveMode;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -38,7 +37,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 
 	final SessionStore store(String name, SaveMode saveMode, SessionIdGenerator ids) {
 		return new SessionStore(client(), new SessionSettings("sessions/" + name + "/", TIMEOUT, saveMode,
-				new KvSerialization(getClass().getClassLoader()), ids, new PrincipalNameIndexResolver<>()));
+				new KvSerialization(getClass().getClassLoader()), ids, new PrincipalIndex()));
 	}
 
 	@Override

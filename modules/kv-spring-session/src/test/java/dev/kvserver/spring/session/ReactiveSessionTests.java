@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
 
@@ -65,7 +66,21 @@ class ReactiveSessionTests extends KvSessionContract {
 				return requireNonNull(reactive.findByIndexNameAndIndexValue(name, value).block());
 			}
 
+			@Override
+			public Map<String, KvSession> findByPrincipalName(String name) {
+				return requireNonNull(reactive.findByPrincipalName(name).block());
+			}
+
 		};
+	}
+
+	@Test
+	void reactiveAttributeNamesThePrincipalForBothKindsOfApplications() {
+		KvSession session = this.other.createSession();
+		session.setAttribute(ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ann");
+		this.other.save(session);
+		assertThat(this.other.findByPrincipalName("ann")).containsOnlyKeys(session.getId());
+		assertThat(this.other.findByIndexNameAndIndexValue(PRINCIPAL, "ann")).containsOnlyKeys(session.getId());
 	}
 
 	@Test
