@@ -22,6 +22,7 @@ import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -67,6 +68,12 @@ class ServletApplicationTests {
 	@AfterEach
 	void forgetEvents() {
 		this.shop.events.clear();
+	}
+
+	@Test
+	void securityWithoutTokensDoesNotLoadTheConfigurationOfResourceServers(@Autowired ListableBeanFactory beans) {
+		assertThat(beans.getBeanDefinitionNames()).contains("kvGrpcSecurity")
+			.noneMatch((name) -> name.contains("OAuth2ResourceServer"));
 	}
 
 	@Test

@@ -15,7 +15,7 @@ class GrpcSecurityCondition extends AnyNestedCondition {
 
 	private static final String DECODER = "org.springframework.security.oauth2.jwt.JwtDecoder";
 
-	private static final String INTROSPECTOR = "org.springframework.security.oauth2.server.resource.introspection."
+	static final String INTROSPECTOR = "org.springframework.security.oauth2.server.resource.introspection."
 			+ "OpaqueTokenIntrospector";
 
 	GrpcSecurityCondition() {
