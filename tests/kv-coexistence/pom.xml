@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-coexistence</artifactId>
 	<name>KV Server coexistence</name>
-	<description>A test of the starter together with an older gRPC starter</description>
+	<description>Tests together with an older gRPC starter and with a provider of JCache</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -19,6 +19,21 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-cache</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.github.ben-manes.caffeine</groupId>
+			<artifactId>jcache</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-cache</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

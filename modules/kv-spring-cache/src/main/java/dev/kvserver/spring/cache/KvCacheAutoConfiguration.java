@@ -11,6 +11,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnResource;
+import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
@@ -40,7 +42,7 @@ public final class KvCacheAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
 	@ConditionalOnBean(KvClient.class)
-	@Conditional(NoCacheType.class)
+	@Conditional({ NoCacheType.class, NoJCacheProvider.class })
 	KvCacheManager cacheManager(KvClient client, KvCacheProperties properties, CacheProperties common,
 			ObjectProvider<CacheManagerCustomizer<?>> customizers, ApplicationContext context) {
 		ProviderSettings.copy(context, common, properties);
@@ -63,6 +65,21 @@ public final class KvCacheAutoConfiguration {
 		@Bean
 		CoherentCacheMeters.Provider kvCacheMeterBinderProvider() {
 			return new CoherentCacheMeters.Provider();
+		}
+
+	}
+
+	/** With a provider, {@link KvBesideJCacheAutoConfiguration} defines the manager. */
+	static final class NoJCacheProvider extends NoneNestedConditions {
+
+		NoJCacheProvider() {
+			super(ConfigurationPhase.REGISTER_BEAN);
+		}
+
+		@ConditionalOnClass(name = { "javax.cache.Caching", "org.springframework.cache.jcache.JCacheCacheManager" })
+		@ConditionalOnResource(resources = "classpath:META-INF/services/javax.cache.spi.CachingProvider")
+		static class ProviderPresent {
+
 		}
 
 	}

@@ -1,0 +1,36 @@
+package dev.kvserver.spring.cache;
+
+import dev.kvserver.client.KvClient;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
+import org.springframework.boot.cache.autoconfigure.CacheProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Primary;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for the {@link KvCacheManager} of an
+ * application with a provider of JCache. Hibernate's second-level cache can need Spring
+ * Boot's {@code javax.cache.CacheManager}, which is only defined while there is no other
+ * cache manager. So this one follows, as the primary one.
+ */
+@AutoConfiguration(after = CacheAutoConfiguration.class)
+@ConditionalOnBean({ CacheAutoConfiguration.class, KvCacheAutoConfiguration.class, KvClient.class })
+@Conditional(KvCacheAutoConfiguration.NoCacheType.class)
+public final class KvBesideJCacheAutoConfiguration {
+
+	@Bean
+	@Primary
+	@ConditionalOnMissingBean
+	KvCacheManager kvCacheManager(KvCacheAutoConfiguration configuration, KvClient client, KvCacheProperties properties,
+			CacheProperties common, ObjectProvider<CacheManagerCustomizer<?>> customizers, ApplicationContext context) {
+		return configuration.cacheManager(client, properties, common, customizers, context);
+	}
+
+}
