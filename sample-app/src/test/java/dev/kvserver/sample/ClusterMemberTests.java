@@ -2,7 +2,11 @@ package dev.kvserver.sample;
 
 import java.nio.file.Path;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
@@ -11,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -56,6 +62,19 @@ class ClusterMemberTests {
 					.hasEntrySatisfying("reason",
 							(reason) -> assertThat(reason).asString().contains("Waiting for b at http://localhost:2"));
 			});
+	}
+
+	/** Each replica would generate another one. 'c' is only a client. */
+	@ParameterizedTest
+	@ValueSource(strings = { "a", "c" })
+	void replicaGeneratesNoSecret(String name, @TempDir Path directory) {
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class))
+			.withPropertyValues("kv.cluster.name=" + name, "kv.cluster.size=2", MEMBERS, PORT,
+					"kv.server.store.data-dir=" + directory)
+			.run((context) -> assertThatException()
+				.isThrownBy(KvValues.of(context.getBean(KvClient.class), "", KvCodec.text())::encrypted)
+				.withMessageContaining("'kv.encryption.secret' is not set"));
 	}
 
 	@Test

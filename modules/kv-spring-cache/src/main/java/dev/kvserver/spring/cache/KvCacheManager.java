@@ -77,7 +77,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		check(properties);
 		this.client = ClientContext.of(client.store());
 		if (properties.isShared()
-				|| properties.getCaches().values().stream().map(Settings::getShared).anyMatch(Boolean.TRUE::equals)) {
+				|| properties.getCaches().values().stream().anyMatch((each) -> Boolean.TRUE.equals(each.getShared()))) {
 			this.client.encryption().requireSecret();
 		}
 		this.client.features().add(FeatureRegistry.Kind.CACHES, properties.getPrefix());

@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.internal.config;
 
-import static org.assertj.core.api.Assertions.assertThatException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +24,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 
 import dev.kvserver.client.KvClient;
@@ -41,6 +41,7 @@ import dev.kvserver.spring.boot.properties.KvConfigProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 @Timeout(120)
 class EncryptionSecretsTests {
@@ -86,6 +87,16 @@ class EncryptionSecretsTests {
 		properties.setAllow(List.of("kv"));
 		assertThat(List.of("kv.encryption.secret", "kv.encryption.previousSecrets[0]", "kv.cluster.secret"))
 			.allSatisfy((name) -> assertThat(new ImportPolicy(properties).refusal(name, SECRET)).contains("secrets"));
+	}
+
+	@Test
+	void storeCannotSetASecretThroughAPlaceholder() throws InterruptedException {
+		try (ConfigurableApplicationContext context = ImportingApplication.run("spring.config.import=optional:kv:",
+				"kv.encryption.secret=${shop.secret}")) {
+			context.getBean(KvClient.class).put("config/orders/shop/secret", SECRET);
+			assertThat(context.getBean(ImportingApplication.class).nextChange()).contains("shop.secret");
+			assertThatException().isThrownBy(() -> cards(context)).withMessageContaining("outside of the store");
+		}
 	}
 
 	@Test

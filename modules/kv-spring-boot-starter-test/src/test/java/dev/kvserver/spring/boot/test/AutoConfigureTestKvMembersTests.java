@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.test;
 
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +38,7 @@ class AutoConfigureTestKvMembersTests {
 	@Test
 	@Tag("integration")
 	void clientContinuesWhenTheLeaderStops() {
-		this.client.put("written", "1");
+		KvValues.of(this.client, "", KvCodec.text()).encrypted().put("written", "1");
 		this.cluster.stop(this.cluster.leader());
 		this.cluster.leader();
 		assertThat(this.client.getAll("written")).hasSize(1);

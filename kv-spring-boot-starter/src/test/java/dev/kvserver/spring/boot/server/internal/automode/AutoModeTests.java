@@ -15,6 +15,8 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.internal.connection.RemoteServer;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
@@ -34,6 +36,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -99,6 +102,20 @@ class AutoModeTests {
 				}
 			});
 		}
+	}
+
+	@Test
+	void instancesShareTheSecretOfTheirUser(@TempDir Path home) throws IOException {
+		String address = "127.0.0.1:" + freePort();
+		try (ConfigurableApplicationContext first = start(address);
+				ConfigurableApplicationContext second = start(address)) {
+			TestPropertyValues.of("user.home=" + home).applyToSystemProperties(() -> {
+				KvValues.of(first.getBean(KvClient.class), "", KvCodec.text()).encrypted().put("a", "1");
+				assertThat(KvValues.of(second.getBean(KvClient.class), "", KvCodec.text()).encrypted().get("a"))
+					.isEqualTo("1");
+			});
+		}
+		assertThat(home.resolve(".kv-encryption-secret")).isNotEmptyFile();
 	}
 
 	@Test
