@@ -7,10 +7,14 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.endpoint.event.RefreshEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
+import dev.kvserver.spring.boot.internal.config.ImportedLogLevels;
 import dev.kvserver.spring.boot.internal.config.KvConfigRefresher;
 
 /**
@@ -56,6 +60,13 @@ final class CloudConfigRefresher implements KvConfigRefresher {
 				this.beans.getBean(name);
 			}
 		}
+	}
+
+	/** Precedes Spring Cloud's listener, which sets log levels but never removes one. */
+	@EventListener(EnvironmentChangeEvent.class)
+	@Order(Ordered.HIGHEST_PRECEDENCE)
+	void updateLogLevels() {
+		this.beans.getBeanProvider(ImportedLogLevels.class).ifAvailable(ImportedLogLevels::update);
 	}
 
 	/** Published right after the event that Spring Cloud waits for. */

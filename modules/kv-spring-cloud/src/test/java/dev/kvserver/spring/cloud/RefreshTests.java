@@ -114,6 +114,9 @@ class RefreshTests {
 			await().until(() -> output.getOut().contains("[config/orders/pool/size] cannot be used"));
 			assertThat(environment.getProperty("pool.size")).isEqualTo("5");
 			assertThat(pool.getSize()).isEqualTo(5);
+
+			client.delete("config/orders/pool/size");
+			await().until(() -> pool.getSize() == 0);
 		}
 	}
 
@@ -147,15 +150,15 @@ class RefreshTests {
 
 	/** Properties that a refresh binds again. */
 	@ConfigurationProperties("pool")
-	static class Pool {
+	public static class Pool {
 
 		private volatile int size;
 
-		int getSize() {
+		public int getSize() {
 			return this.size;
 		}
 
-		void setSize(int size) {
+		public void setSize(int size) {
 			this.size = size;
 		}
 

@@ -6,6 +6,7 @@ import dev.kvserver.spring.boot.internal.config.ConfigBindings;
 import dev.kvserver.spring.boot.internal.config.ConfigTypeException;
 import dev.kvserver.spring.boot.internal.config.EnvironmentRefresher;
 import dev.kvserver.spring.boot.internal.config.ImportedConfig;
+import dev.kvserver.spring.boot.internal.config.ImportedLogLevels;
 import dev.kvserver.spring.boot.internal.config.KvConfigRefresher;
 import dev.kvserver.spring.boot.internal.config.KvConfigWatch;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
@@ -24,7 +25,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
@@ -74,7 +75,7 @@ public final class KvConfigAutoConfiguration {
 	KvConfigWatch kvConfigWatch(KvConfigProperties properties, ObjectProvider<ImportedConfig> imports,
 			ObjectProvider<KvConfigRefresher> refreshers, ObjectProvider<EmbeddedServer> servers,
 			ObjectProvider<KvStore> stores, ConfigBindings configs, ObjectProvider<SslBundles> bundles,
-			ApplicationEventPublisher publisher) {
+			ApplicationContext context) {
 		ImportedConfig config = imports.getIfAvailable();
 		if (config == null) {
 			return new KvConfigWatch(null, () -> {
@@ -84,7 +85,8 @@ public final class KvConfigAutoConfiguration {
 		// A test can replace the embedded server by a cluster.
 		config.attach(configs, () -> (server != null) ? server.store() : stores.getIfUnique(),
 				bundles.getIfAvailable());
-		KvConfigRefresher refresher = refreshers.getIfAvailable(() -> new EnvironmentRefresher(config, publisher));
+		KvConfigRefresher refresher = refreshers.getIfAvailable(
+				() -> new EnvironmentRefresher(config, context, context.getBeanProvider(ImportedLogLevels.class)));
 		return new KvConfigWatch(config, refresher, properties);
 	}
 

@@ -48,7 +48,8 @@ final class DefaultLogLevels implements ApplicationListener<ApplicationEnvironme
 
 	@Override
 	public int getOrder() {
-		return LoggingApplicationListener.DEFAULT_ORDER + 1;
+		// After imported levels were applied.
+		return LoggingApplicationListener.DEFAULT_ORDER + 2;
 	}
 
 }

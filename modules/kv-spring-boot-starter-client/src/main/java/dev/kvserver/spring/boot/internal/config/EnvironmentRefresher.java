@@ -5,11 +5,12 @@ import java.util.TreeSet;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationEventPublisher;
 
 import dev.kvserver.spring.boot.config.KvConfigChangedEvent;
 
-/** Updates the environment, and publishes an event. */
+/** Updates the environment and the log levels, and publishes an event. */
 public final class EnvironmentRefresher implements KvConfigRefresher {
 
 	private static final Log logger = LogFactory.getLog(EnvironmentRefresher.class);
@@ -18,7 +19,11 @@ public final class EnvironmentRefresher implements KvConfigRefresher {
 
 	private final ApplicationEventPublisher publisher;
 
-	public EnvironmentRefresher(ImportedConfig config, ApplicationEventPublisher publisher) {
+	private final ObjectProvider<ImportedLogLevels> levels;
+
+	public EnvironmentRefresher(ImportedConfig config, ApplicationEventPublisher publisher,
+			ObjectProvider<ImportedLogLevels> levels) {
+		this.levels = levels;
 		this.config = config;
 		this.publisher = publisher;
 	}
@@ -28,6 +33,7 @@ public final class EnvironmentRefresher implements KvConfigRefresher {
 		Set<String> names = this.config.reload();
 		if (!names.isEmpty()) {
 			logger.info("Imported configuration has changed: " + String.join(", ", new TreeSet<>(names)));
+			this.levels.ifAvailable(ImportedLogLevels::update);
 			this.publisher.publishEvent(new KvConfigChangedEvent(this.config, names));
 		}
 	}

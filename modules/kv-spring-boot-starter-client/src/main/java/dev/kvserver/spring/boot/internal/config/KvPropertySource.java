@@ -22,6 +22,8 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 	/** Properties that only the thread that validates them sees. */
 	private volatile @Nullable ThreadOverride trial;
 
+	private volatile boolean listsLogLevels = true;
+
 	private final DocumentActivation activation;
 
 	KvPropertySource(ConfigSource source, DocumentActivation activation) {
@@ -56,6 +58,11 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 		this.trial = null;
 	}
 
+	/** Log levels that are not listed can still be read by their names. */
+	void listLogLevels(boolean listed) {
+		this.listsLogLevels = listed;
+	}
+
 	private Map<String, ImportedProperty> visible() {
 		ThreadOverride current = this.trial;
 		return (current != null && current.thread.equals(Thread.currentThread())) ? current.properties
@@ -64,7 +71,10 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 
 	@Override
 	public String[] getPropertyNames() {
-		return visible().keySet().toArray(String[]::new);
+		return visible().keySet()
+			.stream()
+			.filter((name) -> this.listsLogLevels || !name.startsWith(ImportedLogLevels.PREFIX))
+			.toArray(String[]::new);
 	}
 
 	@Override
