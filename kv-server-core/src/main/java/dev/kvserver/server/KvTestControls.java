@@ -19,6 +19,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
+import dev.kvserver.server.internal.replication.log.ProposingLeaseRevoker;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 
@@ -50,6 +51,7 @@ public final class KvTestControls {
 	 */
 	public void settle(Duration timeout) {
 		long deadline = System.nanoTime() + timeout.toNanos();
+		List<Long> expired = List.of();
 		do {
 			if (System.nanoTime() - deadline > 0) {
 				throw new KvTimeoutException("The server still has work to do");
@@ -57,13 +59,27 @@ public final class KvTestControls {
 			awaitTurns(deadline);
 			awaitLog(deadline);
 			awaitTurns(deadline);
+			List<Long> before = expired;
+			expired = expiredLeases();
+			if (!expired.isEmpty() && expired.equals(before)) {
+				// The lease thread waits for its next tick, which a stopped clock never
+				// reaches.
+				new ProposingLeaseRevoker(this.engine.get().proposer())
+					.revoke(expired.stream().mapToLong(Long::longValue).toArray());
+			}
 		}
-		while (hasExpiredLeases());
+		while (!expired.isEmpty());
 	}
 
-	private boolean hasExpiredLeases() {
+	private List<Long> expiredLeases() {
 		long nowNanos = this.engine.get().clock().nanoTime();
-		return this.engine.get().lessor().leases().stream().anyMatch((lease) -> lease.remainingNanos(nowNanos) == 0);
+		return this.engine.get()
+			.lessor()
+			.leases()
+			.stream()
+			.filter((lease) -> lease.remainingNanos(nowNanos) == 0)
+			.map(Lease::id)
+			.toList();
 	}
 
 	private void awaitTurns(long deadline) {

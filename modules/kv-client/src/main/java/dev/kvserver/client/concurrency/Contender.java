@@ -74,6 +74,9 @@ final class Contender {
 	/** The last failure, set until the next attempt. Guarded by this. */
 	private @Nullable RuntimeException failure;
 
+	/** The last key that had to wait for older ones. */
+	private volatile @Nullable OwnedKey queued;
+
 	/**
 	 * Creates a contender, which does not start yet.
 	 * @param client the client
@@ -344,7 +347,14 @@ final class Contender {
 		}
 	}
 
+	/** Whether this contender waits with a key that was created after a revision. */
+	boolean isQueuedAfter(long revision) {
+		OwnedKey position = this.queued;
+		return position != null && position.isHeld() && position.token() > revision;
+	}
+
 	private void await(OwnedKey position) {
+		this.queued = position;
 		PredecessorWait next = new PredecessorWait(this.client.store(), this.spec.awaitedPrefix(), position.token(),
 				this.spec.permits());
 		boolean expired;

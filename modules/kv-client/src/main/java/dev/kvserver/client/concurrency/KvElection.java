@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
@@ -20,6 +21,8 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.Recoverable;
+import dev.kvserver.client.internal.context.Recoverable.Progress;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.lease.KvOwnership;
@@ -63,6 +66,17 @@ public final class KvElection implements AutoCloseable {
 	private final Executor events;
 
 	private final Supplier<CompletableFuture<?>> onClientClose = this::end;
+
+	private final Recoverable recovery = this::recover;
+
+	/** The number of events that the listener has not finished. */
+	private final AtomicInteger pendingEvents = new AtomicInteger();
+
+	/** The token of the last leadership that was lost. */
+	private volatile long lostToken;
+
+	/** The revocation of the lease of that leadership. Guarded by this. */
+	private CompletableFuture<?> revocation = CompletableFuture.completedFuture(null);
 
 	/** Replaced when the server has rejected its watch. */
 	private volatile Candidates candidates;
@@ -140,6 +154,7 @@ public final class KvElection implements AutoCloseable {
 	/** Only the first campaign is a call of the application, which may start a trace. */
 	private void start(ClientContext caller) {
 		this.client.closeActions().add(this.onClientClose);
+		this.client.recoverables().add(this.recovery);
 		campaign(caller);
 	}
 
@@ -184,7 +199,34 @@ public final class KvElection implements AutoCloseable {
 		won.onLost(() -> lost(won));
 	}
 
+	/** A candidate has recovered when it leads, or waits for another one. */
+	private synchronized Progress recover() {
+		boolean notifying = this.pendingEvents.get() > 0;
+		if (leadership() != null) {
+			return notifying ? Progress.BUSY : Progress.DONE;
+		}
+		Contender waiting = this.contender;
+		if (waiting == null) {
+			// Without an event, the candidate pauses after its work has failed.
+			return (notifying || this.leadership != null) ? Progress.PENDING : Progress.BUSY;
+		}
+		KvEntry first = this.candidates.first;
+		if (first == null || !waiting.isQueuedAfter(first.createRevision())) {
+			return Progress.PENDING;
+		}
+		if (first.createRevision() != this.lostToken) {
+			return Progress.DONE;
+		}
+		// The client gives up a lease before the server does, whose clock a test may have
+		// stopped.
+		if (this.revocation.isDone()) {
+			this.revocation = this.client.revokeAsync(first.lease());
+		}
+		return Progress.PENDING;
+	}
+
 	private void dispatch(Runnable event) {
+		this.pendingEvents.incrementAndGet();
 		this.events.execute(() -> {
 			this.listenerThread = Thread.currentThread();
 			try {
@@ -192,6 +234,7 @@ public final class KvElection implements AutoCloseable {
 			}
 			finally {
 				this.listenerThread = null;
+				this.pendingEvents.decrementAndGet();
 			}
 		});
 	}
@@ -230,6 +273,7 @@ public final class KvElection implements AutoCloseable {
 	 */
 	private void lost(OwnedKey ownership) {
 		if (end(ownership)) {
+			this.lostToken = ownership.token();
 			dispatch(() -> this.listener.onRevoked(ownership));
 			dispatch(this::campaign);
 		}
@@ -374,6 +418,7 @@ public final class KvElection implements AutoCloseable {
 		CompletableFuture<?> given;
 		synchronized (this) {
 			this.closed = true;
+			this.client.recoverables().remove(this.recovery);
 			OwnedKey led = this.leadership;
 			given = (led != null) ? release(led) : this.handedOver;
 			if (this.contender != null) {
@@ -393,6 +438,8 @@ public final class KvElection implements AutoCloseable {
 
 		private volatile List<String> identities = List.of();
 
+		private volatile @Nullable KvEntry first;
+
 		Candidates(String election) {
 			this.watch = KvElection.this.client.watch(KvWatchRequest.prefix(election + "/").initialValues(), this);
 		}
@@ -401,11 +448,12 @@ public final class KvElection implements AutoCloseable {
 		public void onEvents(List<KvEvent> changes) {
 			changes.forEach((change) -> this.keys.compute(change.key(),
 					(key, old) -> change.isDelete() ? null : change.entry()));
-			this.identities = this.keys.values()
+			List<KvEntry> sorted = this.keys.values()
 				.stream()
 				.sorted(Comparator.comparingLong(KvEntry::createRevision))
-				.map(KvEntry::text)
 				.toList();
+			this.identities = sorted.stream().map(KvEntry::text).toList();
+			this.first = sorted.isEmpty() ? null : sorted.get(0);
 		}
 
 		/** Retries even permanent errors, as for the candidate. */

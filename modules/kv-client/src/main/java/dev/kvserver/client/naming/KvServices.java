@@ -85,7 +85,7 @@ public final class KvServices {
 	public KvRegistration register(String service, KvServiceInstance instance) {
 		String key = checked(service) + "/" + instance.id();
 		Registration registration = new Registration(this.client, this.timeToLive, key, InstanceJson.write(instance));
-		registration.register();
+		registration.start();
 		return registration;
 	}
 

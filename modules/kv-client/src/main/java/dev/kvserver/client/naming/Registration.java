@@ -15,6 +15,7 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.lease.KvLease;
 
@@ -27,7 +28,7 @@ import static java.util.Objects.requireNonNull;
  * other all the time. If it is unknown whether the key was set, its lease is revoked, and
  * the key is deleted with it.
  */
-final class Registration implements KvRegistration {
+final class Registration implements KvRegistration, Recoverable {
 
 	private static final Logger logger = LoggerFactory.getLogger(Registration.class);
 
@@ -63,7 +64,12 @@ final class Registration implements KvRegistration {
 		this.backoff = client.newBackoff();
 	}
 
-	void register() {
+	void start() {
+		this.client.recoverables().add(this);
+		register();
+	}
+
+	private void register() {
 		if (this.closed) {
 			return;
 		}
@@ -182,8 +188,14 @@ final class Registration implements KvRegistration {
 	}
 
 	@Override
+	public synchronized Progress recover() {
+		return (this.lease != null && this.lease.isAlive()) ? Progress.DONE : Progress.PENDING;
+	}
+
+	@Override
 	public void close() {
 		this.closed = true;
+		this.client.recoverables().remove(this);
 		this.first.completeExceptionally(new CancellationException("The registration was closed"));
 		KvLease current;
 		synchronized (this) {

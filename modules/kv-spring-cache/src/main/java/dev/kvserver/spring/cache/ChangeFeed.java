@@ -2,6 +2,7 @@ package dev.kvserver.spring.cache;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,7 @@ import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -41,7 +43,7 @@ import org.springframework.core.NestedExceptionUtils;
  * The watch is not resumed, since the next server may have another history. The
  * {@link FeedEpoch} ends with the stream, and the copies are emptied. Thread-safe.
  */
-final class ChangeFeed implements AutoCloseable {
+final class ChangeFeed implements AutoCloseable, Recoverable {
 
 	private static final Log logger = LogFactory.getLog(ChangeFeed.class);
 
@@ -51,6 +53,8 @@ final class ChangeFeed implements AutoCloseable {
 	private final KvStore store;
 
 	private final KvTimer timer;
+
+	private final Set<Recoverable> recoverables;
 
 	private final ByteString key;
 
@@ -93,6 +97,8 @@ final class ChangeFeed implements AutoCloseable {
 		this.stalenessNanos = TimeUnit.NANOSECONDS.convert(maxStaleness);
 		this.intervalNanos = this.stalenessNanos / 2;
 		this.timeoutNanos = Math.min(this.stalenessNanos, TimeUnit.NANOSECONDS.convert(client.requestTimeout()));
+		this.recoverables = client.recoverables();
+		this.recoverables.add(this);
 	}
 
 	private static Thread thread(Runnable task) {
@@ -236,6 +242,16 @@ final class ChangeFeed implements AutoCloseable {
 		this.copies.values().forEach(NearCache::empty);
 	}
 
+	/** Caches are bypassed from a failure until the next check that succeeds. */
+	@Override
+	public synchronized Progress recover() {
+		if (!this.failing || this.closed) {
+			return Progress.DONE;
+		}
+		var unused = check();
+		return Progress.PENDING;
+	}
+
 	/** Empties all copies, and forgets that the store has failed. */
 	synchronized void reset() {
 		end("they were reset");
@@ -250,6 +266,7 @@ final class ChangeFeed implements AutoCloseable {
 	@Override
 	public synchronized void close() {
 		this.closed = true;
+		this.recoverables.remove(this);
 		end("they were closed");
 	}
 

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -70,7 +71,8 @@ public final class ClientContext {
 		KvStore background = new ClientStore(this, settings.store(), (tracing != null) ? tracing.background() : null);
 		this.state = new State(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet(),
 				ConcurrentHashMap.newKeySet(), new AtomicBoolean(), onClose,
-				new ExpiringLeases(background, settings.timeouts(), settings.timer()), new UpdateQueues());
+				new ExpiringLeases(background, settings.timeouts(), settings.timer()), new UpdateQueues(),
+				ConcurrentHashMap.newKeySet());
 	}
 
 	private ClientContext(Settings settings, State state, @Nullable ClientTracing tracing) {
@@ -276,6 +278,25 @@ public final class ClientContext {
 		return this.state.closeActions();
 	}
 
+	/** The background work apart from watches, which adds and removes itself. */
+	public Set<Recoverable> recoverables() {
+		return this.state.recoverables();
+	}
+
+	/** All background work that is active now. */
+	public Stream<Recoverable> backgroundWork() {
+		return isClosed() ? Stream.empty() : Stream.concat(recoverables().stream(), this.state.watches().stream());
+	}
+
+	/** Renews the leases with certain ids now, which detects their loss. */
+	public List<CompletableFuture<?>> renewLeases(LongPredicate ids) {
+		return this.state.leases()
+			.stream()
+			.filter((lease) -> ids.test(lease.id()))
+			.<CompletableFuture<?>>map(KeepAliveLease::sendRenewal)
+			.toList();
+	}
+
 	private void checkOpen() {
 		if (isClosed()) {
 			throw new IllegalStateException("The client is closed");
@@ -318,7 +339,7 @@ public final class ClientContext {
 	/** What all views of a client share. */
 	private record State(Set<ResumingWatch> watches, Set<KeepAliveLease> leases,
 			Set<Supplier<CompletableFuture<?>>> closeActions, AtomicBoolean closed, List<Runnable> onClose,
-			ExpiringLeases expiring, UpdateQueues updates) {
+			ExpiringLeases expiring, UpdateQueues updates, Set<Recoverable> recoverables) {
 	}
 
 }

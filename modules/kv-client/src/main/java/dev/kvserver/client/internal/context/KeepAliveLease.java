@@ -154,8 +154,13 @@ final class KeepAliveLease implements KvLease {
 			return;
 		}
 		renewIn(this.timeToLive.dividedBy(RENEWALS_PER_TTL));
+		var unused = sendRenewal();
+	}
+
+	/** Completes when the response was processed. */
+	CompletableFuture<?> sendRenewal() {
 		long sent = this.timer.nanoTime();
-		Futures.onDone(this.store.leaseKeepAlive(this.id), (response, failure) -> {
+		return this.store.leaseKeepAlive(this.id).whenComplete((response, failure) -> {
 			if (response != null) {
 				renewed(response, sent);
 			}

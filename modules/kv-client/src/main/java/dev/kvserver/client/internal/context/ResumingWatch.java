@@ -39,7 +39,7 @@ import static java.util.Objects.requireNonNull;
  * runs on a serial executor, as does the listener. While the listener is busy, a limited
  * number of responses wait here, and further ones on the server.
  */
-final class ResumingWatch implements KvWatch {
+final class ResumingWatch implements KvWatch, Recoverable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ResumingWatch.class);
 
@@ -143,6 +143,18 @@ final class ResumingWatch implements KvWatch {
 	@Override
 	public void close() {
 		end(new CancellationException("The watch was closed"));
+	}
+
+	@Override
+	public Progress recover() {
+		WatchStream open = this.stream;
+		if (!this.running) {
+			return Progress.DONE;
+		}
+		if (open == null) {
+			return Progress.PENDING;
+		}
+		return (open.connected && !open.comparing && open.waitingResponses.get() == 0) ? Progress.DONE : Progress.BUSY;
 	}
 
 	private void end(RuntimeException cause) {
@@ -495,6 +507,8 @@ final class ResumingWatch implements KvWatch {
 
 		private volatile boolean paused;
 
+		private volatile boolean connected;
+
 		/** Whether events wait for {@link #compare}. */
 		private volatile boolean comparing;
 
@@ -504,6 +518,7 @@ final class ResumingWatch implements KvWatch {
 		public void onResponse(WatchResponse response) {
 			if (response.getCreated()) {
 				this.comparing = ResumingWatch.this.keys != null;
+				this.connected = !response.getCanceled();
 			}
 			int size = response.getSerializedSize();
 			this.waitingResponses.incrementAndGet();
@@ -518,6 +533,7 @@ final class ResumingWatch implements KvWatch {
 
 		@Override
 		public void onEnded(RuntimeException cause) {
+			this.connected = false;
 			ResumingWatch.this.serial.execute(() -> {
 				if (ResumingWatch.this.stream == this) {
 					interrupted(cause);

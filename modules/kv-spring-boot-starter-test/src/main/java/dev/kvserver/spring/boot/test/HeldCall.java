@@ -63,6 +63,10 @@ public final class HeldCall implements AutoCloseable {
 		arrive();
 	}
 
+	boolean isHeld() {
+		return this.arrived.isDone() && !this.released.isDone();
+	}
+
 	void arrive() {
 		this.arrived.complete(null);
 	}

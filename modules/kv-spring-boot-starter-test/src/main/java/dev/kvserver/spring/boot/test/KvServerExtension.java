@@ -112,9 +112,10 @@ public final class KvServerExtension
 
 	@Override
 	public void beforeEach(ExtensionContext context) {
-		open(context).kv()
-			.begin(this.settings.reset == Reset.BEFORE_EACH, context.getRequiredTestClass(),
-					context.getRequiredTestMethod());
+		TestKv kv = open(context).kv();
+		kv.begin(this.settings.reset == Reset.BEFORE_EACH, context.getRequiredTestClass(),
+				context.getRequiredTestMethod());
+		kv.awaitReady();
 	}
 
 	@Override

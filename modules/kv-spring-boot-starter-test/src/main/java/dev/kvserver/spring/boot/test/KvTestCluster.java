@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
@@ -30,6 +31,7 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 
@@ -40,7 +42,7 @@ import org.springframework.util.FileSystemUtils;
  * heap, but each gets at least {@link MemoryPlan#SMALL_BYTES}.
  * <p>
  * Members are numbered from 0. Not thread-safe. Methods that change or wait for members
- * block.
+ * block. Those that restore a majority also wait until the application has recovered.
  */
 public final class KvTestCluster implements AutoCloseable {
 
@@ -76,6 +78,9 @@ public final class KvTestCluster implements AutoCloseable {
 	/** Discards what the application has copied from the store. */
 	private Runnable afterReset = () -> {
 	};
+
+	/** {@code null} without an application. */
+	private @Nullable ApplicationRecovery recovery;
 
 	private KvTestCluster(Path directory, int members, AuthOptions auth, long memoryBytes) throws IOException {
 		this.memberBytes = Math.max(MemoryPlan.SMALL_BYTES, memoryBytes / Math.max(1, members));
@@ -237,6 +242,11 @@ public final class KvTestCluster implements AutoCloseable {
 	 * @param member its number
 	 */
 	public void restart(int member) {
+		reopen(member);
+		awaitRecovery();
+	}
+
+	private void reopen(int member) {
 		stop(member);
 		List<String> urls = this.peerUrls.getOrDefault(name(member), List.of());
 		int peerPort = Integer.parseInt(urls.get(0).substring(urls.get(0).lastIndexOf(':') + 1));
@@ -269,6 +279,11 @@ public final class KvTestCluster implements AutoCloseable {
 
 	/** Connects all members again. */
 	public void heal() {
+		connect();
+		awaitRecovery();
+	}
+
+	private void connect() {
 		this.isolated.forEach((member) -> server(member).controls().isolate(false));
 		this.isolated.clear();
 	}
@@ -278,11 +293,32 @@ public final class KvTestCluster implements AutoCloseable {
 	 * each test method with {@link AutoConfigureTestKv @AutoConfigureTestKv}.
 	 */
 	public void reset() {
+		clear();
+		awaitRecovery();
+	}
+
+	/** Resets the cluster without waiting for the application. */
+	void clear() {
 		resume();
 		KvServer leader = server(leader());
 		TestKv.revokeLeases(leader);
 		TestKv.await(leader.store().deleteRange(TestKv.all()));
+		TestKv.revokeLeases(leader);
 		this.afterReset.run();
+	}
+
+	void setRecovery(ApplicationRecovery recovery) {
+		this.recovery = recovery;
+	}
+
+	/** Waits for the application if a majority is running and connected. */
+	void awaitRecovery() {
+		List<KvServer> running = this.servers.stream().flatMap(Stream::ofNullable).toList();
+		// There is no agreed leader while the test has closed a server itself.
+		if (this.recovery != null && running.size() - this.isolated.size() > this.servers.size() / 2
+				&& running.stream().allMatch((server) -> server.health().up())) {
+			this.recovery.await(server(leader()), () -> !this.isolated.isEmpty());
+		}
 	}
 
 	void afterReset(Runnable action) {
@@ -296,11 +332,11 @@ public final class KvTestCluster implements AutoCloseable {
 			KvServer server = this.servers.get(i);
 			// A test can also close the server itself.
 			if (server == null || !server.health().up()) {
-				restart(i);
+				reopen(i);
 				changed = true;
 			}
 		}
-		heal();
+		connect();
 		if (changed) {
 			leader();
 		}

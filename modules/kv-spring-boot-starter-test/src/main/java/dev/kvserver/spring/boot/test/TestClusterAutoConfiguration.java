@@ -11,6 +11,7 @@ import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.data.KvLocalState;
+import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.AuthProperties;
 import org.springframework.beans.factory.ObjectProvider;
@@ -42,7 +43,7 @@ public final class TestClusterAutoConfiguration {
 
 	@Bean
 	KvTestCluster kvTestCluster(@Value("${" + TestKvProperties.MEMBERS + "}") int members, Environment environment,
-			ObjectProvider<KvLocalState> states) {
+			ObjectProvider<KvLocalState> states, ObjectProvider<ApplicationRecovery> recovery) {
 		AuthDeclaration declared = Binder.get(environment)
 			.bindOrCreate("kv.server.auth", AuthProperties.class)
 			.declaration();
@@ -52,6 +53,7 @@ public final class TestClusterAutoConfiguration {
 					.withDeclaration((declared != null) ? declared.withUser(USER, application) : null),
 				memoryBytes(environment));
 		cluster.afterReset(() -> states.forEach(KvLocalState::discardLocalState));
+		recovery.ifAvailable(cluster::setRecovery);
 		return cluster;
 	}
 

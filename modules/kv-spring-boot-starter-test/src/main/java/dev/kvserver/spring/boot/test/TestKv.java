@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
@@ -28,6 +30,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import io.grpc.Status;
 import org.assertj.core.api.AssertProvider;
@@ -39,6 +42,10 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * If a test method has its own namespace, all keys are relative to it. Time, connections,
  * compaction and the quota affect the whole server.
+ * <p>
+ * A reset, {@link #advance}, the expiry of a lease and the end of an outage return when
+ * the application has recovered: for example, it leads again unless another candidate
+ * does.
  * <p>
  * Thread-safe. Methods that call the server block for at most 30 seconds.
  */
@@ -62,6 +69,10 @@ public final class TestKv implements AssertProvider<KvAssert> {
 
 	private final ScopedKvStore store;
 
+	private final Set<HeldCall> heldCalls = ConcurrentHashMap.newKeySet();
+
+	private volatile ApplicationRecovery recovery = new ApplicationRecovery();
+
 	/** The revision after the last reset, which every write increases. */
 	private volatile long cleanRevision = -1;
 
@@ -81,6 +92,19 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		this.interceptor = new FaultInterceptor(this.scopes.shared().faults());
 		this.store = new ScopedKvStore(this.scopes);
 		this.scopes.shared().setStartRevision(revision() + 1);
+	}
+
+	void setRecovery(ApplicationRecovery recovery) {
+		this.recovery = recovery;
+	}
+
+	/** Runs outside the scope of the test, whose end would close new watches. */
+	private void awaitRecovery() {
+		this.scopes.run(null, () -> this.recovery.await(this.server, this::isImpaired));
+	}
+
+	private boolean isImpaired() {
+		return this.server.controls().hasAlarm(AlarmType.NOSPACE) || this.heldCalls.stream().anyMatch(HeldCall::isHeld);
 	}
 
 	void afterReset(Runnable action) {
@@ -135,6 +159,18 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * emptied.
 	 */
 	public void reset() {
+		clear();
+		awaitReady();
+	}
+
+	/** Waits for the application. Assertions on events only see later changes. */
+	void awaitReady() {
+		awaitRecovery();
+		this.scopes.current().setStartRevision(revision() + 1);
+	}
+
+	/** Resets the server without waiting for the application. */
+	void clear() {
 		TestScope scope = this.scopes.current();
 		scope.faults().clear();
 		scope.closeWatches();
@@ -147,20 +183,25 @@ public final class TestKv implements AssertProvider<KvAssert> {
 			await(scope.store().deleteRange(all()));
 		}
 		this.afterReset.run();
-		scope.setStartRevision(revision() + 1);
 	}
 
 	private void emptyServer() {
 		if (this.server.controls().hasAlarm(AlarmType.NOSPACE)) {
 			this.server.controls().alarm(AlarmType.NOSPACE, false, TIMEOUT);
 		}
+		this.heldCalls.clear();
 		revokeLeases(this.server);
 		if (revision() != this.cleanRevision) {
 			this.cleanRevision = await(this.plain.deleteRange(all())).getHeader().getRevision();
 		}
+		revokeLeases(this.server);
 	}
 
-	/** Revokes all leases of a server or of its cluster. */
+	/**
+	 * Revokes all leases of a server or of its cluster. A reset repeats this after it has
+	 * deleted the keys, which may include those of leases that the application has just
+	 * replaced.
+	 */
 	static void revokeLeases(KvServer server) {
 		server.controls().leases().forEach((id) -> revoke(server.store(), id));
 	}
@@ -171,15 +212,14 @@ public final class TestKv implements AssertProvider<KvAssert> {
 
 	/**
 	 * Called on the thread of a test method before it starts. Loads the files of
-	 * {@link KvData}.
+	 * {@link KvData}. Followed by {@link #awaitReady}.
 	 */
 	void begin(boolean reset, Class<?> type, Method method) {
 		TestScope scope = this.scopes.begin();
 		if (reset && scope.isShared()) {
-			reset();
+			clear();
 		}
 		DataFiles.load(type, method, this::putAll);
-		scope.setStartRevision(revision() + 1);
 	}
 
 	/** Called on the thread of a test method after it has ended. */
@@ -187,7 +227,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		TestScope scope = this.scopes.current();
 		scope.closeWatches();
 		if (!scope.isShared()) {
-			reset();
+			clear();
 		}
 		this.scopes.end();
 	}
@@ -305,6 +345,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		if (!revoke(this.plain, id)) {
 			throw new IllegalArgumentException("lease: " + Long.toHexString(id) + " (expected: an existing lease)");
 		}
+		awaitRecovery();
 	}
 
 	/**
@@ -348,6 +389,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		this.server.controls().settle(TIMEOUT);
 		virtual.advance(time);
 		this.server.controls().settle(TIMEOUT);
+		awaitRecovery();
 	}
 
 	private VirtualClock virtualClock() {
@@ -387,6 +429,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 */
 	public HeldCall delay(KvMethod method) {
 		HeldCall call = new HeldCall(method);
+		this.heldCalls.add(call);
 		this.scopes.current().faults().add(method, new Fault.Hold(call, call::arrive));
 		return call;
 	}
@@ -402,6 +445,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	public HeldCall delay(KvMethod method, Duration time) {
 		VirtualClock virtual = virtualClock();
 		HeldCall call = new HeldCall(method);
+		this.heldCalls.add(call);
 		this.scopes.current().faults().add(method, new Fault.Hold(call, () -> call.arrive(virtual, time)));
 		return call;
 	}
@@ -447,7 +491,10 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 */
 	public Outage noSpace() {
 		this.server.controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
-		return () -> this.server.controls().alarm(AlarmType.NOSPACE, false, TIMEOUT);
+		return () -> {
+			this.server.controls().alarm(AlarmType.NOSPACE, false, TIMEOUT);
+			awaitRecovery();
+		};
 	}
 
 	/** A failure that ends when this is closed. */

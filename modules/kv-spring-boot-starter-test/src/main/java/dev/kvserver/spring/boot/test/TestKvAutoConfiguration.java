@@ -14,6 +14,7 @@ import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
+import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import org.springframework.beans.factory.ObjectProvider;
@@ -49,7 +50,8 @@ public final class TestKvAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	TestKv testKv(KvServer server, Clock clock, Environment environment, ObjectProvider<KvLocalState> states,
-			ObjectProvider<QueueListenerLifecycle> listeners) {
+
+			ObjectProvider<QueueListenerLifecycle> listeners, ObjectProvider<ApplicationRecovery> recovery) {
 		Namespace namespace = environment.getProperty("kv.test.namespace", Namespace.class, Namespace.SHARED);
 		TestKv kv = new TestKv(server, clock, namespace);
 		kv.afterReset(() -> states.forEach(KvLocalState::discardLocalState));
@@ -57,6 +59,7 @@ public final class TestKvAutoConfiguration {
 		// a call.
 		kv.beforeAdvance(() -> listeners
 			.forEach((each) -> each.currentCalls().completeOnTimeout(null, 2, TimeUnit.SECONDS).join()));
+		recovery.ifAvailable(kv::setRecovery);
 		return kv;
 	}
 

@@ -31,10 +31,10 @@ final class TestKvListener extends AbstractTestExecutionListener {
 		if (reset(context) == Reset.BEFORE_CLASS) {
 			KvTestCluster cluster = cluster(context);
 			if (cluster != null) {
-				cluster.reset();
+				cluster.clear();
 			}
-			kv(context).ifAvailable(TestKv::reset);
-			resetConfiguration(context);
+			kv(context).ifAvailable(TestKv::clear);
+			awaitReady(context);
 		}
 	}
 
@@ -50,14 +50,14 @@ final class TestKvListener extends AbstractTestExecutionListener {
 		KvTestCluster cluster = cluster(context);
 		if (cluster != null) {
 			if (reset == Reset.BEFORE_EACH) {
-				cluster.reset();
+				cluster.clear();
 			}
 			else {
 				cluster.resume();
 			}
 			DataFiles.load(context.getTestClass(), context.getTestMethod(), cluster::putAll);
 		}
-		resetConfiguration(context);
+		awaitReady(context);
 	}
 
 	@Override
@@ -96,9 +96,14 @@ final class TestKvListener extends AbstractTestExecutionListener {
 		}
 	}
 
-	/** Reloads imported configuration now, so that it cannot change during the test. */
-	private static void resetConfiguration(TestContext context) {
+	/**
+	 * Reloads imported configuration now, so that it cannot change during the test, and
+	 * waits for the application.
+	 */
+	private static void awaitReady(TestContext context) {
 		context.getApplicationContext().getBeanProvider(KvConfigWatch.class).forEach(KvConfigWatch::reset);
+		kv(context).ifAvailable(TestKv::awaitReady);
+		context.getApplicationContext().getBeanProvider(KvTestCluster.class).ifAvailable(KvTestCluster::awaitRecovery);
 	}
 
 	/** Returns {@code null} for a single server. */

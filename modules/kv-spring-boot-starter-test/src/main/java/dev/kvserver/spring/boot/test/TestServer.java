@@ -14,6 +14,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.SocketOptions;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.ClockType;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
@@ -56,7 +57,11 @@ record TestServer(KvServer server, TestKv kv, KvClient client) implements AutoCl
 		KvClientBuilder builder = KvClient.builder(kv.store()).secrets(() -> List.of(GeneratedSecrets.ofProcess()));
 		kv.clients().setThreads(builder);
 		kv.clients().setTime(builder);
-		return builder.build();
+		KvClient client = builder.build();
+		ApplicationRecovery recovery = new ApplicationRecovery();
+		recovery.add(client);
+		kv.setRecovery(recovery);
+		return client;
 	}
 
 	@Override

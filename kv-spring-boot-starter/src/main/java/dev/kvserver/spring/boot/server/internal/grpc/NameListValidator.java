@@ -8,7 +8,7 @@ import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 
-import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
+import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 
 /** Checks the names in a list property. */
 final class NameListValidator {
@@ -24,7 +24,7 @@ final class NameListValidator {
 	 */
 	static void checkBeans(ApplicationContext context, String property, List<String> names, String kind,
 			Collection<String> known) {
-		if (!context.containsBean(IsolationDefaults.TEST_BEAN)) {
+		if (!context.containsBean(ApplicationRecovery.BEAN_NAME)) {
 			check(property, names, kind, known);
 			return;
 		}

@@ -29,9 +29,6 @@ public final class IsolationDefaults {
 	/** With the value {@code none}, the application's configuration applies. */
 	public static final String REPLACE = "kv.test.replace";
 
-	/** The name of a bean that only the contexts of tests have. */
-	public static final String TEST_BEAN = "kvTestContext";
-
 	private static final String ENABLED = "kv.server.enabled";
 
 	private static final String IN_PROCESS_NAME = "kv.server.in-process.name";

@@ -23,7 +23,8 @@ final class KvContextCustomizerFactory implements ContextCustomizerFactory {
 		@Override
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
 			IsolationDefaults.add(context.getEnvironment());
-			context.getBeanFactory().registerSingleton(IsolationDefaults.TEST_BEAN, this);
+
+			context.getBeanFactory().registerSingleton(ApplicationRecovery.BEAN_NAME, new ApplicationRecovery());
 		}
 
 	}

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.internal.config;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -23,7 +25,7 @@ import org.springframework.context.SmartLifecycle;
  * reload, which reads everything at the same revision. A change that the application
  * fails to use is undone. Thread-safe.
  */
-public final class KvConfigWatch implements SmartLifecycle {
+public final class KvConfigWatch implements SmartLifecycle, Recoverable {
 
 	private static final Log logger = LogFactory.getLog(KvConfigWatch.class);
 
@@ -41,7 +43,14 @@ public final class KvConfigWatch implements SmartLifecycle {
 	/** Whether a reload is scheduled. */
 	private final AtomicBoolean changed = new AtomicBoolean();
 
-	private List<KvWatch> watches = List.of();
+	/** Whether a change is being applied. */
+	private volatile boolean refreshing;
+
+	/** Applies the last change without waiting for the settle time. */
+	private volatile Runnable skipSettleTime = () -> {
+	};
+
+	private volatile List<KvWatch> watches = List.of();
 
 	private volatile ScheduledThreadPoolExecutor thread = thread();
 
@@ -111,6 +120,19 @@ public final class KvConfigWatch implements SmartLifecycle {
 		}
 	}
 
+	@Override
+	public Progress recover() {
+		Progress watched = this.watches.stream()
+			.map((watch) -> ((Recoverable) watch).recover())
+			.max(Comparator.naturalOrder())
+			.orElse(Progress.DONE);
+		if (watched != Progress.DONE) {
+			return watched;
+		}
+		this.skipSettleTime.run();
+		return (this.running && (this.changed.get() || this.refreshing)) ? Progress.PENDING : Progress.DONE;
+	}
+
 	private void reset(ImportedConfig source) {
 		try {
 			if (source.reset()) {
@@ -124,9 +146,9 @@ public final class KvConfigWatch implements SmartLifecycle {
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // failures are handled
-	private void refreshIn(Duration delay, ImportedConfig source) {
+	private void schedule(Duration delay, Runnable task) {
 		try {
-			this.thread.schedule(() -> refresh(source), delay.toMillis(), TimeUnit.MILLISECONDS);
+			this.thread.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (RejectedExecutionException ex) {
 			logger.debug("Not reloaded, since the application is stopping", ex);
@@ -138,6 +160,7 @@ public final class KvConfigWatch implements SmartLifecycle {
 	 * responds.
 	 */
 	private void refresh(ImportedConfig source) {
+		this.refreshing = true;
 		this.changed.set(false);
 		int outages = source.outages();
 		try {
@@ -152,11 +175,12 @@ public final class KvConfigWatch implements SmartLifecycle {
 		if (source.outages() != outages) {
 			logger.debug("Imported configuration has changed, but the server does not respond");
 			this.changed.set(true);
-			refreshIn(this.backoff.next(), source);
+			schedule(this.backoff.next(), () -> refresh(source));
 		}
 		else {
 			this.backoff.reset();
 		}
+		this.refreshing = false;
 	}
 
 	/** Undoes a change and refreshes again, since some beans may already use it. */
@@ -192,7 +216,11 @@ public final class KvConfigWatch implements SmartLifecycle {
 
 		private void changed() {
 			if (KvConfigWatch.this.changed.compareAndSet(false, true)) {
-				refreshIn(KvConfigWatch.this.settleTime, this.source);
+				CompletableFuture<Boolean> settled = new CompletableFuture<>();
+				var unused = settled.thenRun(() -> schedule(Duration.ZERO, () -> refresh(this.source)));
+				Runnable settle = () -> settled.complete(true);
+				KvConfigWatch.this.skipSettleTime = settle;
+				schedule(KvConfigWatch.this.settleTime, settle);
 			}
 		}
 
