@@ -1,10 +1,13 @@
 package dev.kvserver.spring.cache;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -16,10 +19,11 @@ final class BoundedWait {
 
 	private static final Duration EVENT_LOOP_LIMIT = Duration.ofMillis(200);
 
-	private static final String NON_BLOCKING = "reactor.core.scheduler.NonBlocking";
-
-	private static final @Nullable Class<?> EVENT_LOOP = ClassUtils.isPresent(NON_BLOCKING, null)
-			? ClassUtils.resolveClassName(NON_BLOCKING, null) : null;
+	private static final List<Class<?>> EVENT_LOOPS = Stream
+		.of("reactor.core.scheduler.NonBlocking", "io.netty.util.concurrent.FastThreadLocalThread")
+		.filter((name) -> ClassUtils.isPresent(name, null))
+		.<Class<?>>map((name) -> ClassUtils.resolveClassName(name, null))
+		.toList();
 
 	private final Duration limit;
 
@@ -41,12 +45,22 @@ final class BoundedWait {
 
 	/** The same for a lookup that may be late because another instance is loading. */
 	<T> T forLoad(CompletableFuture<T> lookup, T fallback) {
-		boolean eventLoop = EVENT_LOOP != null && EVENT_LOOP.isInstance(Thread.currentThread());
+		boolean eventLoop = EVENT_LOOPS.stream().anyMatch((type) -> type.isInstance(Thread.currentThread()));
 		if (lookup.isDone() || (eventLoop && !this.overdue.isDone())) {
 			return lookup.getNow(fallback);
 		}
 		long nanos = (eventLoop ? EVENT_LOOP_LIMIT : this.limit).toNanos();
-		return lookup.copy().completeOnTimeout(fallback, nanos, TimeUnit.NANOSECONDS).join();
+		try {
+			// This can be the only thread that times out futures, so it cannot use that.
+			return lookup.get(nanos, TimeUnit.NANOSECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return fallback;
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			return lookup.getNow(fallback);
+		}
 	}
 
 }

@@ -70,6 +70,11 @@ final class CacheLoads {
 			.thenApply((epoch) -> this.copy.miss(key, id, epoch));
 	}
 
+	/** Begins a lookup without waiting. Its value is at most stored in this instance. */
+	CacheMiss beginLocally(Object key, EntryId id) {
+		return this.copy.miss(key, id, this.feed.confirmed(this.timer.nanoTime())).localOnly();
+	}
+
 	/** Looks for a value. If there is none, the result allows to store one. */
 	CompletableFuture<LookupResult> find(CacheMiss miss) {
 		return read(miss).thenCompose(this::mark);

@@ -155,9 +155,8 @@ final class CoherentCache implements Cache {
 			return CompletableFuture.completedFuture(hit);
 		}
 		EntryId id = CacheKeys.id(key);
-		ValueWrapper value = remember(
-				this.parts.boundedWait().forStore(find(key, id), LookupResult.nothing(bypass(key, id))))
-			.value();
+		LookupResult late = LookupResult.nothing(this.parts.loads().beginLocally(key, id));
+		ValueWrapper value = remember(this.parts.boundedWait().forStore(find(key, id), late)).value();
 		return (value != null) ? CompletableFuture.completedFuture(value) : null;
 	}
 

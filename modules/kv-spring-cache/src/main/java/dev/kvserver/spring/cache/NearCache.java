@@ -121,7 +121,15 @@ final class NearCache {
 	 * @param value the value
 	 * @param remainingNanos limits the time to live
 	 */
-	synchronized void store(CacheMiss miss, long loadedAt, @Nullable Object value, long remainingNanos) {
+	void store(CacheMiss miss, long loadedAt, @Nullable Object value, long remainingNanos) {
+		// Lookups would find a key that the loader has mutated, but evictions would not.
+		if (CacheKeys.id(miss.key()).equals(miss.id())) {
+			storeIfCurrent(miss, loadedAt, value, remainingNanos);
+		}
+	}
+
+	private synchronized void storeIfCurrent(CacheMiss miss, long loadedAt, @Nullable Object value,
+			long remainingNanos) {
 		if (!isCurrent(miss) || isEvictedAfter(miss.id(), loadedAt)
 				|| this.replacedAt[slot(miss.id())] > miss.revision()) {
 			return;

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.cache;
 
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +103,42 @@ class CoherenceTests {
 		this.one.cache().clear();
 		key.clear();
 		assertThat(this.one.cache().get(key)).isNull();
+	}
+
+	@Test
+	void keyThatItsLoaderMutatesIsEvicted() {
+		for (Object element : List.of("a", new Name("a"))) {
+			List<Object> key = new ArrayList<>(List.of(element));
+			this.one.cache().get(key, () -> key.add("default"));
+			this.one.cache().evict(key);
+			assertThat(this.one.cache().get(key)).isNull();
+		}
+	}
+
+	@Test
+	void fallbackAfterATimeoutDoesNotWaitForASilentStore() {
+		this.instances.properties().setMaxStaleness(Duration.ofMillis(50));
+		Instance silent = this.instances.start();
+		silent.connection().set(State.SILENT);
+		CompletableFuture<String> call = new CompletableFuture<>();
+		CompletableFuture<String> fallback = call
+			.exceptionallyCompose((timeout) -> silent.cache().retrieve("a", () -> completedFuture("loaded")));
+		var unused = call.orTimeout(1, TimeUnit.MILLISECONDS);
+		await("the fallback").until(fallback::isDone);
+		assertThat(fallback).isCompletedWithValue("loaded");
+	}
+
+	@Test
+	void eventLoopKeepsWhatItLoadsWhileTheStoreIsSlow() {
+		this.one.hold("other", "confirmed");
+		this.one.connection().set(State.SILENT);
+		Cache call = ((CoherentCache) this.one.cache()).forInvocation(true, false);
+		assertThat(CompletableFuture.supplyAsync(() -> call.retrieve("a") == null,
+				(task) -> new FastThreadLocalThread(task).start()))
+			.succeedsWithin(Duration.ofSeconds(30))
+			.isEqualTo(true);
+		call.put("a", "loaded");
+		assertThat(copy(this.one).find("a")).isNotNull();
 	}
 
 	@Test
