@@ -82,8 +82,9 @@ final class QueueWorker {
 			try {
 				KvClaim<Object> claim = this.failing ? pollAfter(backoff.next()) : this.queue.take();
 				this.failing = false;
-				backoff.reset();
 				if (claim != null) {
+					// An empty poll proves little, since it needs no watch.
+					backoff.reset();
 					process(claim);
 				}
 			}
