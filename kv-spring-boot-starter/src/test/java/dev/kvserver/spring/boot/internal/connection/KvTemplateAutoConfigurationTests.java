@@ -1,5 +1,8 @@
 package dev.kvserver.spring.boot.internal.connection;
 
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.TimeZone;
 import java.text.SimpleDateFormat;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -90,6 +93,18 @@ class KvTemplateAutoConfigurationTests {
 	}
 
 	@Test
+	void timesKeepTheirOffsetsAndZones() {
+		JsonMapper web = JsonMapper.builder().defaultTimeZone(TimeZone.getTimeZone("Asia/Tokyo")).build();
+		this.runner.withBean(JsonMapper.class, () -> web).run((context) -> {
+			KvValues<Meeting> meetings = context.getBean(KvTemplate.class).values("", Meeting.class);
+			ZonedDateTime start = ZonedDateTime.parse("2030-07-01T23:00+02:00[Europe/Paris]");
+			Meeting meeting = new Meeting(start, start.toOffsetDateTime());
+			meetings.put("a", meeting);
+			assertThat(meetings.get("a")).isEqualTo(meeting);
+		});
+	}
+
+	@Test
 	void invalidJsonCannotBeDecoded() {
 		this.runner.run((context) -> {
 			KvTemplate kv = context.getBean(KvTemplate.class);
@@ -123,6 +138,9 @@ class KvTemplateAutoConfigurationTests {
 	}
 
 	record NextCard(String lastDigits, boolean blocked, @Nullable Long limit) {
+	}
+
+	record Meeting(ZonedDateTime start, OffsetDateTime reminder) {
 	}
 
 	record Card(String lastDigits) implements Payment {
