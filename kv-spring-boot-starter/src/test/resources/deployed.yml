@@ -10,6 +10,10 @@ kv:
     interceptors:
       order: tenants
       deny.methods: app.Orders/Cancel
+  encryption:
+    secret: ${SESSION_SECRET}
+    previous-secrets:
+    - ${OLD_SESSION_SECRET}
   cluster:
     name: ${POD_NAME}
     secret: ${CLUSTER_SECRET}

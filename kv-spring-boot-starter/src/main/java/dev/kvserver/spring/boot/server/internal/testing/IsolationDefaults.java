@@ -15,6 +15,8 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+
 import static java.util.Map.entry;
 
 /**
@@ -97,6 +99,7 @@ public final class IsolationDefaults {
 		}
 		Map<String, Object> properties = new HashMap<>(PROPERTIES);
 		keepLogin(environment, properties);
+		replaceMissingSecrets(environment, properties);
 		if (hasNoServer(environment)) {
 			properties.remove(ENABLED);
 		}
@@ -109,6 +112,18 @@ public final class IsolationDefaults {
 		isolation.putAll(CLUSTER);
 		sources.addBefore(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
 				new MapPropertySource(ISOLATION, isolation));
+	}
+
+	/** The files may refer to variables that only a deployment has. */
+	private static void replaceMissingSecrets(Environment environment, Map<String, Object> defaults) {
+		for (String name : List.of("kv.encryption.secret", "kv.encryption.previous-secrets")) {
+			List<String> secrets = Binder.get(environment)
+				.bind(name, Bindable.listOf(String.class))
+				.orElseGet(List::of);
+			if (secrets.stream().anyMatch((secret) -> secret.contains("${"))) {
+				defaults.put(name, GeneratedSecrets.ofProcess());
+			}
+		}
 	}
 
 	/** Whether the server has declared users. */

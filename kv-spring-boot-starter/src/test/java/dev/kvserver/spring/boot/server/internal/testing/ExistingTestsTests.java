@@ -11,6 +11,9 @@ import org.springframework.test.context.ActiveProfiles;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +28,13 @@ class ExistingTestsTests {
 		assertThat(server.port()).isNotEqualTo(2379);
 		assertThat(server.options().store().dataDirectory()).isNull();
 		assertThat(server.options().cluster().peers()).isNull();
+	}
+
+	@Test
+	void secretsOfTheDeploymentAreNotNeeded(@Autowired KvClient client) {
+		KvValues<String> cards = KvValues.of(client, "cards/", KvCodec.text()).encrypted();
+		cards.put("a", "private");
+		assertThat(cards.get("a")).isEqualTo("private");
 	}
 
 	@Nested
