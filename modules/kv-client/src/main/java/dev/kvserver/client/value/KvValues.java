@@ -356,11 +356,15 @@ public final class KvValues<T> {
 			return condition;
 		}
 		KvEntry decrypted = decrypt(stored);
+		// No key has a negative revision.
+		Compare never = Requests.modifiedAt(condition.getKey(), -1);
+		if (decrypted == null && condition.getResult() == Compare.CompareResult.GREATER) {
+			// A value that is written between the read and the commit could be forged.
+			return never;
+		}
 		if (condition.getTarget() == Compare.CompareTarget.VALUE) {
-			// No key has a negative revision.
-			return Requests.modifiedAt(condition.getKey(),
-					(decrypted != null && decrypted.value().equals(condition.getValue())) ? decrypted.modRevision()
-							: -1);
+			return (decrypted != null && decrypted.value().equals(condition.getValue()))
+					? Requests.modifiedAt(condition.getKey(), decrypted.modRevision()) : never;
 		}
 		// The revision of a rejected value stands for the absence of the key.
 		return (stored != null && decrypted == null && condition.getModRevision() == 0)

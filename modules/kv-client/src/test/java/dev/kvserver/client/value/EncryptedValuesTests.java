@@ -9,7 +9,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.client.TestServer;
 
 import static java.util.Objects.requireNonNull;
@@ -67,6 +69,23 @@ class EncryptedValuesTests {
 		assertThat(txn().ifValue(this.values, "b", "").then().commit().succeeded()).isFalse();
 		assertThat(txn().ifValue(this.values, "a", "own").then().get(this.values, "a").commit().get(this.values, "a"))
 			.isEqualTo("own");
+	}
+
+	@Test
+	void valueThatIsForgedJustBeforeTheCommitDoesNotExist() {
+		Compare exists = Compare.newBuilder()
+			.setKey(Keys.of("v/a"))
+			.setTarget(Compare.CompareTarget.MOD)
+			.setResult(Compare.CompareResult.GREATER)
+			.setModRevision(0)
+			.build();
+		for (String before : List.of("absent", "forged")) {
+			Compare sent = this.values.toStoredCondition(exists, this.client.get("v/a"));
+			this.plain.put("a", "forged");
+			assertThat(txn().when(sent).then().commit().succeeded()).as(before).isFalse();
+		}
+		this.values.put("a", "own");
+		assertThat(txn().ifExists(this.values, "a").then().commit().succeeded()).isTrue();
 	}
 
 	private KvTxn txn() {

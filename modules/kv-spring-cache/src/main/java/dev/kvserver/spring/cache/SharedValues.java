@@ -1,5 +1,6 @@
 package dev.kvserver.spring.cache;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -116,16 +117,17 @@ final class SharedValues {
 
 	/** The server may still have a value whose deadline has passed. */
 	private LookupResult decode(CacheMiss miss, KeyValue stored) {
-		Instant deadline = DeadlineLeases.deadline(stored.getLease());
+		ByteString plaintext = this.client.encryption().decrypt(stored.getKey(), stored.getValue());
+		if (plaintext == null) {
+			return LookupResult.nothing(miss);
+		}
+		Instant deadline = DeadlineLeases.deadline(plaintext.asReadOnlyByteBuffer().getLong());
 		Duration remaining = (deadline != null) ? Duration.between(this.client.timer().now(), deadline)
 				: this.timeToLive;
 		if (remaining.compareTo(Duration.ZERO) <= 0) {
 			return LookupResult.nothing(miss);
 		}
-		ByteString bytes = this.client.encryption().decrypt(stored.getKey(), stored.getValue());
-		if (bytes == null) {
-			return LookupResult.nothing(miss);
-		}
+		ByteString bytes = plaintext.substring(Long.BYTES);
 		Object value = bytes.equals(NULL) ? null : this.codec.decode(bytes.substring(bytes.startsWith(NULL) ? 1 : 0));
 		return new LookupResult(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining));
 	}
@@ -171,9 +173,14 @@ final class SharedValues {
 		return List.of(deleteOp(this.values, id), deleteOp(this.misses, id));
 	}
 
+	/**
+	 * The id of the lease, which contains the deadline, is encrypted with the value. A
+	 * writer could otherwise prolong the value with another lease.
+	 */
 	private RequestOp putOp(CacheMiss miss, ByteString value, long lease) {
 		ByteString key = valueKey(miss);
-		return Requests.putOp(key, this.client.encryption().encrypt(key, value), lease);
+		ByteString plaintext = ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(lease).flip()).concat(value);
+		return Requests.putOp(key, this.client.encryption().encrypt(key, plaintext), lease);
 	}
 
 	private ByteString valueKey(CacheMiss miss) {

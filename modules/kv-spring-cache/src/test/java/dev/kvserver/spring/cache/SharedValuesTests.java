@@ -185,6 +185,7 @@ class SharedValuesTests {
 		assertThat(texts).allMatch((text) -> text.equals(this.other.cache().get(text, String.class)));
 		assertThat(this.one.client().get(this.prefix + "values/books/\"text\"")).extracting(
 				(entry) -> ClientContext.of(this.one.client().store()).encryption().decrypt(entry.key(), entry.value()))
+			.extracting((plaintext) -> requireNonNull(plaintext).substring(Long.BYTES))
 			.isEqualTo(ByteString.copyFromUtf8("text"));
 		assertThatIllegalStateException().isThrownBy(() -> this.one.manager().setCodec("books", KvCodec.text()));
 	}
@@ -215,6 +216,15 @@ class SharedValuesTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.one.cache().put("a", new Object()));
 		assertThat(this.one.cache().get("a")).isNull();
 		await("the eviction").until(() -> this.other.cache().get("a") == null);
+	}
+
+	@Test
+	void replayedValueKeepsItsDeadline() {
+		String key = this.prefix + "values/books/Integer:0";
+		this.one.cache().put(0, "admin");
+		this.one.client().put(key, requireNonNull(this.one.client().get(key)).value());
+		this.other.timer().advance(Instances.TIME_TO_LIVE.plusHours(1));
+		assertThat(this.other.cache().get(0)).isNull();
 	}
 
 	@Test

@@ -59,7 +59,8 @@ import org.springframework.util.StringUtils;
 @EnableConfigurationProperties(KvSessionProperties.class)
 public final class KvSessionAutoConfiguration {
 
-	@Bean
+	/** Not injected by its type, since it is unsafe for values without encryption. */
+	@Bean(defaultCandidate = false)
 	@ConditionalOnMissingBean(name = "kvSessionCodec")
 	KvCodec<Object> kvSessionCodec(ConfigurableBeanFactory beans) {
 		return new KvSerialization(beans.getBeanClassLoader());

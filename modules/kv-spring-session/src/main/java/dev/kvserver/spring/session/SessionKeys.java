@@ -55,8 +55,9 @@ record SessionKeys(String prefix) {
 		return session.indexes().stream().map((index) -> indexPrefix(index) + hash(session.id())).toList();
 	}
 
-	String dataOfIndex(String indexKey) {
-		return dataPrefix() + indexKey.substring(indexKey.lastIndexOf('/') + 1);
+	/** No two keys of an index lead to the same session, even if they are forged. */
+	String dataOfIndex(String indexHash, String indexKey) {
+		return dataPrefix() + indexKey.substring(indexPrefix(indexHash).length());
 	}
 
 	String announcementPrefix() {

@@ -71,14 +71,16 @@ final class SessionLeases {
 		CompletableFuture<?> revoked = CompletableFuture.completedFuture(null);
 		for (KeyValue lease : leases.getKvsList()) {
 			String end = lease.getKey().toStringUtf8().substring(this.keys.leasePrefix().length()).split("/", -1)[0];
-			Duration left = Duration.between(now, Instant.ofEpochSecond(Long.parseLong(end)));
+			// A malformed key is deleted, or it would hold up all keys after it.
+			boolean valid = end.matches("\\d{12}");
+			Duration left = valid ? Duration.between(now, Instant.ofEpochSecond(Long.parseLong(end))) : Duration.ZERO;
 			if (left.compareTo(Duration.ZERO) > 0) {
 				pause = left;
 				break;
 			}
 			// A key without a lease, as a copy of the data has, would be read forever.
 			revoked = revoked
-				.thenCompose((previous) -> (lease.getLease() != 0) ? this.client.revokeAsync(lease.getLease())
+				.thenCompose((previous) -> (valid && lease.getLease() != 0) ? this.client.revokeAsync(lease.getLease())
 						: this.client.deleteAsync(Requests.delete(lease.getKey())).thenApply((count) -> count > 0));
 		}
 		Instant next = now.plus(pause);

@@ -163,21 +163,21 @@ final class SessionStore {
 			CompletableFuture<?> reads = CompletableFuture.completedFuture(null);
 			for (int start = 0; start < index.size(); start += PARALLEL_READS_MAX) {
 				List<KvEntry> part = index.subList(start, Math.min(index.size(), start + PARALLEL_READS_MAX));
-				reads = reads.thenCompose((previous) -> readAll(part, found));
+				reads = reads.thenCompose((previous) -> readAll(hash, part, found));
 			}
-			// The principal of a session may have changed since the index was read.
-			return reads.thenApply(
-					(last) -> found.stream().filter((stored) -> stored.content().indexes().contains(hash)).toList());
+			return reads.thenApply((last) -> List.copyOf(found));
 		});
 	}
 
-	private CompletableFuture<Void> readAll(List<KvEntry> index, Queue<StoredSession> found) {
-		return CompletableFuture
-			.allOf(index.stream().map((entry) -> read(this.keys.dataOfIndex(entry.keyText())).thenAccept((stored) -> {
-				if (stored != null) {
+	private CompletableFuture<Void> readAll(String hash, List<KvEntry> index, Queue<StoredSession> found) {
+		return CompletableFuture.allOf(index.stream()
+			.map((entry) -> read(this.keys.dataOfIndex(hash, entry.keyText())).thenAccept((stored) -> {
+				// The key may be forged, or the principal may have changed since.
+				if (stored != null && stored.content().indexes().contains(hash)) {
 					found.add(stored);
 				}
-			})).toArray(CompletableFuture<?>[]::new));
+			}))
+			.toArray(CompletableFuture<?>[]::new));
 	}
 
 	/** Stores a new session. The result is its first version. */

@@ -168,6 +168,24 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
+	void forgedKeysDoNotStopTheRevocationOfLeases() {
+		SessionStore store = store();
+		outlive(saved(Map.of()));
+		List.of("!", "+99999999999/").forEach((key) -> client().put(store.keys().leasePrefix() + key, ""));
+		store.leases().sweep().join();
+		assertThat(keys()).isEmpty();
+	}
+
+	@Test
+	void forgedIndexKeysDoNotMultiplyASession() {
+		SessionStore store = store();
+		String index = store.keys().indexPrefix(SessionKeys.indexHash(PRINCIPAL, "ann"));
+		client().put(index + "copy/" + SessionKeys.hash(saved(Map.of(PRINCIPAL, "ann")).getId()), "");
+		client().put(index + SessionKeys.hash(saved(Map.of(PRINCIPAL, "bob")).getId()), "");
+		assertThat(store.findByIndex(PRINCIPAL, "ann").join()).hasSize(1);
+	}
+
+	@Test
 	void overdueSessionIsNeitherFoundNorRevived() {
 		KvSession late = saved(Map.of());
 		outlive(late);

@@ -3,6 +3,7 @@ package dev.kvserver.spring.session;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
@@ -97,6 +98,14 @@ class SessionConfigurationTests {
 						requireNonNull(context.getBean(SessionStore.class).find("fixed").join()).content().attributes())
 					.containsEntry("tenant", ByteString.copyFromUtf8("acme"));
 			});
+	}
+
+	@Test
+	void applicationDoesNotGetJavaSerializationAsItsCodec() {
+		record Orders(Optional<KvCodec<Object>> codec) {
+		}
+		this.servlet.withBean(Orders.class)
+			.run((context) -> assertThat(context.getBean(Orders.class).codec()).isEmpty());
 	}
 
 	@Test
