@@ -110,7 +110,7 @@ final class ProviderSettings {
 			if (ClassUtils.isPresent(type, loader)) {
 				for (String bean : context.getBeanNamesForType(ClassUtils.resolveClassName(type, loader), true,
 						false)) {
-					logger.info("The bean '" + bean + "' configures another cache provider, and has no effect. "
+					logger.info("The bean '" + bean + "' configures another cache provider, not these caches. "
 							+ "Set the expiry and the size of caches in 'kv.cache'");
 				}
 			}

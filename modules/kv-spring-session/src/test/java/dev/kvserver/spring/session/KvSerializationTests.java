@@ -6,6 +6,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
@@ -49,6 +50,12 @@ class KvSerializationTests {
 	void proxyIsStored() {
 		Object proxy = new ProxyFactory(new ArrayList<>(List.of("a"))).getProxy();
 		assertThat(this.codec.decode(this.codec.encode(proxy))).hasToString("[a]");
+	}
+
+	@Test
+	void adviceNamesThePartThatIsNotSerializable() {
+		assertThatIllegalArgumentException().isThrownBy(() -> this.codec.encode(List.of(Optional.empty())))
+			.withMessageContaining("Make java.util.Optional Serializable");
 	}
 
 	@Test

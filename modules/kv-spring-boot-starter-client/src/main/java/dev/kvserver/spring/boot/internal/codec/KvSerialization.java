@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.internal.codec;
 
 import java.io.IOException;
+import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
 
 import com.google.protobuf.ByteString;
@@ -31,8 +32,9 @@ public final class KvSerialization implements KvCodec<Object> {
 			out.writeObject(value);
 		}
 		catch (IOException ex) {
-			throw new IllegalArgumentException("A " + value.getClass().getName() + " cannot be stored. Make it "
-					+ "Serializable, or use another codec: " + ex, ex);
+			String reason = (ex instanceof NotSerializableException)
+					? "Make " + ex.getMessage() + " Serializable, or use another codec" : ex.toString();
+			throw new IllegalArgumentException("A " + value.getClass().getName() + " cannot be stored. " + reason, ex);
 		}
 		catch (StackOverflowError ex) {
 			throw new IllegalArgumentException("The value is nested too deeply", ex);
