@@ -20,13 +20,13 @@ class LibraryController {
 
 	private final BookRepository books;
 
-	private final Catalog catalog;
+	private final BookService service;
 
 	private final Basket basket;
 
-	LibraryController(BookRepository books, Catalog catalog, Basket basket) {
+	LibraryController(BookRepository books, BookService service, Basket basket) {
 		this.books = books;
-		this.catalog = catalog;
+		this.service = service;
 		this.basket = basket;
 	}
 
@@ -53,17 +53,17 @@ class LibraryController {
 
 	@GetMapping("/books/{id}")
 	String book(@PathVariable long id) {
-		return this.catalog.find(id).map(Book::toString).orElse("unknown");
+		return this.service.find(id).map(Book::toString).orElse("unknown");
 	}
 
 	@PostMapping("/staff/rename")
 	void rename(@RequestParam long id, @RequestParam String title) {
-		this.catalog.rename(id, title);
+		this.service.rename(id, title);
 	}
 
 	@PostMapping("/staff/remove")
 	void remove(@RequestParam long id) {
-		this.catalog.remove(id);
+		this.service.remove(id);
 	}
 
 	@GetMapping("/basket")
@@ -73,7 +73,7 @@ class LibraryController {
 
 	@PostMapping("/basket")
 	RedirectView add(@RequestParam long id, RedirectAttributes redirect) {
-		Book book = this.catalog.find(id).orElseThrow();
+		Book book = this.service.find(id).orElseThrow();
 		this.basket.getBooks().add(book);
 		redirect.addFlashAttribute("added", book);
 		return new RedirectView("/basket");

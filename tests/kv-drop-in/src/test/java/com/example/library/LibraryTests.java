@@ -153,13 +153,13 @@ class LibraryTests {
 	}
 
 	@Test
-	void rollbackKeepsThePages(@Autowired Catalog catalog, @Autowired TransactionTemplate transactions)
+	void rollbackKeepsThePages(@Autowired BookService service, @Autowired TransactionTemplate transactions)
 			throws Exception {
 		this.visitor.logIn(this.name);
 		this.visitor.get("/books?sort=id");
 		this.books.deleteById(2L);
 		transactions.executeWithoutResult((transaction) -> {
-			catalog.remove(1);
+			service.remove(1);
 			transaction.setRollbackOnly();
 		});
 		assertThat(this.visitor.get("/books/1")).isEqualTo("Emma by Austen");

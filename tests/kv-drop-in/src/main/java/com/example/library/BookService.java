@@ -12,13 +12,13 @@ import org.springframework.transaction.event.TransactionalEventListener;
 
 /** Reads and changes books in transactions, and keeps the caches up to date. */
 @Service
-class Catalog {
+class BookService {
 
 	private final BookRepository books;
 
 	private final ApplicationEventPublisher events;
 
-	Catalog(BookRepository books, ApplicationEventPublisher events) {
+	BookService(BookRepository books, ApplicationEventPublisher events) {
 		this.books = books;
 		this.events = events;
 	}
