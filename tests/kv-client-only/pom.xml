@@ -16,6 +16,10 @@
 	</properties>
 
 	<dependencies>
+		<dependency>
+			<groupId>org.jspecify</groupId>
+			<artifactId>jspecify</artifactId>
+		</dependency>
 		<!-- The runtime scope has what the starter adds to any Spring Boot application. -->
 		<dependency>
 			<groupId>dev.kvserver</groupId>

@@ -38,8 +38,8 @@ class ClientArchitectureTests {
 	@Test
 	void packagesOnlyDependOnLowerLayers() {
 		List<String> layers = List.of(".internal.naming", ".concurrency .queue .naming", ".value .internal.session", "",
-				".internal.context", ".transport .internal.namespace", ".internal.call .internal.endpoint", ".spi",
-				".watch .lease");
+				".internal.context", ".transport .internal.namespace",
+				".internal.call .internal.endpoint .internal.encryption", ".spi", ".watch .lease");
 		Map<String, Integer> depths = new HashMap<>();
 		layers.forEach((layer) -> Stream.of(layer.split(" "))
 			.forEach((name) -> depths.put("dev.kvserver.client" + name, layers.indexOf(layer))));

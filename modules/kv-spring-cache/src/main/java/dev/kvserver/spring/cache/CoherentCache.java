@@ -414,6 +414,7 @@ final class CoherentCache implements Cache {
 	}
 
 	/** If the caller must not block, returns {@code null} and reports a failure later. */
+	@SuppressWarnings("UnnecessaryMethodReference") // hides the pool from the future
 	private @Nullable Object finish(CompletableFuture<?> request, Consumer<RuntimeException> report) {
 		if (this.waits) {
 			return join(request);

@@ -8,6 +8,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.autoconfigure.JetcdAutoConfiguration;
@@ -64,7 +65,7 @@ class KvClientAutoConfigurationTests {
 		this.contextRunner.run((context) -> {
 			KvClient client = context.getBean(KvClient.class);
 			client.put("a", "1");
-			assertThat(client.store()).isSameAs(context.getBean(KvStore.class));
+			assertThat(ClientContext.of(client.store()).settings().store()).isSameAs(context.getBean(KvStore.class));
 			assertThat(context.getBean(KvStore.class).get("a", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("1"));
 		});
 	}
@@ -93,7 +94,8 @@ class KvClientAutoConfigurationTests {
 	@Test
 	void localhostIsTheDefaultWithoutAnEmbeddedServer() {
 		this.contextRunner.withPropertyValues("kv.server.enabled=false").run((context) -> {
-			assertThat(context.getBean(KvClient.class).store()).isInstanceOfSatisfying(GrpcKvStore.class,
+			ClientContext client = ClientContext.of(context.getBean(KvClient.class).store());
+			assertThat(client.settings().store()).isInstanceOfSatisfying(GrpcKvStore.class,
 					(store) -> assertThat(store.channel().authority()).isEqualTo("localhost:2379"));
 		});
 	}

@@ -52,7 +52,8 @@ class StarterArchitectureTests {
 			.and()
 			.areTopLevelClasses()
 			.should()
-			.haveNameNotMatching(".*(AutoConfiguration|Condition|FailureAnalyzer|RuntimeHints|package-info)")
+			.haveNameNotMatching(
+					".*(AutoConfiguration|Condition|ImportFilter|FailureAnalyzer|RuntimeHints|package-info)")
 			.check(CLASSES);
 	}
 
