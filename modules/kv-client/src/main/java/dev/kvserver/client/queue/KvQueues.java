@@ -11,6 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import com.google.common.cache.CacheBuilder;
+
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -29,6 +31,8 @@ public final class KvQueues implements AutoCloseable {
 
 	private static final int REPORTED_MAX = 100;
 
+	private static final int UNREADABLE_MAX = 10_000;
+
 	private static final int IDLE_LEASES_MAX = 32;
 
 	private final KvClient client;
@@ -43,6 +47,12 @@ public final class KvQueues implements AutoCloseable {
 
 	/** The workers that wait for an item or hold a claim. */
 	private final Set<QueueConsumer> consumers = ConcurrentHashMap.newKeySet();
+
+	/** When items were first found unreadable, in milliseconds since 1970. */
+	private final Map<ItemKey, Long> unreadableSince = CacheBuilder.newBuilder()
+		.maximumSize(UNREADABLE_MAX)
+		.<ItemKey, Long>build()
+		.asMap();
 
 	/** The first view of each name. Guarded by itself, like the observers. */
 	private final Map<String, KvQueue<?>> reported = new HashMap<>();
@@ -110,7 +120,8 @@ public final class KvQueues implements AutoCloseable {
 	public <T> KvQueue<T> queue(String name, KvCodec<T> codec, KvRetryPolicy policy) {
 		String escaped = Keys.escape(Keys.checkName(name));
 		this.context.features().add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
-		QueueItems items = new QueueItems(this.context, this.sessions, name, this.prefix + escaped + "/");
+		QueueItems items = new QueueItems(this.context, this.sessions, this.unreadableSince, name,
+				this.prefix + escaped + "/");
 		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy);
 		synchronized (this.reported) {
 			if (this.reported.size() < REPORTED_MAX && this.reported.putIfAbsent(name, queue) == null) {

@@ -101,6 +101,9 @@ final class QueueItems {
 	/** The items that cannot be decoded here, and until when they are left to others. */
 	private final Map<ItemKey, Long> unreadable = new ConcurrentHashMap<>();
 
+	/** Shared by all views, since an application may create one for each request. */
+	private final Map<ItemKey, Long> unreadableSince;
+
 	private final Semaphore claiming = new Semaphore(CLAIMING_MAX, true);
 
 	private volatile @Nullable Window window;
@@ -114,7 +117,9 @@ final class QueueItems {
 	 */
 	private volatile boolean hasDueItems;
 
-	QueueItems(ClientContext client, SessionPool sessions, String name, String prefix) {
+	QueueItems(ClientContext client, SessionPool sessions, Map<ItemKey, Long> unreadableSince, String name,
+			String prefix) {
+		this.unreadableSince = unreadableSince;
 		this.client = client;
 		this.sessions = sessions;
 		this.name = name;
@@ -286,11 +291,13 @@ final class QueueItems {
 	 */
 	boolean skip(Claimed claimed, Duration timeout, String reason) {
 		long now = now();
-		if (this.unreadable.isEmpty() && !timeout.isZero()) {
+		Long earlier = this.unreadableSince.putIfAbsent(claimed.key(), now);
+		long since = (earlier != null) ? earlier : now;
+		if (earlier == null && this.unreadable.isEmpty() && !timeout.isZero()) {
 			logger.warn("The queue '{}' has items that are left to other instances for {}. {}", this.name, timeout,
 					reason);
 		}
-		return this.unreadable.computeIfAbsent(claimed.key(), (key) -> ItemKey.after(now, timeout)) > now;
+		return this.unreadable.computeIfAbsent(claimed.key(), (key) -> ItemKey.after(since, timeout)) > now;
 	}
 
 	/**

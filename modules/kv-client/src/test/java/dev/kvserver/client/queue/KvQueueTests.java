@@ -71,9 +71,13 @@ class KvQueueTests {
 
 	/** A queue with the default delays, whose leases outlast them. */
 	private <T> KvQueue<T> timed(KvCodec<T> codec, int attempts) {
+		return timedQueues().queue("a", codec, attempts);
+	}
+
+	private KvQueues timedQueues() {
 		KvClient timed = this.instances.client(this.instances.store,
 				(builder) -> builder.timer(this.timer).requestTimeout(Duration.ofDays(1)));
-		return new KvQueues(timed, "", Duration.ofDays(1)).queue("a", codec, attempts);
+		return new KvQueues(timed, "", Duration.ofDays(1));
 	}
 
 	/** A queue whose responses to claims pass through a function. */
@@ -211,6 +215,17 @@ class KvQueueTests {
 		this.timer.advance(Duration.ofMinutes(15));
 		assertThat(old.poll(Duration.ZERO)).isNull();
 		assertThat(old.statistics()).isEqualTo(new KvQueue.Statistics(0, 0, 39, Duration.ZERO));
+	}
+
+	@Test
+	void unreadableItemAlsoFailsIfEachPollHasANewView() throws Exception {
+		KvQueues queues = timedQueues();
+		queues.queue("a", KvCodec.text()).add("text");
+		assertThat(queues.queue("a", NUMBERS).poll(Duration.ZERO)).isNull();
+		assertThat(this.near.statistics().failed()).isZero();
+		this.timer.advance(Duration.ofMinutes(15));
+		assertThat(queues.queue("a", NUMBERS).poll(Duration.ZERO)).isNull();
+		assertThat(this.near.statistics().failed()).isOne();
 	}
 
 	@Test
