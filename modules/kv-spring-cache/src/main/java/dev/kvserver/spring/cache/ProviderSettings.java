@@ -2,6 +2,7 @@ package dev.kvserver.spring.cache;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 import com.github.benmanes.caffeine.cache.CacheLoader;
@@ -34,9 +35,9 @@ final class ProviderSettings {
 	private static final Log logger = LogFactory.getLog(ProviderSettings.class);
 
 	private static final List<String> IGNORED_BEANS = List.of(CacheLoader.class.getName(),
-			"org.springframework.boot.cache.autoconfigure.JCacheManagerCustomizer",
-			"org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer",
-			"org.springframework.data.redis.cache.RedisCacheConfiguration");
+			"org.springframework.boot.cache.autoconfigure.JCacheManagerCustomizer");
+
+	private static final String REDIS = "org.springframework.data.redis.cache.RedisCacheManager";
 
 	private ProviderSettings() {
 	}
@@ -47,9 +48,12 @@ final class ProviderSettings {
 		// A cache that nobody has configured shows the defaults.
 		caffeine.setCacheNames(null);
 		Limits defaults = limits(caffeine, ProviderSettings.class.getName());
+		Optional<RedisSettings> redisBeans = ClassUtils.isPresent(REDIS, context.getClassLoader())
+				? Optional.of(new RedisSettings(context)) : Optional.empty();
 		Binder binder = Binder.get(context.getEnvironment());
 		if (!binder.bind("kv.cache.time-to-live", String.class).isBound()) {
-			Optional<Duration> redis = Optional.ofNullable(common.getRedis().getTimeToLive())
+			Optional<Duration> redis = redisBeans.flatMap((beans) -> beans.defaultTime())
+				.or(() -> Optional.ofNullable(common.getRedis().getTimeToLive()))
 				.map((time) -> (time.isZero() || time.isNegative()) ? KvCacheManager.DURATION_MAX : clamp(time));
 			defaults.time().or(() -> redis).ifPresent(target::setTimeToLive);
 		}
@@ -66,6 +70,10 @@ final class ProviderSettings {
 				limits.entries().ifPresent(settings::setMaxEntries);
 			}
 		}
+		redisBeans.ifPresent((redis) -> redis.forEachCache((name, time) -> {
+			Settings settings = target.getCaches().computeIfAbsent(name, (absent) -> new Settings());
+			settings.setTimeToLive(Objects.requireNonNullElse(settings.getTimeToLive(), clamp(time)));
+		}));
 		logIgnoredBeans(context);
 	}
 

@@ -18,6 +18,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
+import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -28,6 +29,7 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.data.redis.cache.RedisCacheConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,6 +86,25 @@ class KvCacheAutoConfigurationTests {
 			assertThat(properties.getTimeToLive()).hasSeconds(5);
 			assertThat(properties.getCaches().get("vets")).extracting("maxEntries").isEqualTo(7L);
 		});
+	}
+
+	@Test
+	void beansForRedisAreDefaults() {
+		RedisCacheConfiguration redis = RedisCacheConfiguration.defaultCacheConfig().entryTtl(Duration.ofSeconds(5));
+		RedisCacheManagerBuilderCustomizer customizer = (builder) -> builder
+			.withCacheConfiguration("vets", redis.entryTtl(Duration.ofSeconds(7)))
+			.withCacheConfiguration("owners", redis)
+			.withCacheConfiguration("pets", redis.entryTtl((key, value) -> (Duration) key));
+		this.runner.withBean(RedisCacheConfiguration.class, () -> redis)
+			.withBean(RedisCacheManagerBuilderCustomizer.class, () -> customizer)
+			.withPropertyValues("kv.cache.caches.owners.time-to-live=9s")
+			.run((context) -> {
+				KvCacheProperties properties = context.getBean(KvCacheProperties.class);
+				assertThat(properties.getTimeToLive()).hasSeconds(5);
+				assertThat(properties.getCaches()).extractingByKeys("vets", "owners")
+					.extracting("timeToLive")
+					.containsExactly(Duration.ofSeconds(7), Duration.ofSeconds(9));
+			});
 	}
 
 	@Test
