@@ -5,6 +5,7 @@ import java.util.List;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -87,6 +88,16 @@ public final class KvCoordinationAutoConfiguration {
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
 	static KvLeaderOnlyBeanPostProcessor kvLeaderOnlyBeanPostProcessor(Environment environment) {
 		return new KvLeaderOnlyBeanPostProcessor(applicationName(environment));
+	}
+
+	/**
+	 * A lazy bean would only become a candidate with its first call, which is skipped.
+	 */
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(name = "kvLeaderOnlyLazyInitializationExcludeFilter", search = SearchStrategy.CURRENT)
+	static LazyInitializationExcludeFilter kvLeaderOnlyLazyInitializationExcludeFilter() {
+		return (name, definition, type) -> !KvLeaderOnlyBeanPostProcessor.annotatedMethods(type).isEmpty();
 	}
 
 	@Bean

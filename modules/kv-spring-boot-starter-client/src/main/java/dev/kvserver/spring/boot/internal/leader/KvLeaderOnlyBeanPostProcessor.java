@@ -104,19 +104,25 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		Class<?> type = AopUtils.getTargetClass(bean);
-		if (!(bean instanceof AopInfrastructureBean) && AnnotationUtils.isCandidateClass(type, KvLeaderOnly.class)) {
-			MethodIntrospector
-				.selectMethods(type,
-						(MethodIntrospector.MetadataLookup<@Nullable KvLeaderOnly>) (method) -> AnnotatedElementUtils
-							.findMergedAnnotation(method, KvLeaderOnly.class))
-				.keySet()
-				.forEach((method) -> {
-					check(method, beanName);
-					role(method);
-				});
+		if (!(bean instanceof AopInfrastructureBean)) {
+			for (Method method : annotatedMethods(AopUtils.getTargetClass(bean))) {
+				check(method, beanName);
+				role(method);
+			}
 		}
 		return super.postProcessAfterInitialization(bean, beanName);
+	}
+
+	/** Returns the methods of a type that only run on the leader. */
+	public static Set<Method> annotatedMethods(Class<?> type) {
+		if (!AnnotationUtils.isCandidateClass(type, KvLeaderOnly.class)) {
+			return Set.of();
+		}
+		return MethodIntrospector
+			.selectMethods(type,
+					(MethodIntrospector.MetadataLookup<@Nullable KvLeaderOnly>) (method) -> AnnotatedElementUtils
+						.findMergedAnnotation(method, KvLeaderOnly.class))
+			.keySet();
 	}
 
 	private static void check(Method method, String beanName) {
