@@ -82,9 +82,12 @@ public final class ClientContext {
 		this.store = new ClientStore(this, settings.store(), tracing);
 	}
 
-	/** Returns the context of the client whose {@code store()} is given. */
-	public static ClientContext of(KvStore clientStore) {
-		return ((ClientStore) clientStore).context();
+	/**
+	 * Returns the context of the client whose {@code store()} is given. That of a mock
+	 * rejects all requests.
+	 */
+	public static ClientContext of(@Nullable KvStore clientStore) {
+		return (clientStore instanceof ClientStore real) ? real.context() : RejectingStore.CONTEXT;
 	}
 
 	/**

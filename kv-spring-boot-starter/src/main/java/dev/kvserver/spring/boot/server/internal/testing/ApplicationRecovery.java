@@ -56,7 +56,10 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 
 	private final List<Recoverable> beans = new CopyOnWriteArrayList<>();
 
-	/** Parts that have timed out, and are not awaited again in the same state. */
+	/**
+	 * Parts that have timed out, and are only awaited again after a recovery or in a
+	 * worse state.
+	 */
 	private final Map<Recoverable, Progress> stuck = Collections.synchronizedMap(new WeakHashMap<>());
 
 	@Override
@@ -136,7 +139,8 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 	/** A part that has timed out counts as done. */
 	private Progress progress(Recoverable part, Duration waited, Duration busy) {
 		Progress progress = part.recover();
-		if (progress == this.stuck.get(part)) {
+		// A watch without a server alternates between both unfinished states.
+		if (progress != Progress.DONE && progress.compareTo(this.stuck.getOrDefault(part, Progress.DONE)) <= 0) {
 			return Progress.DONE;
 		}
 		this.stuck.remove(part);

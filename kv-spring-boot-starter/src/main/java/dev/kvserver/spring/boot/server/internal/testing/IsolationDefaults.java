@@ -128,7 +128,11 @@ public final class IsolationDefaults {
 
 	/** Whether the server has declared users. */
 	public static boolean declaresUsers(Environment environment) {
-		return Binder.get(environment).bind("kv.server.auth.enabled", Boolean.class).orElseGet(() -> false);
+		String name = "kv.server.auth.enabled";
+		Binder binder = Binder.get(environment);
+		// A slice without a server must not fail for a variable of the deployment.
+		return !binder.bind(name, String.class).orElseGet(() -> "").contains("${")
+				&& binder.bind(name, Boolean.class).orElseGet(() -> false);
 	}
 
 	/** Clients of a server with declared users log in as the application configures. */

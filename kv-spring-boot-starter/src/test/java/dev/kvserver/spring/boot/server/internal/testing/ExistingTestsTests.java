@@ -7,6 +7,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.test.context.ActiveProfiles;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
@@ -35,6 +37,14 @@ class ExistingTestsTests {
 		KvValues<String> cards = KvValues.of(client, "cards/", KvCodec.text()).encrypted();
 		cards.put("a", "private");
 		assertThat(cards.get("a")).isEqualTo("private");
+	}
+
+	@Test
+	void sliceDoesNotNeedTheVariablesOfTheServer() {
+		StandardEnvironment environment = new StandardEnvironment();
+		TestPropertyValues.of("kv.server.auth.enabled=${USERS_ENABLED}").applyTo(environment);
+		IsolationDefaults.add(environment);
+		assertThat(environment.getProperty("kv.server.mode")).isEqualTo("standalone");
 	}
 
 	@Nested

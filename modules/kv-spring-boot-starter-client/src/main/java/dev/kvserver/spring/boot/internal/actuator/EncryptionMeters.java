@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.internal.actuator;
 
 import java.util.List;
-import java.util.Objects;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -36,10 +35,7 @@ public final class EncryptionMeters implements MeterBinder {
 	@EventListener(ContextRefreshedEvent.class)
 	void findClients() {
 		this.encryptions = this.clients.stream()
-			.map(KvClient::store)
-			// A mock has no store.
-			.filter(Objects::nonNull)
-			.map((store) -> ClientContext.of(store).encryption())
+			.map((client) -> ClientContext.of(client.store()).encryption())
 			.toList();
 	}
 

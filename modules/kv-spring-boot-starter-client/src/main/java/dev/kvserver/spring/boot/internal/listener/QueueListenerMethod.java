@@ -5,6 +5,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -104,6 +105,10 @@ final class QueueListenerMethod {
 	List<QueueWorker> createWorkers(KvQueues queues, KvTemplate template) {
 		KvQueue<Object> items = queues.queue(this.queue,
 				template.codec(ParameterizedTypeReference.<Object>forType(this.type)), this.policy);
+		if (Objects.isNull(items) || Objects.isNull(template.client())) {
+			// A test has replaced one of the beans by a mock.
+			return List.of();
+		}
 		ClientContext client = ClientContext.of(template.client().store());
 		List<QueueWorker> workers = IntStream.rangeClosed(1, this.concurrency)
 			.mapToObj((number) -> new QueueWorker(client, items, this.invoker, this.takesClaim, number))

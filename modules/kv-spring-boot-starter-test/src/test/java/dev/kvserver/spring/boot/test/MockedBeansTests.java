@@ -1,0 +1,88 @@
+package dev.kvserver.spring.boot.test;
+
+import java.util.Optional;
+
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Import;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.TestPropertySource;
+import org.springframework.test.context.bean.override.mockito.MockitoBean;
+import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+import dev.kvserver.spring.boot.listener.KvListener;
+import dev.kvserver.spring.boot.listener.KvQueueListener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Tests of an application that replace beans of the starter. */
+@SpringBootTest(classes = MockedBeansTests.Application.class)
+@AutoConfigureTestKv
+@DirtiesContext
+class MockedBeansTests {
+
+	@Nested
+	@MockitoBean(types = KvClient.class)
+	class MockedClient {
+
+		@Test
+		void contextStartsWithoutAStore(@Autowired Job job, @Autowired KvTemplate template) {
+			assertThat(job.run()).isEmpty();
+			assertThatThrownBy(() -> template.values("", String.class).get("a"))
+				.hasMessageContaining("@MockitoSpyBean");
+		}
+
+	}
+
+	@Nested
+	@MockitoSpyBean(types = KvClient.class)
+	@MockitoBean(types = { KvTemplate.class, KvQueues.class, KvLocks.class })
+	@TestPropertySource(properties = "spring.main.lazy-initialization=true")
+	class SpiedClient {
+
+		@Test
+		void lazyApplicationLeadsBesideOtherMocks(@Autowired Job job) {
+			assertThat(job.run()).isPresent();
+		}
+
+	}
+
+	static class Job {
+
+		@KvLeaderOnly("job")
+		public Optional<String> run() {
+			return Optional.of("done");
+		}
+
+	}
+
+	static class Listeners {
+
+		@KvListener(key = "limit")
+		void onLimit(Integer limit) {
+		}
+
+		@KvQueueListener("mails")
+		void onMail(String mail) {
+		}
+
+	}
+
+	@SpringBootConfiguration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	@Import({ Job.class, Listeners.class })
+	static class Application {
+
+	}
+
+}
