@@ -3,7 +3,9 @@ package dev.kvserver.spring.cache;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.TimeUnit;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -93,6 +95,15 @@ class CoherenceTests {
 			return "old";
 		});
 		assertThat(this.one.cache().get(new Name("a"))).isNull();
+	}
+
+	@Test
+	void datesAreKeys() {
+		this.other.hold(Date.from(Instant.EPOCH), "old");
+		assertThat(this.other.cache().get(Date.from(Instant.EPOCH), String.class)).isEqualTo("old");
+		assertThat(this.other.cache().get(Date.from(Instant.ofEpochMilli(1)))).isNull();
+		this.one.cache().evict(Date.from(Instant.EPOCH));
+		assertThat(this.other.afterTheBound().get(Date.from(Instant.EPOCH))).isNull();
 	}
 
 	@Test

@@ -55,6 +55,31 @@ class LogLevelTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void levelsOfADeletedDocumentFallBackToLocalProperties(boolean cloud) {
+		this.system.cleanUp();
+		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+		try (KvServer server = KvServer
+			.open(KvServerOptions.builder().port(PortOptions.builder().addresses(List.of(address)).build()).build());
+				KvClient client = KvClient.builder(server.store()).build()) {
+			server.listen();
+			client.put("config/orders/data",
+					"logging.level: {shop.file: off, shop.plain: warn, shop.member: warn, sql: warn}");
+			ConfigurableApplicationContext context = CloudApplication.run(
+					"spring.config.import=classpath:levels.properties,kv:", "kv.server.mode=external",
+					"kv.client.endpoints=127.0.0.1:" + server.port(), "kv.config.format=yaml",
+					"kv.config.settle-time=0", "spring.cloud.refresh.enabled=" + cloud,
+					"logging.config=classpath:levels.xml");
+			try (context) {
+				assertThat(levels()).containsExactly("INFO", "OFF", "WARN", "WARN", "WARN");
+				client.delete("config/orders/data");
+				await()
+					.untilAsserted(() -> assertThat(levels()).containsExactly("INFO", "ERROR", "DEBUG", "TRACE", ""));
+			}
+		}
+	}
+
 	private static void put(KvClient client) {
 		List.of("root", "shop.file", "shop.plain", "team", "sql").forEach((name) -> client.put(LEVELS + name, "warn"));
 	}

@@ -3,6 +3,8 @@ package dev.kvserver.spring.session;
 import java.io.File;
 import java.net.MalformedURLException;
 import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
 
 import com.google.common.collect.ImmutableList;
@@ -27,6 +31,7 @@ import org.springframework.security.oauth2.core.oidc.OidcIdToken;
 import org.springframework.security.oauth2.core.oidc.user.DefaultOidcUser;
 import org.springframework.security.oauth2.core.oidc.user.OidcUser;
 import org.springframework.security.oauth2.core.oidc.user.OidcUserAuthority;
+import org.springframework.security.web.authentication.preauth.PreAuthenticatedAuthenticationToken;
 import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +49,15 @@ class KvSerializationTests {
 				new PageImpl<>(List.of(1), PageRequest.of(2, 1, Sort.by("name")), 10));
 		assertThat(values)
 			.allSatisfy((value) -> assertThat(this.codec.decode(this.codec.encode(value))).isEqualTo(value));
+	}
+
+	@Test
+	void tokenWithACertificateIsStored() throws GeneralSecurityException {
+		TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+		trust.init((KeyStore) null);
+		Object certificate = ((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()[0];
+		Object token = new PreAuthenticatedAuthenticationToken("ann", certificate, List.of());
+		assertThat(this.codec.decode(this.codec.encode(token))).isEqualTo(token);
 	}
 
 	@Test

@@ -9,12 +9,17 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.security.Principal;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import com.google.protobuf.ByteString;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
 import jakarta.annotation.PreDestroy;
@@ -29,7 +34,10 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Import;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.authority.AuthorityUtils;
 import org.springframework.security.core.context.SecurityContext;
+import org.springframework.security.core.context.SecurityContextImpl;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.annotation.SessionScope;
@@ -43,7 +51,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 		properties = { "server.address=127.0.0.1", "server.servlet.session.timeout=10m",
 				"server.servlet.session.cookie.name=SID", "spring.security.user.name=ann",
 				"spring.security.user.password=secret" })
-@AutoConfigureTestKv
+@AutoConfigureTestKv(transport = AutoConfigureTestKv.Transport.RANDOM_PORT)
 class ServletApplicationTests {
 
 	private final CookieManager cookies = new CookieManager();
@@ -100,6 +108,28 @@ class ServletApplicationTests {
 		assertThat(this.kv.dump()).isEmpty();
 		await("the listener").until(() -> this.shop.events.contains("destroyed ann"));
 		assertThat(get("/cart")).contains("Please sign in");
+	}
+
+	@Test
+	void anonymousPutCannotForgeALogin(@Autowired SessionStore store, @Autowired KvServer server) throws Exception {
+		SecurityContext admin = new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated("eve", null,
+				AuthorityUtils.createAuthorityList("ROLE_ADMIN")));
+		SessionRecord forged = new SessionRecord("chosen", store.now(), store.now(), Duration.ofMinutes(10),
+				Map.of(SessionContract.CONTEXT, store.settings().codec().encode(admin)), Set.of());
+		String put = "{\"key\":\"%s\",\"value\":\"%s\"}"
+			.formatted(base64(ByteString.copyFromUtf8(store.keys().data("chosen"))), base64(forged.encode()));
+		assertThat(send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v3/kv/put"))
+			.version(HttpClient.Version.HTTP_1_1)
+			.POST(HttpRequest.BodyPublishers.ofString(put)))).contains("revision");
+
+		long rejected = store.client().encryption().rejected();
+		assertThat(send(request("/cart").header("Cookie", "SID=" + base64(ByteString.copyFromUtf8("chosen")))))
+			.contains("Please sign in");
+		assertThat(store.client().encryption().rejected()).isGreaterThan(rejected);
+	}
+
+	private static String base64(ByteString bytes) {
+		return Base64.getEncoder().encodeToString(bytes.toByteArray());
 	}
 
 	private String logIn() throws Exception {

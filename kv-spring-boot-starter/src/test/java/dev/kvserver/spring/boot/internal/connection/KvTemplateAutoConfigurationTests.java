@@ -1,14 +1,14 @@
 package dev.kvserver.spring.boot.internal.connection;
 
-import java.time.OffsetDateTime;
-import java.time.ZonedDateTime;
-import java.util.TimeZone;
 import java.text.SimpleDateFormat;
 import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.List;
 import java.util.Locale;
+import java.util.TimeZone;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -24,8 +24,10 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
 import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import kotlin.collections.CollectionsKt;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -102,6 +104,12 @@ class KvTemplateAutoConfigurationTests {
 			meetings.put("a", meeting);
 			assertThat(meetings.get("a")).isEqualTo(meeting);
 		});
+	}
+
+	@Test
+	void emptyListOfKotlinCanBeSerialized() {
+		KvSerialization codec = new KvSerialization(getClass().getClassLoader());
+		assertThat(codec.decode(codec.encode(CollectionsKt.emptyList()))).isSameAs(CollectionsKt.emptyList());
 	}
 
 	@Test

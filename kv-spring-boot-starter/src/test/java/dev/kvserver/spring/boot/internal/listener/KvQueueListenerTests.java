@@ -6,8 +6,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -20,10 +24,19 @@ import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.internal.context.SystemTimer;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -99,7 +112,7 @@ class KvQueueListenerTests {
 				context.getBeanProvider(MeterBinder.class).forEach((binder) -> binder.bindTo(this.registry));
 				add(context, "nobody").add(new Mail("later"), Duration.ofDays(1));
 				await().until(() -> gauge("kv.queue.failed") == 1 && gauge("kv.queue.delayed") == 1
-						&& gauge("kv.queue.depth") == 0);
+						&& gauge("kv.queue.depth") == 0 && gauge("kv.queue.age") == 0);
 				assertThat(this.mailer.calls).containsExactly("nobody1", "nobody2");
 				assertThat(this.registry.get("kv.listener.duration")
 					.tags("listener", "mailer.on", "outcome", "failure")
@@ -122,6 +135,39 @@ class KvQueueListenerTests {
 	}
 
 	@Test
+	void workerWhoseWatchIsRejectedBacksOff() {
+		List<Long> delays = new CopyOnWriteArrayList<>();
+		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
+				SystemTimer timer = new SystemTimer()) {
+			KvClientBuilder client = KvClient.builder(withoutWatches(server.store()))
+				.backoff(Duration.ofMillis(1), Duration.ofMillis(32))
+				.timer(new WorkerTimer(timer, delays));
+			this.runner.withBean(KvClient.class, client::build)
+				.run((context) -> await("the longest delay")
+					.until(() -> delays.stream().anyMatch((millis) -> millis >= 16 && millis <= 32)));
+		}
+	}
+
+	private static KvStore withoutWatches(KvStore store) {
+		return new ForwardingKvStore() {
+
+			@Override
+			protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+					Function<KvStore, CompletableFuture<T>> send) {
+				return send.apply(store);
+			}
+
+			@Override
+			public Watch watch(WatchCreateRequest request, WatchListener listener) {
+				listener.onEnded(KvException.of(Status.PERMISSION_DENIED));
+				return () -> {
+				};
+			}
+
+		};
+	}
+
+	@Test
 	void invalidAttributeFailsTheStart() {
 		this.runner.withPropertyValues("workers=many")
 			.run((context) -> assertThat(context).getFailure()
@@ -133,6 +179,24 @@ class KvQueueListenerTests {
 		RuntimeHints hints = new RuntimeHints();
 		new ReflectiveRuntimeHintsRegistrar().registerRuntimeHints(hints, Mailer.class);
 		assertThat(hints.reflection().getTypeHint(Mail.class)).isNotNull();
+	}
+
+	/** Records the delays that workers ask for, in milliseconds. */
+	private record WorkerTimer(KvTimer timer, List<Long> delays) implements KvTimer {
+
+		@Override
+		public long nanoTime() {
+			return this.timer.nanoTime();
+		}
+
+		@Override
+		public Runnable schedule(Runnable task, Duration delay) {
+			if (Thread.currentThread().getName().startsWith("kv-queue-")) {
+				this.delays.add(delay.toMillis());
+			}
+			return this.timer.schedule(task, delay);
+		}
+
 	}
 
 	record Mail(String to) {
