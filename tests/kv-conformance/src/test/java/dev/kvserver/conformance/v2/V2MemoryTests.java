@@ -138,7 +138,8 @@ class V2MemoryTests {
 
 	private void put(int first, int end) throws IOException {
 		for (int i = first; i < end; i++) {
-			assertThat(status("PUT /d/" + i, VALUE)).isEqualTo("201");
+			String status = status("PUT /d/" + i, VALUE);
+			assertThat(status).as(() -> String.join("\n", this.server.output())).isEqualTo("201");
 		}
 	}
 
