@@ -4,7 +4,7 @@ FROM $JAVA
 COPY . /opt/etcd
 # Writes the class archive.
 RUN ln -s /opt/etcd/bin/etcd /usr/local/bin/etcd && etcd prepare
-# For the user in compose.yaml. A new volume gets the owner of its directory.
+# For the user of the Compose files. A new volume gets the owner of its directory.
 RUN mkdir /var/lib/etcd && chown 10001:10001 /var/lib/etcd
 WORKDIR /var/lib/etcd
 EXPOSE 2379 2380

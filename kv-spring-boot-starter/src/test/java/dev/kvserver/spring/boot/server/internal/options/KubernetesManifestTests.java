@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import dev.kvserver.server.KvServer;
@@ -44,7 +42,7 @@ class KubernetesManifestTests {
 
 	private static final String POD = "app-0.app.default.svc.cluster.local";
 
-	private static final Pattern MANIFEST = Pattern.compile("(?s)```yaml\n(apiVersion: .*?)```");
+	private static final Path MANIFESTS = Path.of("..", "docs", "deploy", "kubernetes");
 
 	private final Map<String, Map<String, Object>> specs = specs();
 
@@ -53,10 +51,10 @@ class KubernetesManifestTests {
 
 	private static Map<String, Map<String, Object>> specs() {
 		try {
-			String page = Files.readString(Path.of("..", "docs", "kubernetes.md"));
 			Map<String, Map<String, Object>> specs = new HashMap<>();
-			for (MatchResult manifest : MANIFEST.matcher(page).results().toList()) {
-				for (Object document : new Yaml().loadAll(manifest.group(1))) {
+			// The last Service is that of the members.
+			for (String file : List.of("trusted-clients.yaml", "three-replicas.yaml")) {
+				for (Object document : new Yaml().loadAll(Files.readString(MANIFESTS.resolve(file)))) {
 					specs.put(get(document, "kind"), get(document, "spec"));
 				}
 			}

@@ -1,11 +1,12 @@
-# Three members that run themselves. In the unpacked distribution:
-#   openssl rand -base64 32 >secret && docker compose up --wait
+# Three members that run themselves. Build the image "etcd" as docs/command.md says. Then, in this directory:
+#   openssl rand -base64 32 >secret && docker compose -f cluster.yaml up --wait
 # After the majority was lost, name the member that continues, and then run the command again without the variable:
-#   ETCD_FORCE_NEW_CLUSTER=etcd-0 docker compose up --wait
+#   ETCD_FORCE_NEW_CLUSTER=etcd-0 docker compose -f cluster.yaml up --wait
 name: kv-etcd
 
 x-member: &member
-  build: .
+  image: etcd
+  pull_policy: never
   environment:
     ETCD_AUTOPILOT: "true"
     ETCD_INITIAL_CLUSTER: etcd-0=http://etcd-0:2380,etcd-1=http://etcd-1:2380,etcd-2=http://etcd-2:2380
