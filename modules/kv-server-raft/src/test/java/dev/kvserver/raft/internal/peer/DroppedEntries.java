@@ -23,6 +23,10 @@ public final class DroppedEntries implements ServerInterceptor {
 	@Override
 	public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers,
 			ServerCallHandler<Q, R> next) {
+		// A call back carries responses, or the parts of a snapshot.
+		if (!call.getMethodDescriptor().getFullMethodName().equals(PeerMethods.MESSAGES.getFullMethodName())) {
+			return next.startCall(call, headers);
+		}
 		return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
 
 			@Override
