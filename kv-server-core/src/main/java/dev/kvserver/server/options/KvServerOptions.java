@@ -56,7 +56,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		Checks.require(VERSION.matcher(version).matches(), "version", version, "major.minor.patch");
 		Checks.require(inProcessName == null || !inProcessName.isBlank(), "inProcessName", inProcessName, "not empty");
 		Checks.require(
-				inProcessName != null
+				inProcessName != null || cluster.autopilot() != null
 						|| port.listenAddresses().stream().anyMatch((address) -> address.serves() == Serves.ALL),
 				"addresses", port.listenAddresses(), "at least one for gRPC");
 		PeerOptions peers = cluster.peers();

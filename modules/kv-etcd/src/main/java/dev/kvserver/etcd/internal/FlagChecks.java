@@ -49,7 +49,8 @@ final class FlagChecks {
 		checks.urls();
 		checks.cluster();
 		checks.times();
-		if (!fromFile && values.isSet(EtcdFlag.LISTEN_CLIENT_URLS) && !values.isSet(EtcdFlag.ADVERTISE_CLIENT_URLS)) {
+		if (!fromFile && values.isSet(EtcdFlag.LISTEN_CLIENT_URLS) && !values.isSet(EtcdFlag.ADVERTISE_CLIENT_URLS)
+				&& !values.bool(EtcdFlag.VOTER)) {
 			throw new FlagException(NOTHING_ADVERTISED);
 		}
 		checks.compaction();
@@ -66,7 +67,7 @@ final class FlagChecks {
 		requireAddresses(EtcdFlag.LISTEN_PEER_URLS);
 		requireAddresses(EtcdFlag.LISTEN_CLIENT_URLS);
 		requireAddresses(EtcdFlag.LISTEN_CLIENT_HTTP_URLS);
-		if (this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS).isEmpty()) {
+		if (this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS).isEmpty() && !this.values.bool(EtcdFlag.VOTER)) {
 			logger.warn("Running http and grpc server on single port. This is not recommended for production.");
 		}
 		requireAddresses(EtcdFlag.LISTEN_METRICS_URLS);

@@ -112,9 +112,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 				.endpoints(endpoints())
 				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
 				.watchProgressNotifyInterval(progress())
-				.compaction(CompactionOptions.DEFAULTS.withPolicy(compaction())
-					.withBatchLimit(batchLimit())
-					.withPause(compactionPause()))
+				.compaction(compaction())
 				.log(logOptions())
 				.lease(leases())
 				.onFailure(new FailurePolicy(FailurePolicy.Action.EXIT, FailurePolicy.DEFAULT.recoveryTimeout()))
@@ -139,6 +137,10 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 					+ "another member may have data; add --autopilot, or remove --backup-restore");
 		}
 		PortOptions port = peerPort();
+		if (isVoter() && port.acceptsClientsWithoutCertificate()) {
+			throw new FlagException("--voter requires --peer-secret-file with the application's 'kv.cluster.secret', "
+					+ "or https with --peer-trusted-ca-file, since the peer port gives access to all data");
+		}
 		// Without autopilot, the command behaves like etcd, and only warns.
 		boolean authAllowed = peers == null || peers.autopilot() == null || !port.acceptsClientsWithoutCertificate();
 		return new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
@@ -203,7 +205,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 
 	private Duration compactionPause() {
 		Duration pause = this.values.duration(EtcdFlag.COMPACTION_SLEEP_INTERVAL);
-		return pause.isZero() ? COMPACTION_PAUSE_DEFAULT : pause;
+		return (pause.isZero() && !isVoter()) ? COMPACTION_PAUSE_DEFAULT : pause;
 	}
 
 	private Duration progress() {
@@ -228,13 +230,26 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 	/** The v2 API needs lease checkpoints, or each restart would reset its TTLs. */
 	private LeaseOptions leases() {
 		boolean v2 = this.values.bool(EtcdFlag.ENABLE_V2);
-		return LeaseOptions.DEFAULTS.withCheckpoint(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
+		return LeaseOptions.DEFAULTS
+			.withCheckpoint(v2 || isVoter() || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
 			.withCheckpointPersist(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST));
 	}
 
-	private CompactionPolicy compaction() {
-		if (this.values.bool(EtcdFlag.ENABLE_V2) && !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
-			// Compact by default, since v2 clients never request a compaction.
+	/** A voter has the defaults of an application, whose cluster it can lead. */
+	private boolean isVoter() {
+		return this.values.bool(EtcdFlag.VOTER);
+	}
+
+	private CompactionOptions compaction() {
+		CompactionPolicy policy = compactionPolicy();
+		return new CompactionOptions(policy, batchLimit(), compactionPause(),
+				isVoter() && !(policy instanceof CompactionPolicy.None));
+	}
+
+	private CompactionPolicy compactionPolicy() {
+		if ((isVoter() || this.values.bool(EtcdFlag.ENABLE_V2))
+				&& !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
+			// Neither applications nor v2 clients request compactions.
 			return CompactionPolicy.parse("1h", false, ServerOptions::period);
 		}
 		return CompactionPolicy.parse(this.values.text(EtcdFlag.AUTO_COMPACTION_RETENTION),

@@ -104,6 +104,9 @@ final class ServerProcess {
 		this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS)
 			.forEach((url) -> reportReady(url, http.isEmpty() ? "grpc+http" : "grpc"));
 		http.forEach((url) -> reportReady(url, "http"));
+		if (this.values.bool(EtcdFlag.VOTER)) {
+			logger.info("joined the cluster of the application");
+		}
 		notifySystemd();
 	}
 

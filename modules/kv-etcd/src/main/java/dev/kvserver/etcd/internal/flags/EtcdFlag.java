@@ -189,6 +189,9 @@ public enum EtcdFlag {
 	CLUSTER_SIZE(OWN, UINT, "0",
 			"With --autopilot, how many of --initial-cluster vote, from the first one; 0 for all. Others are clients."),
 
+	VOTER(OWN, BOOLEAN, "false",
+			"With --autopilot, whether this member votes for an application: with its defaults, and no client port."),
+
 	RESTORE_FROM(OWN, TEXT, "", "With --autopilot, a snapshot to restore if no replica has data."),
 
 	RESTORE_BUMP_REVISION(OWN, UINT64, "0",
