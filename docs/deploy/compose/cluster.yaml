@@ -22,7 +22,7 @@ x-member: &member
   mem_limit: 1g
   user: "10001:10001"
   read_only: true
-  tmpfs: [/tmp]
+  tmpfs: ["/tmp:exec"] # backups unpack a native library there
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   healthcheck:

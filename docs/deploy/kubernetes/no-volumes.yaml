@@ -109,7 +109,7 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 10 # without a majority, the reason is known after 7
         resources:
-          requests: {cpu: 500m, memory: 1Gi, ephemeral-storage: 11Gi} # the data, /tmp and the log
+          requests: {cpu: 500m, memory: 1Gi, ephemeral-storage: 13Gi} # the data, /tmp and the log
           limits: {memory: 1Gi}
         securityContext:
           allowPrivilegeEscalation: false
@@ -121,9 +121,9 @@ spec:
       volumes:
       - name: temporary
         emptyDir: {}
-      # A pod that exceeds the limit is evicted, and all pods grow alike. Allow five times kv.server.store.quota.
+      # A pod that exceeds the limit is evicted, and all pods grow alike. Allow six times kv.server.store.quota.
       - name: data
-        emptyDir: {sizeLimit: 10Gi}
+        emptyDir: {sizeLimit: 12Gi}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

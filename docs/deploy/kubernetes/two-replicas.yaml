@@ -1,0 +1,289 @@
+# Two replicas of an application with kv-server-raft, and the command as the third voter. See docs/deployment.md
+# Replace both images, and create the secret first:
+#   kubectl create secret generic app-kv --from-literal=secret="$(openssl rand -base64 32)"
+apiVersion: v1
+kind: Service
+metadata:
+  name: app-http # for web traffic
+spec:
+  selector:
+    app: app
+  ports:
+  - {name: http, port: 80, targetPort: 8080}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: app # for the members
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # members are ready when they have found each other
+  selector:
+    app: app
+  ports:
+  - name: etcd-server
+    port: 2380
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: app
+spec:
+  serviceName: app
+  replicas: 2
+  podManagementPolicy: Parallel # no pod is ready without a majority
+  selector:
+    matchLabels:
+      app: app
+  template:
+    metadata:
+      labels:
+        app: app
+        kv-cluster: app
+        kv-replica: app
+    spec:
+      enableServiceLinks: false # the variables of a Service named kv would look like properties
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity: # make it required if there is a node for each replica
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - weight: 100
+            podAffinityTerm:
+              topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  kv-replica: app
+      topologySpreadConstraints:
+      - topologyKey: topology.kubernetes.io/zone
+        maxSkew: 1
+        whenUnsatisfiable: ScheduleAnyway # to require three zones: DoNotSchedule, and add "minDomains: 3"
+        labelSelector:
+          matchLabels:
+            kv-replica: app
+          matchExpressions: # the voters
+          - {key: apps.kubernetes.io/pod-index, operator: In, values: ["0", "1"]}
+      containers:
+      - name: app
+        image: my-application:1
+        env:
+        - name: POD
+          valueFrom:
+            fieldRef: {fieldPath: metadata.name}
+        - name: NAMESPACE
+          valueFrom:
+            fieldRef: {fieldPath: metadata.namespace}
+        - name: KV_CLUSTER_MEMBERS
+          value: "app-0=http://app-0.app.$(NAMESPACE).svc.cluster.local:2380,\
+            app-1=http://app-1.app.$(NAMESPACE).svc.cluster.local:2380,\
+            app-voter-0=http://app-voter-0.app-voter.$(NAMESPACE).svc.cluster.local:2380"
+        - name: KV_CLUSTER_NAME
+          value: $(POD)
+        - name: KV_SERVER_LISTEN_METRICSADDRESSES
+          value: http://*:2381
+        - name: KV_CLUSTER_SECRET
+          valueFrom:
+            secretKeyRef: {name: app-kv, key: secret}
+        - name: KV_CLUSTER_SIZE # further replicas are clients
+          value: "3"
+        - name: JAVA_TOOL_OPTIONS # a restarted pod has a new address
+          value: -Dsun.net.inetaddr.ttl=5 -XX:MaxRAMPercentage=50
+        ports:
+        - containerPort: 8080
+        - containerPort: 2380
+        lifecycle:
+          preStop: # serves until the Service sends no more requests; Spring Boot then finishes the active ones
+            sleep: {seconds: 10}
+        startupProbe: # allows a day for a restore, or for a majority
+          tcpSocket: {port: 8080} # without a web server, use 2381
+          periodSeconds: 2
+          timeoutSeconds: 5
+          failureThreshold: 43200
+        livenessProbe:
+          httpGet: {path: /livez, port: 2381}
+          timeoutSeconds: 5
+          failureThreshold: 6
+        readinessProbe: # a rolling update waits until the pod votes again
+          httpGet: {path: /readyz, port: 2381}
+          periodSeconds: 5
+          timeoutSeconds: 10 # without a majority, the reason is known after 7
+        resources:
+          requests: {cpu: 500m, memory: 1Gi}
+          limits: {memory: 1Gi}
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities: {drop: [ALL]}
+        volumeMounts:
+        - {name: data, mountPath: /var/lib/kv}
+        - {name: temporary, mountPath: /tmp} # RocksDB unpacks its native library there
+      volumes:
+      - name: temporary
+        emptyDir: {}
+  volumeClaimTemplates:
+  - metadata:
+      name: data
+    spec:
+      accessModes: [ReadWriteOnce]
+      resources:
+        requests:
+          storage: 10Gi
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: app-voter # for the members
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # members are ready when they have found each other
+  selector:
+    app: app-voter
+  ports:
+  - name: etcd-server
+    port: 2380
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: app-voter
+spec:
+  serviceName: app-voter
+  replicas: 1
+  # Otherwise, one "kubectl apply" could stop the voter and a replica at once. Delete its pod after their rollout.
+  updateStrategy: {type: OnDelete}
+  podManagementPolicy: Parallel # no pod is ready without a majority
+  selector:
+    matchLabels:
+      app: app-voter
+  template:
+    metadata:
+      labels:
+        app: app-voter
+        kv-cluster: app
+        kv-replica: app
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity: # make it required if there is a node for each replica
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - weight: 100
+            podAffinityTerm:
+              topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  kv-replica: app
+      topologySpreadConstraints:
+      - topologyKey: topology.kubernetes.io/zone
+        maxSkew: 1
+        whenUnsatisfiable: ScheduleAnyway # to require three zones: DoNotSchedule, and add "minDomains: 3"
+        labelSelector:
+          matchLabels:
+            kv-replica: app
+          matchExpressions: # the voters
+          - {key: apps.kubernetes.io/pod-index, operator: In, values: ["0", "1"]}
+      containers:
+      - name: voter
+        image: my-registry/etcd:1
+        command: [etcd]
+        args:
+        - --autopilot
+        - --voter
+        - --name=$(POD)
+        - --data-dir=/var/lib/etcd/data
+        - --listen-peer-urls=http://0.0.0.0:2380
+        - --listen-metrics-urls=http://0.0.0.0:2381
+        - --peer-secret-file=/etc/etcd/peers/secret
+        env:
+        - name: POD
+          valueFrom:
+            fieldRef: {fieldPath: metadata.name}
+        - name: NAMESPACE
+          valueFrom:
+            fieldRef: {fieldPath: metadata.namespace}
+        - name: ETCD_INITIAL_CLUSTER
+          value: "app-0=http://app-0.app.$(NAMESPACE).svc.cluster.local:2380,\
+            app-1=http://app-1.app.$(NAMESPACE).svc.cluster.local:2380,\
+            app-voter-0=http://app-voter-0.app-voter.$(NAMESPACE).svc.cluster.local:2380"
+        - name: JAVA_OPTS
+          value: -Xmx128m
+        ports:
+        - containerPort: 2380
+        startupProbe: # allows a day for a restore, or for a majority
+          httpGet: {path: /livez, port: 2381}
+          periodSeconds: 2
+          timeoutSeconds: 5
+          failureThreshold: 43200
+        livenessProbe:
+          httpGet: {path: /livez, port: 2381}
+          timeoutSeconds: 5
+          failureThreshold: 6
+        readinessProbe:
+          httpGet: {path: /readyz, port: 2381}
+          periodSeconds: 5
+          timeoutSeconds: 10 # without a majority, the reason is known after 7
+        resources:
+          requests: {cpu: 100m, memory: 384Mi}
+          limits: {memory: 384Mi}
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities: {drop: [ALL]}
+        volumeMounts:
+        - {name: data, mountPath: /var/lib/etcd}
+        - {name: temporary, mountPath: /tmp}
+        - {name: peers, mountPath: /etc/etcd/peers, readOnly: true}
+      volumes:
+      - name: peers
+        secret: {secretName: app-kv}
+      - name: temporary
+        emptyDir: {}
+  volumeClaimTemplates:
+  - metadata:
+      name: data
+    spec:
+      accessModes: [ReadWriteOnce]
+      resources:
+        requests:
+          storage: 10Gi
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: app
+spec:
+  maxUnavailable: 1 # a share of the replicas, or a minimum of them, could be met without any voter
+  selector:
+    matchLabels:
+      kv-replica: app # both StatefulSets
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: app
+spec:
+  podSelector:
+    matchLabels:
+      kv-cluster: app
+  policyTypes: [Ingress]
+  ingress:
+  - ports:
+    - port: 2380
+    from:
+    - podSelector:
+        matchLabels:
+          kv-cluster: app
+  - ports: # those of the application; add 2381 for metrics, and 2379 for etcd clients
+    - port: 8080
