@@ -106,6 +106,8 @@ class PrometheusTests {
 		Set<String> names = Stream
 			.concat(MonitoringFiles.alerts().values().stream(), MonitoringFiles.queries().stream())
 			.flatMap((query) -> METRIC.matcher(query).results().map(MatchResult::group))
+			// The metrics of the command only have another prefix.
+			.map((name) -> name.replace("kvserver_backup", "kv_backup"))
 			.collect(Collectors.toCollection(TreeSet::new));
 		assertThat(names).contains("kv_leader", "kv_log_syncs_buckets_total", "process_files_max_files");
 		for (String name : names) {

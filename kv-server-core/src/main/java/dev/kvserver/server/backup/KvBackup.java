@@ -2,6 +2,7 @@ package dev.kvserver.server.backup;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,15 @@ public interface KvBackup {
 	 * @return {@code true} if only {@link #fetch} may be called
 	 */
 	boolean readOnly();
+
+	/**
+	 * Returns the settings in which the voters of a cluster should agree. They are sent
+	 * to the other replicas, which warn of differences. Does not block.
+	 * @return values without secrets, by the names that a warning uses
+	 */
+	default Map<String, String> settings() {
+		return Map.of();
+	}
 
 	/**
 	 * Reads the timeline heads at the backup location. Blocks, and can be interrupted.

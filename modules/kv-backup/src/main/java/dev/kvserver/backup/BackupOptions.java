@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +111,18 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 	@Override
 	public boolean readOnly() {
 		return this.restore == Restore.READ_ONLY;
+	}
+
+	@Override
+	public Map<String, String> settings() {
+		return Map.ofEntries(setting("location", this.location), setting("interval", this.interval),
+				setting("snapshot-interval", this.snapshotInterval), setting("verify-interval", this.verifyInterval),
+				setting("retention", this.retention), setting("restore", this.restore),
+				Map.entry("'kv.backup.encryption-keys' (etcd: --backup-key-file)", this.keys.toString()));
+	}
+
+	private static Map.Entry<String, String> setting(String name, Object value) {
+		return Map.entry("'kv.backup.%1$s' (etcd: --backup-%1$s)".formatted(name), value.toString());
 	}
 
 	@Override

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.engine;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,17 @@ import dev.kvserver.server.report.WatchStats;
 /** Reads the status of an engine. */
 public final class StatusReader {
 
+	/** The warning for {@link #hasTwoVoters}. */
+	public static final String TWO_VOTERS = "The cluster has two voters, and needs both for a majority: it stops "
+			+ "whenever one of them does, also in a rolling update. Add a third voter: another replica or, with the "
+			+ "autopilot, the command with --voter";
+
 	private StatusReader() {
+	}
+
+	/** Whether there are two voters, and no learner that may become the third. */
+	public static boolean hasTwoVoters(Collection<Member> members) {
+		return members.size() == 2 && members.stream().noneMatch(Member::getIsLearner);
 	}
 
 	/**

@@ -13,6 +13,7 @@ import org.slf4j.event.Level;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.internal.engine.StatusReader;
 import dev.kvserver.server.internal.engine.autopilot.ClusterView.PollFailure;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -171,6 +172,17 @@ final class ClusterReport {
 		if (differ()) {
 			warnings.add("The replicas have different sizes of the cluster. It changes when all of them agree");
 		}
+		// A cluster of another size also has two voters while it changes its members.
+		if (StatusReader.hasTwoVoters(this.members) && this.view.unfilled().isEmpty()
+				&& this.members.stream().allMatch(this.view::isWanted)) {
+			warnings.add(StatusReader.TWO_VOTERS);
+		}
+		warnings.addAll(SharedSettings.differences(this.view));
+
+		this.view.others()
+			.filter(ReplicaState::getBackupFailing)
+			.forEach((each) -> warnings
+				.add("The backups of " + each.getPlace().getName() + " have a problem. Its log has the reason"));
 		return warnings;
 	}
 

@@ -16,6 +16,8 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.report.KvBackupStatus;
 
 import static java.util.Objects.requireNonNull;
 
@@ -56,6 +58,11 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 		ReplicaState.Builder state = ReplicaState.newBuilder()
 			.setPlace(place(options.name(), options.cluster().peerUrls()))
 			.setToken(options.cluster().token())
+			.putAllSettings(SharedSettings.of(options))
+			.setVoterOnly(options.inProcessName() == null && options.port()
+				.listenAddresses()
+				.stream()
+				.noneMatch((each) -> each.serves() == PortAddress.Serves.ALL))
 			.setProcess(process);
 		// A replica that is in neither list uses the lists only for discovery.
 		if (voters.containsKey(options.name()) || spares.containsKey(options.name())) {
@@ -108,12 +115,15 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 		Leadership leadership = engine.consensus().leadership();
 		// A new leader has the members only when it has applied its log.
 		boolean led = leadership.hasLeader() && engine.hasCaughtUp() && engine.membership().isBootstrapped();
+		KvBackupStatus backup = state.getVoterOnly() ? engine.backupStatus() : null;
 		state.setRunning(true)
 			.setHistory((state.getHasData() || led) ? engine.data().acknowledged().epochs() : state.getHistory())
 			.setHasData(state.getHasData() || led)
 			.setCurrent(led && isCurrent(engine))
 			.setServing(this.calls.isServing())
 			.setShortage(engine.quota().shortage())
+			.setBackupFailing(backup != null && !backup.problems().isEmpty())
+			.putSettings(SharedSettings.TOKENS, engine.auth().store().tokens().fingerprint())
 			.setLeaderId(led ? leadership.leaderId() : Leadership.NO_LEADER)
 			.setTerm(leadership.term())
 			.setCommittedIndex(engine.consensus().committedIndex())

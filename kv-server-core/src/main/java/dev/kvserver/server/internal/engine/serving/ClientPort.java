@@ -216,8 +216,14 @@ public final class ClientPort implements AutoCloseable {
 	private static HttpRoute toleranceRoute(Autopilot autopilot) {
 		return HttpRoute.get("/readyz/fault_tolerance", (query) -> {
 			KvClusterStatus status = autopilot.status();
-			return CompletableFuture.completedFuture(status.complete() ? KvHttpResponse.error(200, "ok")
-					: KvHttpResponse.error(503, "[-]fault_tolerance failed: " + String.join(". ", status.warnings())));
+			if (status.complete() && status.failuresTolerated() > 0) {
+				return CompletableFuture.completedFuture(KvHttpResponse.error(200, "ok"));
+			}
+			// A single voter is an explicit choice, so it has no warning.
+			String reason = status.warnings().isEmpty()
+					? "The cluster has fewer than three voters, and stops when a voter does"
+					: String.join(". ", status.warnings());
+			return CompletableFuture.completedFuture(KvHttpResponse.error(503, "[-]fault_tolerance failed: " + reason));
 		});
 	}
 

@@ -184,8 +184,10 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 	}
 
 	private List<String> warnings(@Nullable KvClusterStatus hasAutopilot) {
-		return Stream
-			.concat(Stream.of(healthReason()), (hasAutopilot != null) ? hasAutopilot.warnings().stream() : Stream.of())
+		List<String> ofCluster = (hasAutopilot != null) ? hasAutopilot.warnings()
+				: StatusReader.hasTwoVoters(this.engine.membership().members()) ? List.of(StatusReader.TWO_VOTERS)
+						: List.of();
+		return Stream.concat(Stream.of(healthReason()), ofCluster.stream())
 			.filter((warning) -> !warning.isEmpty())
 			.toList();
 	}

@@ -139,7 +139,12 @@ public final class CurrentEngine implements AutoCloseable {
 			}
 		});
 		this.supervisor = new Supervisor(new SupervisedEngine(), policy.action(), this.liveness, Clock.system());
-		CompositeAgent warnings = new CompositeAgent(this.missingLeader,
+		TwoVotersWarning twoVoters = new TwoVotersWarning(() -> {
+			Engine current = this.engine;
+			return (current != null && first.cluster().autopilot() == null) ? current.membership().members()
+					: List.of();
+		}, first.cluster().peers(), System::nanoTime);
+		CompositeAgent warnings = new CompositeAgent(new CompositeAgent(this.missingLeader, twoVoters),
 				new MetricWarnings(() -> read((current) -> current.metrics().registry().gather(), List.of())));
 		this.supervision = new LoopThread("kv-supervisor", new CompositeAgent(this.supervisor, warnings), (failure) -> {
 		});

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.engine.autopilot;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
@@ -67,6 +68,31 @@ class ClusterViewTests {
 		ReplicaState second = member(2, 0, 1, 2, 3).setLastRead(true).setLastIndex(8).build();
 		assertThat(warnings(first)).contains("no majority", "has the newest data").doesNotContain("force-new-cluster");
 		assertThat(warnings(first, second)).isEqualTo("The cluster is electing a leader");
+	}
+
+	@Test
+	void twoVotersAreOnlyReportedIfTheyAreMeantToStay() {
+		assertThat(warnings(leaderOf(2, 2))).contains("has two voters");
+		assertThat(List.of(leaderOf(2, 3), leaderOf(2, 1), leaderOf(1, 1), leaderOf(3, 3)))
+			.noneMatch((leader) -> warnings(leader).contains("has two voters"));
+	}
+
+	@Test
+	void settingsAreComparedAmongTheVotersThatReportThem() {
+		ReplicaState first = leaderOf(3, 3).toBuilder().putSettings("x", "private").putSettings("y", "1").build();
+		ReplicaState.Builder other = leaderOf(3, 3).toBuilder().setMemberId(2).putSettings("x", "2");
+		assertThat(warnings(first, other.setPlace(place("m2", "m2")).build())).containsOnlyOnce("differ in")
+			.contains("[m1] and [m2] differ in x")
+			.doesNotContain("private");
+		assertThat(warnings(first, other.setPlace(place("client", "client")).build())).doesNotContain("differ in");
+	}
+
+	private static ReplicaState leaderOf(int members, int size) {
+		ReplicaState.Builder state = member(1, 1).setPlace(place("m1", "m1"));
+		IntStream.rangeClosed(1, members)
+			.forEach((id) -> state.addMembers(Member.newBuilder().setID(id).setName("m" + id)));
+		IntStream.rangeClosed(1, size).forEach((id) -> state.addVoters(place("m" + id, "m" + id)));
+		return state.build();
 	}
 
 	private static String warnings(ReplicaState... replicas) {

@@ -2,12 +2,12 @@ package dev.kvserver.spring.boot.server.internal.embedded;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.context.aot.AbstractAotProcessor;
 
 import dev.kvserver.server.backup.BackupOwner;
@@ -59,6 +59,11 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 	@Override
 	public boolean readOnly() {
 		return this.backup.readOnly();
+	}
+
+	@Override
+	public Map<String, String> settings() {
+		return this.backup.settings();
 	}
 
 	@Override
