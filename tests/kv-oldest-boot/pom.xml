@@ -88,6 +88,18 @@
 		</dependency>
 		<dependency>
 			<groupId>net.javacrumbs.shedlock</groupId>
+			<artifactId>shedlock-spring</artifactId>
+			<version>${shedlock.version}</version>
+			<scope>test</scope>
+			<exclusions>
+				<exclusion>
+					<groupId>org.aspectj</groupId>
+					<artifactId>aspectjrt</artifactId>
+				</exclusion>
+			</exclusions>
+		</dependency>
+		<dependency>
+			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-test-support</artifactId>
 			<version>${shedlock-test-support.version}</version>
 			<scope>test</scope>

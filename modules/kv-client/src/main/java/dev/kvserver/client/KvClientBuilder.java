@@ -207,12 +207,11 @@ public final class KvClientBuilder {
 		RequestTimeout timeouts = new RequestTimeout(this.requestTimeout, this.store instanceof GrpcKvStore, started);
 		ClientTracing tracing = (this.tracer != null)
 				? new ClientTracing(this.tracer, target, this.namespace, this.startsTraces, null) : null;
-		return new KvClient(
-				new ClientContext(
-						new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace), timeouts, time,
-								listeners, this.initialBackoff, this.maxBackoff,
-								new ValueEncryption(this.namespace, this.secrets), new FeatureRegistry(this.namespace)),
-						tracing, actions));
+		return new KvClient(new ClientContext(
+				new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace), timeouts, time, listeners,
+						this.initialBackoff, this.maxBackoff, new ValueEncryption(this.namespace, this.secrets),
+						new FeatureRegistry(this.namespace), this.store instanceof GrpcKvStore),
+				tracing, actions));
 	}
 
 	private static Duration positive(String name, Duration value) {

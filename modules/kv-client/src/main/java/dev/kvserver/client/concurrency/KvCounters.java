@@ -48,6 +48,7 @@ public final class KvCounters {
 	 * @return the counter
 	 */
 	public synchronized KvCounter counter(String name) {
+		this.client.features().use("counters");
 		KvCounter counter = this.counters.computeIfAbsent(Keys.checkName(name),
 				(any) -> new KvCounter(this.client, this.prefix + name));
 		if (this.counters.size() > CACHED_MAX) {

@@ -153,6 +153,7 @@ public final class KvElection implements AutoCloseable {
 
 	/** Only the first campaign is a call of the application, which may start a trace. */
 	private void start(ClientContext caller) {
+		this.client.features().use("leader election");
 		this.client.closeActions().add(this.onClientClose);
 		this.client.recoverables().add(this.recovery);
 		campaign(caller);

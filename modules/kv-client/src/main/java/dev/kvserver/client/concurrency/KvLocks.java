@@ -282,6 +282,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	private Contender join(LockSpec spec, boolean waits) {
+		this.client.features().use((spec.kind() == LockSpec.Kind.PERMIT) ? "semaphores" : "locks");
 		Contender contender = new Contender(this.client, this.sessions, spec, waits, this::leave);
 		observe(contender);
 		Futures.onDone(contender.admitted(), (nothing, never) -> startNext(spec.name()));

@@ -83,6 +83,7 @@ public final class KvServices {
 	 * @return the registration
 	 */
 	public KvRegistration register(String service, KvServiceInstance instance) {
+		this.client.features().use("service registration");
 		String key = checked(service) + "/" + instance.id();
 		Registration registration = new Registration(this.client, this.timeToLive, key, InstanceJson.write(instance));
 		registration.start();
@@ -125,6 +126,7 @@ public final class KvServices {
 		synchronized (this.watches) {
 			ServiceWatch watch = this.watches.get(service);
 			if (watch == null) {
+				this.client.features().use("service discovery");
 				watch = new ServiceWatch(this.client, service, this.timeToLive, this::remove);
 				this.watches.put(service, watch);
 				closeLater(service, watch);

@@ -2,6 +2,7 @@ package dev.kvserver.spring.cache;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -50,6 +51,12 @@ public final class KvCacheAutoConfiguration {
 		new CacheManagerCustomizers(customizers.orderedStream().toList()).customize(manager);
 		common.getCacheNames().forEach(manager::getCache);
 		return manager;
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvCacheFeature")
+	static SharedFeature kvCacheFeature() {
+		return new SharedFeature("caches", (beans) -> beans.has(KvCacheManager.class));
 	}
 
 	/** Also for a manager that the application creates itself. */

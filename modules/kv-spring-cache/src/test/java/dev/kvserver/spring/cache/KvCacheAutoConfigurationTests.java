@@ -11,6 +11,8 @@ import java.util.UUID;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +43,15 @@ class KvCacheAutoConfigurationTests {
 				KvCacheAutoConfiguration.class, CacheAutoConfiguration.class));
 
 	private final ApplicationContextRunner runner = this.withoutCaching.withUserConfiguration(Caching.class);
+
+	@Test
+	void cachesAreASharedFeature() {
+		this.runner.run((context) -> assertThat(context.getBean(SharedFeature.class).declared())
+			.accepts(new DeclaredBeans(context.getBeanFactory())));
+		this.runner.withPropertyValues("spring.cache.type=simple")
+			.run((context) -> assertThat(context.getBean(SharedFeature.class).declared())
+				.rejects(new DeclaredBeans(context.getBeanFactory())));
+	}
 
 	@Test
 	void needsEnableCaching() {

@@ -11,6 +11,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -64,6 +65,12 @@ public final class KvSessionAutoConfiguration {
 	@ConditionalOnMissingBean(name = "kvSessionCodec")
 	KvCodec<Object> kvSessionCodec(ConfigurableBeanFactory beans) {
 		return new KvSerialization(beans.getBeanClassLoader());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvSessionFeature")
+	static SharedFeature kvSessionFeature() {
+		return new SharedFeature("HTTP sessions", (beans) -> beans.has(SessionStore.class));
 	}
 
 	private static List<String> packages(BeanFactory beans) {

@@ -11,6 +11,8 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.KvServerExtension;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -24,10 +26,12 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
 import org.springframework.boot.webflux.autoconfigure.WebSessionIdResolverAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.session.IndexResolver;
 import org.springframework.session.ReactiveMapSessionRepository;
@@ -59,6 +63,15 @@ class SessionConfigurationTests {
 		.withConfiguration(SESSIONS)
 		.withConfiguration(AutoConfigurations.of(WebSessionIdResolverAutoConfiguration.class))
 		.withBean(KvClient.class, server::client, (bean) -> bean.setDestroyMethodName(""));
+
+	@Test
+	void sessionsAreASharedFeature() {
+		ContextConsumer<ConfigurableApplicationContext> declared = (
+				context) -> assertThat(context.getBean("kvSessionFeature", SharedFeature.class).declared())
+					.accepts(new DeclaredBeans(context.getBeanFactory()));
+		this.servlet.run(declared);
+		this.reactive.run(declared);
+	}
 
 	@ParameterizedTest
 	@CsvSource({ "spring.application.name=shop, sessions/shop/", "spring.application.name=a/b, sessions/a%2Fb/",

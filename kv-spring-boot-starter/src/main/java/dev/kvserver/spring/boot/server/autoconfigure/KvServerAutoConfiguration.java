@@ -8,6 +8,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.server.KvKeepalivePolicy;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
@@ -86,7 +87,10 @@ public final class KvServerAutoConfiguration {
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean({ ManagedServer.class, KvServer.class })
 	ManagedServer kvManagedServer(KvServerFactory factory, KvServerOptions options,
-			ObjectProvider<DefaultBootstrapServer> bootstrap) {
+			ObjectProvider<DefaultBootstrapServer> bootstrap, ObjectProvider<SharedStoreCheck> check) {
+		if (DefaultEmbeddedServer.isPrivate(options)) {
+			check.ifAvailable(SharedStoreCheck::beforePrivateServerOpens);
+		}
 		// Another factory opens the same directory.
 		DefaultBootstrapServer other = (factory instanceof DefaultBootstrapServer.Factory) ? null
 				: bootstrap.getIfAvailable();

@@ -31,9 +31,11 @@ public class KvServerProperties implements KvPropertyGroup {
 	/**
 	 * Server to use: 'standalone' starts one in this application; 'external' only creates
 	 * a client; 'auto' uses the server at 'kv.server.listen.addresses' if there is one,
-	 * and starts one otherwise.
+	 * and starts one otherwise. If not set, a server is started, and features that
+	 * instances must share are checked: without a cluster, they log a warning or, on a
+	 * cloud platform, fail the start.
 	 */
-	private Mode mode = Mode.STANDALONE;
+	private @Nullable Mode mode;
 
 	/**
 	 * Name of the member (etcd: --name). Defaults to 'spring.application.name', or
@@ -105,11 +107,11 @@ public class KvServerProperties implements KvPropertyGroup {
 	@NestedConfigurationProperty
 	private final V2Properties v2 = new V2Properties();
 
-	public Mode getMode() {
+	public @Nullable Mode getMode() {
 		return this.mode;
 	}
 
-	public void setMode(Mode mode) {
+	public void setMode(@Nullable Mode mode) {
 		this.mode = mode;
 	}
 

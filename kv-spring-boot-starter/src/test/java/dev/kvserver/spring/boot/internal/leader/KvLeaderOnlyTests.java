@@ -31,13 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
@@ -54,7 +51,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Several instances of an application with the same server.
  */
-@ExtendWith(OutputCaptureExtension.class)
 @Timeout(120)
 class KvLeaderOnlyTests {
 
@@ -224,8 +220,7 @@ class KvLeaderOnlyTests {
 			};
 			LeadershipLifecycle leadership = new LeadershipLifecycle(blue, client,
 					new LeadershipLifecycle.Settings("other/", Duration.ofSeconds(10), "blue", Duration.ofSeconds(1)),
-					new KvLeaderOnlyBeanPostProcessor("shop"), () -> {
-					});
+					new KvLeaderOnlyBeanPostProcessor("shop"));
 			created.set(leadership);
 			leadership.leadership("a");
 			leadership.start();
@@ -268,20 +263,11 @@ class KvLeaderOnlyTests {
 	}
 
 	@Test
-	void warningIsLoggedForSeparateServers(CapturedOutput output) {
-		this.runner.withBean(Jobs.class).run((context) -> assertThat(output).contains("elect other leaders"));
+	void timeToLiveOfLocksMustBePositive() {
 		this.runner.withPropertyValues("kv.lock.time-to-live=0")
 			.run((context) -> assertThat(context).getFailure()
 				.hasRootCauseMessage(
 						"Property kv.lock.time-to-live with " + "value 'PT0S' is invalid: It must be above 0."));
-	}
-
-	@Test
-	void noWarningIsLoggedForAStandaloneServer(CapturedOutput output) {
-		this.runner.withBean(Jobs.class)
-			.withPropertyValues("kv.server.mode=standalone")
-			.run((context) -> assertThat(leading(context, "application").run()).isEqualTo("done"));
-		assertThat(output).doesNotContain("elect other leaders");
 	}
 
 	private static Jobs leading(ApplicationContext context, String role) throws InterruptedException {

@@ -336,7 +336,8 @@ public final class ClientContext {
 	 * What a client is built with. The store is within the namespace, and has no spans.
 	 */
 	public record Settings(KvStore store, RequestTimeout timeouts, KvTimer timer, ListenerExecutor listeners,
-			Duration initialBackoff, Duration maxBackoff, ValueEncryption encryption, FeatureRegistry features) {
+			Duration initialBackoff, Duration maxBackoff, ValueEncryption encryption, FeatureRegistry features,
+			boolean remote) {
 	}
 
 	/** What all views of a client share. */

@@ -2,14 +2,17 @@ package dev.kvserver.client.internal.context;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Records where the users of a client keep queues, caches and sessions, for the console.
- * The store does not show that: an empty queue and a local cache have no keys.
- * Thread-safe.
+ * The store does not show that: an empty queue and a local cache have no keys. Also
+ * reports when they first use a feature that instances must share. Thread-safe.
  */
 public final class FeatureRegistry {
 
@@ -22,12 +25,32 @@ public final class FeatureRegistry {
 
 	private final Map<Location, Set<String>> names = new LinkedHashMap<>();
 
+	private final CompletableFuture<String> firstUse = new CompletableFuture<>();
+
 	public FeatureRegistry(String namespace) {
 		this.namespace = namespace;
 	}
 
+	/**
+	 * Records the use of a feature that only works if all instances have the same store.
+	 * After the first call, this only reads a field.
+	 * @param feature completes the sentence "The application uses ..."
+	 */
+	public void use(String feature) {
+		if (!this.firstUse.isDone()) {
+			this.firstUse.complete(feature);
+		}
+	}
+
+	/** Calls a listener once, at once if a feature was used. It must not block. */
+	@SuppressWarnings("FutureReturnValueIgnored") // a listener must not fail the feature
+	public void onFirstUse(Consumer<String> listener) {
+		this.firstUse.thenAccept(listener);
+	}
+
 	/** Records a prefix, and the names of queues or caches as written in their keys. */
 	public synchronized void add(Kind kind, String prefix, String... used) {
+		use(kind.name().toLowerCase(Locale.ROOT));
 		Location location = new Location(kind, this.namespace + prefix);
 		if (this.names.size() < PREFIXES_MAX) {
 			this.names.putIfAbsent(location, new TreeSet<>());

@@ -13,6 +13,7 @@ import dev.kvserver.spring.boot.internal.config.EncryptionSecrets;
 import dev.kvserver.spring.boot.internal.connection.ClientFactory;
 import dev.kvserver.spring.boot.internal.connection.PropertiesKvConnectionDetails;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.internal.support.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
@@ -20,9 +21,11 @@ import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
@@ -31,6 +34,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
@@ -93,6 +97,12 @@ public final class KvClientAutoConfiguration {
 		tracer.ifAvailable(builder::tracer);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		return builder.build();
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+	SharedStoreCheck kvSharedStoreCheck(ConfigurableListableBeanFactory beans, Environment environment) {
+		return new SharedStoreCheck(beans, environment);
 	}
 
 	private static @Nullable String defaultSecret(KvStore store, KvConnectionDetails details, BeanFactory beans) {

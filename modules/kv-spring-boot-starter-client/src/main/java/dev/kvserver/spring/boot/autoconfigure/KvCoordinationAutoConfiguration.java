@@ -25,17 +25,17 @@ import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.context.ProcessIdentity;
 import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
-import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.properties.KvLeaderProperties;
 import dev.kvserver.spring.boot.properties.KvLockProperties;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for locks, counters and queues, and
- * for methods annotated with {@link dev.kvserver.spring.boot.leader.KvLeaderOnly}.
+ * for methods annotated with {@link KvLeaderOnly}.
  */
 @AutoConfiguration(after = KvClientAutoConfiguration.class)
 @ConditionalOnBean(KvClient.class)
@@ -50,6 +50,12 @@ public final class KvCoordinationAutoConfiguration {
 		checkPositive("kv.lock.time-to-live", properties.getTimeToLive());
 		return new KvLocks(client, properties.getPrefix(), properties.getTimeToLive(),
 				new LockListeners(listeners.orderedStream().toList()), identity(leader, environment));
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvLeaderOnlyFeature")
+	static SharedFeature kvLeaderOnlyFeature() {
+		return new SharedFeature("@KvLeaderOnly", (beans) -> beans.hasMethodWith(KvLeaderOnly.class.getName()));
 	}
 
 	@Bean
@@ -104,17 +110,12 @@ public final class KvCoordinationAutoConfiguration {
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean
 	LeadershipLifecycle kvLeadership(ApplicationContext context, ObjectProvider<KvClient> clients,
-			KvLeaderProperties properties, KvLeaderOnlyBeanPostProcessor methods,
-			ObjectProvider<EmbeddedServer> servers, KvConnectionDetails details) {
+			KvLeaderProperties properties, KvLeaderOnlyBeanPostProcessor methods) {
 		checkPositive("kv.leader.time-to-live", properties.getTimeToLive());
 		LeadershipLifecycle.Settings settings = new LeadershipLifecycle.Settings(properties.getPrefix(),
 				properties.getTimeToLive(), identity(properties, context.getEnvironment()),
 				properties.getHandOverTimeout());
-		return new LeadershipLifecycle(context, clients::getObject, settings, methods, () -> {
-			if (details.getEndpoints().isEmpty()) {
-				servers.ifUnique(EmbeddedServer::warnIfNotShared);
-			}
-		});
+		return new LeadershipLifecycle(context, clients::getObject, settings, methods);
 	}
 
 	/** Calls all listeners of the application. */

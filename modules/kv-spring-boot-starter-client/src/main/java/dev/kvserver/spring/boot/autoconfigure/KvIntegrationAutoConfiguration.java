@@ -7,6 +7,7 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.data.KvMetadataStore;
 import dev.kvserver.spring.boot.internal.coordination.IntegrationCandidates;
 import dev.kvserver.spring.boot.internal.coordination.KvLockRegistry;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.properties.KvMetadataProperties;
 import org.springframework.beans.factory.ObjectProvider;
@@ -41,6 +42,19 @@ public final class KvIntegrationAutoConfiguration {
 	@ConditionalOnSingleCandidate(KvLocks.class)
 	KvLockRegistry kvLockRegistry(KvLocks locks) {
 		return new KvLockRegistry(locks);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvLockRegistryFeature")
+	static SharedFeature kvLockRegistryFeature() {
+		return new SharedFeature("Spring Integration's locks",
+				(beans) -> beans.has(KvLockRegistry.class) && beans.injects(LockRegistry.class));
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvCandidateFeature")
+	static SharedFeature kvCandidateFeature() {
+		return new SharedFeature("Spring Integration's leaders", (beans) -> beans.has(Candidate.class));
 	}
 
 	@Bean(IntegrationContextUtils.METADATA_STORE_BEAN_NAME)

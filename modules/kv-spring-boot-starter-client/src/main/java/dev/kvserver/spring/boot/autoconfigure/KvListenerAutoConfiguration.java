@@ -13,6 +13,8 @@ import dev.kvserver.spring.boot.internal.listener.ApplicationValueConverter.Json
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.listener.KvListenerLifecycle;
 import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.listener.KvQueueListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -33,9 +35,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for methods annotated with
- * {@link dev.kvserver.spring.boot.listener.KvListener} or
- * {@link dev.kvserver.spring.boot.listener.KvQueueListener}. Each context of a hierarchy
- * starts the listeners of its own beans.
+ * {@link dev.kvserver.spring.boot.listener.KvListener} or {@link KvQueueListener}. Each
+ * context of a hierarchy starts the listeners of its own beans.
  */
 @AutoConfiguration(after = KvClientAutoConfiguration.class,
 		afterName = "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration")
@@ -47,6 +48,12 @@ public final class KvListenerAutoConfiguration {
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
 	static KvListenerBeanPostProcessor kvListenerBeanPostProcessor() {
 		return new KvListenerBeanPostProcessor();
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvQueueListenerFeature")
+	static SharedFeature kvQueueListenerFeature() {
+		return new SharedFeature("@KvQueueListener", (beans) -> beans.hasMethodWith(KvQueueListener.class.getName()));
 	}
 
 	/** Creates beans with listeners even with {@code spring.main.lazy-initialization}. */

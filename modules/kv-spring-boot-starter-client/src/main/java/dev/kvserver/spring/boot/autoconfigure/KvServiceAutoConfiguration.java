@@ -8,6 +8,7 @@ import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
 import dev.kvserver.spring.boot.internal.discovery.LocalInstances;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -38,6 +39,12 @@ public final class KvServiceAutoConfiguration {
 	@ConditionalOnSingleCandidate(KvClient.class)
 	KvServices kvServices(KvClient client, KvRegistrationProperties properties) {
 		return new KvServices(client, properties.getTimeToLive());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvRegistrationFeature")
+	static SharedFeature kvRegistrationFeature() {
+		return new SharedFeature("service registration", (beans) -> beans.has(ApplicationRegistration.class));
 	}
 
 	@Bean

@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.internal.coordination.ShedLockProvider;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.properties.KvLockProperties;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -42,6 +43,13 @@ public final class KvShedLockAutoConfiguration {
 			}
 		}
 		return new ShedLockProvider(client, properties.getPrefix());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvShedLockFeature")
+	static SharedFeature kvShedLockFeature() {
+		return new SharedFeature("ShedLock", (beans) -> beans.has(ShedLockProvider.class)
+				&& beans.hasMethodWith("net.javacrumbs.shedlock.spring.annotation.SchedulerLock"));
 	}
 
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvStm;
 import dev.kvserver.client.value.KvTxn;
@@ -62,6 +63,7 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 
 	@Override
 	public void put(String key, String value) {
+		reportUse();
 		if (this.timeToLive != null) {
 			this.values.put(key, value, this.timeToLive);
 		}
@@ -92,7 +94,12 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 		});
 	}
 
+	private void reportUse() {
+		ClientContext.of(this.client.store()).features().use("Spring Integration's metadata");
+	}
+
 	private void put(KvStm stm, String key, String value) {
+		reportUse();
 		if (this.timeToLive != null) {
 			stm.put(this.values, key, value, this.timeToLive);
 		}

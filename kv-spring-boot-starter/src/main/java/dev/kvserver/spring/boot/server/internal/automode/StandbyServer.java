@@ -17,6 +17,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
+import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
+
 /**
  * Monitors the server of another instance, and starts a server at the same address when
  * it stops. The new server has a context of its own. Clients of this application continue
@@ -26,7 +28,7 @@ import org.springframework.core.env.StandardEnvironment;
 public final class StandbyServer {
 
 	/** The property that is set to the URL of the server of the other instance. */
-	public static final String URL_PROPERTY = "kv.auto.joined";
+	public static final String URL_PROPERTY = SharedStoreCheck.JOINED_PROPERTY;
 
 	private static final Log logger = LogFactory.getLog(StandbyServer.class);
 

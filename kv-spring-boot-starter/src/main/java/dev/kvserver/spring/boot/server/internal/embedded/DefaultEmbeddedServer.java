@@ -6,7 +6,10 @@ import java.util.concurrent.CompletionStage;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ClientInterceptor;
@@ -53,13 +56,19 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 	}
 
 	@Override
-	public void warnIfNotShared() {
-		if (!this.context.getEnvironment().containsProperty("kv.server.mode") && isAlone(this.server)) {
-			logger.warn("Leaders are elected in the embedded server of this application. Other instances with an "
-					+ "embedded server elect other leaders. Set 'kv.client.endpoints' or 'kv.server.mode=auto' to use "
-					+ "the same server. If this is the only instance, set 'kv.server.mode=standalone' to disable this "
-					+ "warning");
-		}
+	public boolean isPrivate() {
+		return isPrivate(this.server.options());
+	}
+
+	/**
+	 * Whether instances on other hosts have other data with these options. A cluster of
+	 * one member is shared if they can forward their calls to it. Without autopilot, the
+	 * members may only be in the data.
+	 */
+	public static boolean isPrivate(KvServerOptions options) {
+		PeerOptions peers = options.cluster().peers();
+		return peers == null || (peers.autopilot() != null && peers.initialMembers().size() == 1
+				&& peers.initialMembers().values().stream().allMatch(SharedStoreCheck::areLocal));
 	}
 
 	@Override
@@ -77,19 +86,6 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 		Path data = this.server.options().store().dataDirectory();
 		return (data != null) ? GeneratedSecrets.ofFile(data.resolve("encryption-secret"))
 				: GeneratedSecrets.ofProcess();
-	}
-
-	/**
-	 * Whether no other instance shares this server. With autopilot, even a single member
-	 * is shared. The status is unavailable while a member receives a snapshot.
-	 */
-	private static boolean isAlone(KvServer server) {
-		try {
-			return server.cluster() == null && server.status().members().size() <= 1;
-		}
-		catch (IllegalStateException ex) {
-			return false;
-		}
 	}
 
 }

@@ -88,6 +88,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 
 	/** Does not write anything if the lock is taken. */
 	private Optional<SimpleLock> acquire(LockConfiguration configuration) {
+		this.client.features().use("ShedLock");
 		ByteString name = ByteString.copyFromUtf8(this.prefix + Keys.escape(configuration.getName()));
 		ByteString queue = LockKeys.prefix(name);
 		if (isTaken(queue)) {

@@ -26,8 +26,8 @@ public interface EmbeddedServer {
 	/** Returns the address of the client port if it serves the application's services. */
 	@Nullable InetSocketAddress serviceAddress();
 
-	/** Warns if other instances may elect other leaders, in servers of their own. */
-	void warnIfNotShared();
+	/** Whether instances on other hosts have servers with other data. */
+	boolean isPrivate();
 
 	/**
 	 * Returns a generated secret for encryption, {@code null} in a cluster. May block.

@@ -34,8 +34,6 @@ public final class LeadershipLifecycle
 
 	private final KvLeaderOnlyBeanPostProcessor methods;
 
-	private final Runnable onFirstRole;
-
 	/** Guarded by this. */
 	private final Map<String, LeaderRole> roles = new TreeMap<>();
 
@@ -63,15 +61,13 @@ public final class LeadershipLifecycle
 	 * @param client provides the client, only called if there is a role
 	 * @param settings the settings of all elections
 	 * @param methods provides the roles of annotated methods
-	 * @param onFirstRole called once, when the first role is added
 	 */
 	public LeadershipLifecycle(ApplicationContext context, Supplier<KvClient> client, Settings settings,
-			KvLeaderOnlyBeanPostProcessor methods, Runnable onFirstRole) {
+			KvLeaderOnlyBeanPostProcessor methods) {
 		this.context = context;
 		this.client = client;
 		this.settings = settings;
 		this.methods = methods;
-		this.onFirstRole = onFirstRole;
 	}
 
 	@Override
@@ -126,18 +122,13 @@ public final class LeadershipLifecycle
 			throw new IllegalArgumentException("role: '' (expected: not empty)");
 		}
 		LeaderRole role;
-		boolean first;
 		synchronized (this) {
 			LeaderRole known = this.roles.get(name);
 			if (known != null) {
 				return known;
 			}
-			first = this.roles.isEmpty();
 			role = new LeaderRole(name, this.settings, this.context);
 			this.roles.put(name, role);
-		}
-		if (first) {
-			this.onFirstRole.run();
 		}
 		if (this.running) {
 			join(List.of(role));

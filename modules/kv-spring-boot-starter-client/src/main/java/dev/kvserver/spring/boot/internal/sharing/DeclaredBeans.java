@@ -1,0 +1,87 @@
+package dev.kvserver.spring.boot.internal.sharing;
+
+import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.util.stream.Stream;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Inspects the beans of a context without creating them. Until a bean exists, only the
+ * type in its definition is known.
+ */
+public final class DeclaredBeans {
+
+	private final ConfigurableListableBeanFactory beans;
+
+	public DeclaredBeans(ConfigurableListableBeanFactory beans) {
+		this.beans = beans;
+	}
+
+	/** Whether there is a bean of a type. */
+	public boolean has(Class<?> type) {
+		return names(type).findAny().isPresent();
+	}
+
+	/** Whether a method of a bean has the annotation with this class name. */
+	public boolean hasMethodWith(String annotation) {
+		return names(Object.class).flatMap(this::applicationClass)
+			.flatMap(DeclaredBeans::methods)
+			.filter(ReflectionUtils.USER_DECLARED_METHODS::matches)
+			.anyMatch((method) -> MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+				.isPresent(annotation));
+	}
+
+	/** Whether a bean takes a type as a parameter, or was otherwise injected with it. */
+	public boolean injects(Class<?> type) {
+		return names(type).anyMatch((name) -> this.beans.getDependentBeans(name).length > 0)
+				|| names(Object.class).flatMap(this::creators)
+					.flatMap((creator) -> Stream.of(creator.getParameterTypes()))
+					.anyMatch(type::isAssignableFrom);
+	}
+
+	/** Whether this context has beans of a type, and the starters define all of them. */
+	boolean isAutoConfigured(Class<?> type) {
+		return has(type) && names(type).allMatch((name) -> creators(name).map(Executable::getDeclaringClass)
+			.anyMatch((owner) -> owner.getName().startsWith("dev.kvserver.")
+					&& owner.isAnnotationPresent(AutoConfiguration.class)));
+	}
+
+	private static Stream<Method> methods(Class<?> type) {
+		try {
+			return Stream.of(ReflectionUtils.getAllDeclaredMethods(type));
+		}
+		catch (IllegalStateException ex) {
+			// A bean that is never created can refer to a missing library.
+			return Stream.empty();
+		}
+	}
+
+	private Stream<String> names(Class<?> type) {
+		return Stream.of(this.beans.getBeanNamesForType(type, true, false));
+	}
+
+	/**
+	 * Spring's own classes are most of the beans, and searching them delays the start.
+	 */
+	private Stream<Class<?>> applicationClass(String name) {
+		Object bean = this.beans.containsSingleton(name) ? this.beans.getSingleton(name) : null;
+		Class<?> type = (bean != null && AopUtils.isAopProxy(bean)) ? AopUtils.getTargetClass(bean)
+				: this.beans.getType(name, false);
+		return (type == null || type.getName().startsWith("org.springframework.")) ? Stream.empty() : Stream.of(type);
+	}
+
+	private Stream<Executable> creators(String name) {
+		Method factory = (this.beans.containsBeanDefinition(name)
+				&& this.beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition)
+						? definition.getResolvedFactoryMethod() : null;
+		return (factory != null) ? Stream.of(factory)
+				: applicationClass(name).flatMap((type) -> Stream.of(type.getDeclaredConstructors()));
+	}
+
+}

@@ -1,0 +1,179 @@
+package dev.kvserver.spring.boot.internal.sharing;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+
+/**
+ * Checks that features which instances must share do not use a private store. On a
+ * platform, a declared {@link SharedFeature} fails the start. Everything else causes one
+ * warning, when the client reports the first use of such a feature.
+ * <p>
+ * The check runs when all beans exist, which is before requests and jobs. By then, a
+ * single server has written its data directory, and the replicas could no longer simply
+ * form a cluster. So the server also asks before it opens, and is refused if the bean
+ * definitions already show the result.
+ */
+public final class SharedStoreCheck implements SmartInitializingSingleton {
+
+	/** Is set to the URL of the server that {@code kv.server.mode=auto} has found. */
+	public static final String JOINED_PROPERTY = "kv.auto.joined";
+
+	private static final Log logger = LogFactory.getLog(SharedStoreCheck.class);
+
+	private static final Pattern LOOPBACK = Pattern
+		.compile("(?i)(\\w+://)?(localhost|127(\\.\\d+){3}|0\\.0\\.0\\.0|\\[[0:]+1?])([:/].*)?");
+
+	private static final String CHOICES = """
+			Choose one (see docs/deployment.md):
+			1. A cluster: add 'dev.kvserver:kv-server-raft' and set 'kv.cluster.secret'. Run a StatefulSet with \
+			a volume at /var/lib/kv, or set 'kv.cluster.members', 'kv.cluster.name' and 'kv.server.store.data-dir'.
+			2. An external server: set 'kv.server.mode=external' and 'kv.client.endpoints'.
+			3. Only one instance at a time, also during updates: set 'kv.server.mode=standalone'.""";
+
+	private final ConfigurableListableBeanFactory factory;
+
+	private final DeclaredBeans beans;
+
+	private final Environment environment;
+
+	public SharedStoreCheck(ConfigurableListableBeanFactory factory, Environment environment) {
+		this.factory = factory;
+		this.beans = new DeclaredBeans(factory);
+		this.environment = environment;
+	}
+
+	/** Whether none of these addresses or URLs leads to another host. Does not block. */
+	public static boolean areLocal(List<String> addresses) {
+		return addresses.stream().allMatch(LOOPBACK.asMatchPredicate());
+	}
+
+	/**
+	 * Called before a server opens that other hosts do not share.
+	 * @throws InvalidPropertiesException if the application must not start
+	 */
+	public void beforePrivateServerOpens() {
+		String platform = Platforms.current(this.environment);
+		if (platform == null || isStandalone() || !usesConnectionDetails()
+				|| !this.beans.isAutoConfigured(KvConnectionDetails.class)) {
+			return;
+		}
+		// The bean of the properties must be bound later: they can contain the server's
+		// port.
+		if (areLocal(Binder.get(this.environment)
+			.bind("kv.client.endpoints", Bindable.listOf(String.class))
+			.orElseGet(List::of))) {
+			reject(declaredFeatures(), platform);
+		}
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		KvClient bean = isStandalone() ? null : this.factory.getBeanProvider(KvClient.class).getIfUnique();
+		if (bean == null) {
+			return;
+		}
+		ClientContext client = ClientContext.of(bean.store());
+		Sharing sharing = sharing(client);
+		String platform = Platforms.current(this.environment);
+		if (sharing == Sharing.SHARED || (sharing == Sharing.SIDECAR && platform == null)) {
+			return;
+		}
+		String declared = declaredFeatures();
+		if (sharing == Sharing.PRIVATE && platform != null) {
+			reject(declared, platform);
+		}
+		if (!declared.isEmpty()) {
+			client.features().use(declared);
+		}
+		// In a hierarchy, the context of the client warns for all.
+		if (this.beans.has(KvClient.class)) {
+			client.features().onFirstUse((used) -> warn(sharing, declared.isEmpty() ? used : declared));
+		}
+	}
+
+	private boolean isStandalone() {
+		return "standalone".equalsIgnoreCase(this.environment.getProperty("kv.server.mode"));
+	}
+
+	private boolean usesConnectionDetails() {
+		return this.beans.isAutoConfigured(KvClient.class) && this.beans.isAutoConfigured(KvStore.class);
+	}
+
+	private Sharing sharing(ClientContext client) {
+		boolean remote = client.settings().remote();
+		if (remote && !(usesConnectionDetails()
+				&& areLocal(this.factory.getBean(KvConnectionDetails.class).getEndpoints()))) {
+			return Sharing.SHARED;
+		}
+		EmbeddedServer server = this.factory.getBeanProvider(EmbeddedServer.class).getIfUnique();
+		if (server != null) {
+			return server.isPrivate() ? Sharing.PRIVATE : Sharing.SHARED;
+		}
+		if (this.environment.containsProperty(JOINED_PROPERTY)) {
+			return Sharing.PRIVATE;
+		}
+		return remote ? Sharing.SIDECAR : Sharing.SHARED;
+	}
+
+	private String declaredFeatures() {
+		return this.factory.getBeanProvider(SharedFeature.class)
+			.stream()
+			.filter((feature) -> feature.declared().test(this.beans))
+			.map(SharedFeature::name)
+			.sorted()
+			.collect(Collectors.joining(", "));
+	}
+
+	private static void reject(String features, String platform) {
+		if (!features.isEmpty()) {
+			throw new InvalidPropertiesException(
+					problem(features) + " It runs on the platform " + platform + ", where several replicas are usual.",
+					CHOICES);
+		}
+	}
+
+	private static void warn(Sharing sharing, String features) {
+		if (sharing == Sharing.PRIVATE) {
+			logger.warn(problem(features) + " " + CHOICES.replace('\n', ' '));
+		}
+		else {
+			logger.warn("The application uses " + features + " with a KV server on localhost. Unless that is a proxy "
+					+ "or a member of a cluster, set 'kv.client.endpoints' to a server that all replicas share");
+		}
+	}
+
+	private static String problem(String features) {
+		return "The application uses " + features + ", but its KV store is private: other replicas have "
+				+ "their own data, locks and leaders.";
+	}
+
+	private enum Sharing {
+
+		/** A cluster, another host, or a connection that the application has made. */
+		SHARED,
+
+		/** Another process on this host, which may or may not lead to a cluster. */
+		SIDECAR,
+
+		/** The single server of this instance, or of another one on this host. */
+		PRIVATE
+
+	}
+
+}
