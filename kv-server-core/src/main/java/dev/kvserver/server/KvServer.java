@@ -100,7 +100,7 @@ public final class KvServer implements AutoCloseable {
 	private KvServer(KvServerOptions options, DiskOptions disk) {
 		this.options = options;
 		this.engine = new CurrentEngine(() -> this.options, disk, new Ports(), this.lock);
-		this.store = new CurrentKvStore(this.engine::store, this.callbacks);
+		this.store = new CurrentKvStore(this.engine, this.callbacks);
 	}
 
 	/**

@@ -6,6 +6,7 @@ import dev.kvserver.api.KvTimeoutException;
 import io.grpc.StatusRuntimeException;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
@@ -26,8 +27,11 @@ class StoreErrors {
 	}
 
 	@ExceptionHandler({ KvTimeoutException.class, KvException.class, StatusRuntimeException.class })
-	ProblemDetail unavailable() {
-		return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "no server has responded in time");
+	ResponseEntity<ProblemDetail> unavailable() {
+		return ResponseEntity
+			.of(ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "no server is available"))
+			.header("Retry-After", "5")
+			.build();
 	}
 
 }

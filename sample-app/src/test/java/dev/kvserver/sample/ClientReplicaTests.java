@@ -14,6 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
@@ -183,7 +184,8 @@ class ClientReplicaTests {
 		assertThatException()
 			.isThrownBy(
 					() -> start("b", READER, "--kv.cluster.start-timeout=100ms", "--kv.client.request-timeout=50ms"))
-			.withRootCauseInstanceOf(KvTimeoutException.class);
+			.havingRootCause()
+			.isInstanceOfAny(KvTimeoutException.class, KvNoMajorityException.class);
 	}
 
 	@Test

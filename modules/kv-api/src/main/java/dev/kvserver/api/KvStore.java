@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. The asynchronous methods do not block, except that a read may access the
  * disk. Dependent stages of their futures never run on a thread of the server, so they
  * may block. Futures can complete in another order than that of the calls. They fail with
- * an {@link EtcdException} for each error that etcd returns. The methods with a
- * {@code timeout} block. When it expires, they throw a {@link KvTimeoutException}, and it
- * is unknown whether a write was applied.
+ * an {@link EtcdException} for each error that etcd returns, and with a
+ * {@link KvNoMajorityException} while a cluster is known to have no majority. The methods
+ * with a {@code timeout} block. When it expires, they throw a {@link KvTimeoutException},
+ * and it is unknown whether a write was applied.
  */
 public interface KvStore {
 

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * No server could be reached, or the connection was lost before there was a response. It
- * is unknown whether a write was applied.
+ * is unknown whether a write was applied, unless {@link #isOutcomeUnknown()} is false.
  */
-public final class KvUnavailableException extends KvException {
+public sealed class KvUnavailableException extends KvException permits KvNoMajorityException {
 
 	private static final long serialVersionUID = 1L;
 

@@ -96,16 +96,36 @@ public final class StatusReader {
 			String held = engine.heldBack();
 			return engine.gate().isOpen() ? "" : held.isEmpty() ? StartGate.CATCHING_UP : held;
 		}
-		String unconnected = engine.membership()
-			.members()
-			.stream()
-			.filter((member) -> member.getID() != engine.data().memberId())
-			.filter((member) -> !consensus.failure(member.getID()).isEmpty())
-			.map((member) -> describe(member, consensus.failure(member.getID())))
-			.collect(Collectors.joining(", "));
+		String unconnected = String.join(", ", unconnected(engine, engine.membership().members()));
 		boolean first = consensus.leadership().term() == 0;
 		return "The cluster has no leader. " + (first ? newCluster(peers) : "A majority of the members must be running")
 				+ (unconnected.isEmpty() ? "" : ". Waiting for " + unconnected);
+	}
+
+	/**
+	 * Returns the voters that are not connected, with the reasons, if the others are too
+	 * few to elect a leader; otherwise an empty text. Any thread.
+	 */
+	public static String missingMajority(Engine engine) {
+		// An added member has no name until it has run, and does not enlarge the
+		// majority.
+		List<Member> voters = engine.membership()
+			.members()
+			.stream()
+			.filter((member) -> !member.getIsLearner() && !member.getName().isEmpty())
+			.toList();
+		List<String> missing = unconnected(engine, voters);
+		return (!missing.isEmpty() && 2 * missing.size() >= voters.size()) ? "waiting for " + String.join(", ", missing)
+				: "";
+	}
+
+	private static List<String> unconnected(Engine engine, Collection<Member> members) {
+		Consensus consensus = engine.consensus();
+		return members.stream()
+			.filter((member) -> member.getID() != engine.data().memberId())
+			.filter((member) -> !consensus.failure(member.getID()).isEmpty())
+			.map((member) -> describe(member, consensus.failure(member.getID())))
+			.toList();
 	}
 
 	private static String newCluster(@Nullable PeerOptions peers) {

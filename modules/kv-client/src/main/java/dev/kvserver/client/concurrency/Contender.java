@@ -1,5 +1,6 @@
 package dev.kvserver.client.concurrency;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,7 @@ import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.PredecessorWait;
@@ -67,6 +69,9 @@ final class Contender {
 
 	/** Whether the wait time is zero or has elapsed. Guarded by this. */
 	private boolean expired;
+
+	/** Whether the wait time has a limit. Guarded by this. */
+	private boolean timed;
 
 	/** Set while waiting for older keys. Guarded by this. */
 	private @Nullable PredecessorWait predecessors;
@@ -187,6 +192,17 @@ final class Contender {
 		else {
 			limitRequests();
 		}
+	}
+
+	/**
+	 * Limits the wait, which then also ends if a request finds no majority.
+	 * @return cancels the timer
+	 */
+	Runnable expireAfter(Duration wait) {
+		synchronized (this) {
+			this.timed = true;
+		}
+		return this.client.timer().schedule(this::expire, wait);
 	}
 
 	private void limitRequests() {
@@ -444,7 +460,8 @@ final class Contender {
 		boolean permanent;
 		synchronized (this) {
 			this.failure = cause;
-			permanent = this.expired || this.client.isClosed() || !CallFailures.isTransient(cause);
+			permanent = this.expired || this.client.isClosed() || !CallFailures.isTransient(cause)
+					|| (this.timed && cause instanceof KvNoMajorityException);
 		}
 		if (permanent) {
 			this.outcome.completeExceptionally(cause);

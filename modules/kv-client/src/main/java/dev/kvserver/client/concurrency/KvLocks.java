@@ -160,8 +160,8 @@ public final class KvLocks implements AutoCloseable {
 	 * @return the lock, or {@code null} if it was not free in time
 	 * @throws InterruptedException if the thread is interrupted; the lock is not acquired
 	 * then
-	 * @throws RuntimeException if the server cannot be reached in time, or returns an
-	 * error
+	 * @throws RuntimeException if the server cannot be reached in time, has lost its
+	 * majority, or returns an error
 	 */
 	public @Nullable KvOwnership tryAcquire(String name, Duration wait) throws InterruptedException {
 		return tryAcquire(lockOf(name), wait);
@@ -213,7 +213,7 @@ public final class KvLocks implements AutoCloseable {
 	@Nullable KvOwnership tryAcquire(LockSpec spec, Duration wait) throws InterruptedException {
 		boolean waits = !wait.isNegative() && !wait.isZero();
 		Contender contender = join(spec, waits);
-		Runnable cancel = waits ? this.client.timer().schedule(contender::expire, wait) : () -> {
+		Runnable cancel = waits ? contender.expireAfter(wait) : () -> {
 		};
 		try {
 			return await(contender);

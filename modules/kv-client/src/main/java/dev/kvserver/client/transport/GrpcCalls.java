@@ -21,7 +21,6 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -46,14 +45,19 @@ final class GrpcCalls {
 
 	private final GrpcKeepAlives renewals;
 
+	private final UnaryCall.@Nullable Retries retries;
+
 	/**
 	 * Creates it without a request.
 	 * @param channel the channel
 	 * @param timeout the timeout of a login, and of the first response to a watch
 	 * @param user the user to log in, {@code null} for none
 	 * @param password the password of the user
+	 * @param retries how calls are repeated, {@code null} if that is left to the channel
 	 */
-	GrpcCalls(Channel channel, Duration timeout, @Nullable String user, String password) {
+	GrpcCalls(Channel channel, Duration timeout, @Nullable String user, String password,
+			UnaryCall.@Nullable Retries retries) {
+		this.retries = retries;
 		this.channel = channel;
 		this.timeout = timeout;
 		this.tokens = (user != null) ? new AuthTokens(() -> login(user, password)) : null;
@@ -65,6 +69,7 @@ final class GrpcCalls {
 		this.timeout = calls.timeout;
 		this.tokens = calls.tokens;
 		this.renewals = calls.renewals;
+		this.retries = calls.retries;
 	}
 
 	/** Adds the headers of a trace, except to logins and renewals, which are shared. */
@@ -118,14 +123,7 @@ final class GrpcCalls {
 
 	private <Q, R> CompletableFuture<R> send(MethodDescriptor<Q, R> method, Q request, Deadline deadline,
 			String token) {
-		CallOptions options = CallOptions.DEFAULT.withWaitForReady().withDeadline(deadline);
-		ClientCall<Q, R> call = this.channel.newCall(method, options);
-		UnaryResponse<R> response = new UnaryResponse<>(call);
-		call.start(response, headers(token));
-		call.request(2);
-		call.sendMessage(request);
-		call.halfClose();
-		return response.future;
+		return new UnaryCall<>(this.channel, method, request, deadline, token, this.retries).start();
 	}
 
 	static Metadata headers(String token) {
@@ -139,42 +137,6 @@ final class GrpcCalls {
 
 	private static Deadline deadline(Duration limit) {
 		return Deadline.after(limit.toNanos(), TimeUnit.NANOSECONDS);
-	}
-
-	/** Completes a future with the response of a unary call. */
-	private static final class UnaryResponse<R> extends ClientCall.Listener<R> {
-
-		private final CompletableFuture<R> future = new CompletableFuture<>();
-
-		private @Nullable R message;
-
-		@SuppressWarnings("FutureReturnValueIgnored") // the call ends by itself otherwise
-		UnaryResponse(ClientCall<?, R> call) {
-			this.future.whenComplete((response, failure) -> {
-				if (this.future.isCancelled()) {
-					call.cancel("The caller has cancelled the call", null);
-				}
-			});
-		}
-
-		@Override
-		public void onMessage(R received) {
-			this.message = received;
-		}
-
-		@Override
-		public void onClose(Status status, Metadata trailers) {
-			R received = this.message;
-			if (status.isOk() && received != null) {
-				this.future.complete(received);
-			}
-			else {
-				Status failure = status.isOk() ? Status.UNAVAILABLE.withDescription("The server has sent no response")
-						: status;
-				this.future.completeExceptionally(CallFailures.of(failure));
-			}
-		}
-
 	}
 
 }

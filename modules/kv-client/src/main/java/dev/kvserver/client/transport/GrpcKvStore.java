@@ -39,7 +39,9 @@ import org.jspecify.annotations.Nullable;
  * The store of an external KV Server or etcd, over gRPC. It connects with the first call,
  * and reconnects when a connection is lost. Calls wait for a connection until their
  * deadline. Reads are retried when a server becomes unavailable, writes only if they were
- * not sent. Watches are not resumed; {@code KvClient} does that.
+ * not sent, or were refused for lack of a leader. When there has been no leader or no
+ * connection for most of a request timeout, calls fail at once until that ends. Watches
+ * are not resumed; {@code KvClient} does that.
  * <p>
  * In addition to the errors of {@link KvStore}, calls fail with a
  * {@link dev.kvserver.api.KvTimeoutException} or a {@link KvUnavailableException}, and
@@ -93,7 +95,7 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 * @return the store
 	 */
 	public static GrpcKvStore on(ManagedChannel channel, Duration requestTimeout) {
-		return new GrpcKvStore(channel, requestTimeout, new GrpcCalls(channel, requestTimeout, null, ""));
+		return new GrpcKvStore(channel, requestTimeout, new GrpcCalls(channel, requestTimeout, null, "", null));
 	}
 
 	/**

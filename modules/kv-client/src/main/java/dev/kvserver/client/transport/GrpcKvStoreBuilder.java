@@ -2,8 +2,6 @@ package dev.kvserver.client.transport;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -175,15 +173,16 @@ public final class GrpcKvStoreBuilder {
 	public GrpcKvStore build() {
 		ManagedChannel channel = channel();
 		new Reconnector(channel, this.initialBackoff, this.maxBackoff).start();
+		UnaryCall.Retries retries = new UnaryCall.Retries(this.maxAttempts, this.initialBackoff, this.maxBackoff,
+				this.endpoints.size(), new OutageDetector(channel, this.requestTimeout));
 		return new GrpcKvStore(channel, this.requestTimeout,
-				new GrpcCalls(channel, this.requestTimeout, this.user, this.password));
+				new GrpcCalls(channel, this.requestTimeout, this.user, this.password, retries));
 	}
 
 	ManagedChannel channel() {
 		NettyChannelBuilder builder = NettyChannelBuilder
 			.forTarget(EndpointsResolverProvider.target(this.endpoints), resolvedCredentials())
 			.defaultLoadBalancingPolicy(this.loadBalancing)
-			.defaultServiceConfig(serviceConfig())
 			.maxInboundMessageSize(Integer.MAX_VALUE)
 			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) this.connectTimeout.toMillis())
 			.keepAliveTime(this.keepaliveTime.toNanos(), TimeUnit.NANOSECONDS)
@@ -211,25 +210,6 @@ public final class GrpcKvStoreBuilder {
 		}
 		return secure ? GoCompatibleCredentials.of((TlsChannelCredentials) TlsChannelCredentials.create())
 				: InsecureChannelCredentials.create();
-	}
-
-	/**
-	 * Only reads are retried after they were sent. Calls that were not sent are retried
-	 * by gRPC itself. It reports some lost connections as UNKNOWN.
-	 */
-	private Map<String, ?> serviceConfig() {
-		if (this.maxAttempts == 1) {
-			return Map.of();
-		}
-		Map<String, ?> retryPolicy = Map.of("maxAttempts", (double) this.maxAttempts, "initialBackoff",
-				seconds(this.initialBackoff), "maxBackoff", seconds(this.maxBackoff), "backoffMultiplier", 2.0,
-				"retryableStatusCodes", List.of("UNAVAILABLE", "UNKNOWN"));
-		List<Map<String, ?>> reads = List.of(Map.of("service", "etcdserverpb.KV", "method", "Range"));
-		return Map.of("methodConfig", List.of(Map.of("name", reads, "retryPolicy", retryPolicy)));
-	}
-
-	private static String seconds(Duration duration) {
-		return String.format(Locale.ROOT, "%.9fs", duration.toNanos() / 1e9);
 	}
 
 	private static Duration atLeast(String name, Duration value, Duration least) {

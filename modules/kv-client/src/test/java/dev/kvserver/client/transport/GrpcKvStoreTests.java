@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -29,12 +31,15 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -162,6 +167,48 @@ class GrpcKvStoreTests {
 				assertThatExceptionOfType(KvException.class)
 					.isThrownBy(() -> store.put("a", ByteString.EMPTY, TIMEOUT));
 			}
+		}
+	}
+
+	@Test
+	void memberWithoutALeaderDoesNotFailWrites() throws Exception {
+		try (Refusing isolated = new Refusing(EtcdError.NO_LEADER.status());
+				TestServer server = new TestServer();
+				GrpcKvStore store = builder(isolated.endpoint(), server.endpoint()).build()) {
+			server.server().stopListening();
+			CompletableFuture<PutResponse> first = store
+				.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
+			await("attempts during an election").until(() -> isolated.puts.get() > 3);
+			server.server().listen();
+			long revision = first.join().getHeader().getRevision();
+			for (int i = 1; i <= 10; i++) {
+				assertThat(store.put("a", ByteString.EMPTY, TIMEOUT)).isEqualTo(revision + i);
+			}
+		}
+	}
+
+	@Test
+	void onlyUninterruptedRefusalsMeanALostMajority() {
+		ManagedChannel channel = builder("127.0.0.1:1").channel().shutdownNow();
+		OutageDetector outages = new OutageDetector(channel, Duration.ofSeconds(5));
+		LongFunction<Boolean> refusedAt = (seconds) -> outages.refused(TimeUnit.SECONDS.toNanos(seconds));
+		assertThat(LongStream.of(0, 3, 4, 20, 60, 64).mapToObj(refusedAt)).containsExactly(false, false, true, true,
+				false, true);
+		outages.served();
+		assertThat(refusedAt.apply(65)).isFalse();
+	}
+
+	@Test
+	@Tag("integration")
+	void callsStopWaitingForUnreachableServersUntilOneReturns() {
+		try (TestServer server = new TestServer();
+				GrpcKvStore store = builder(server.endpoint()).requestTimeout(SHORT).build()) {
+			server.server().stopListening();
+			await().untilAsserted(() -> assertThatExceptionOfType(KvUnavailableException.class)
+				.isThrownBy(() -> store.get("a", SHORT))
+				.withMessageContaining("No server can be reached"));
+			server.server().listen();
+			await().ignoreExceptions().until(() -> store.put("a", ByteString.EMPTY, TIMEOUT) > 0);
 		}
 	}
 

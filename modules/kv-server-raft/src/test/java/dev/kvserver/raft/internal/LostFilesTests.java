@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import ch.qos.logback.classic.Level;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
@@ -198,10 +198,10 @@ class LostFilesTests {
 		}
 		assertThat(this.cluster.get(BEHIND).status().leaderId()).isZero();
 		this.cluster.start(COMPLETE);
-		await("the last write").ignoreExceptionsInstanceOf(EtcdException.class)
+		await("the last write").ignoreExceptionsInstanceOf(KvException.class)
 			.until(() -> NEW.equals(this.cluster.get(DAMAGED).store().get("key", TIMEOUT)));
 		this.cluster.stop(COMPLETE);
-		await("a write without the complete member").ignoreExceptionsInstanceOf(EtcdException.class)
+		await("a write without the complete member").ignoreExceptionsInstanceOf(KvException.class)
 			.until(() -> this.cluster.get(DAMAGED).store().put("other", NEW, TIMEOUT) > 0);
 	}
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
@@ -155,7 +155,7 @@ class OtherHistoryTests {
 	}
 
 	private void put(int member, String value) {
-		await("a write").ignoreExceptionsInstanceOf(EtcdException.class)
+		await("a write").ignoreExceptionsInstanceOf(KvException.class)
 			.until(() -> this.cluster.get(member).store().put("key", ByteString.copyFromUtf8(value), TIMEOUT) > 0);
 	}
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,15 @@ public final class KvSessionRepository implements FindByIndexNameSessionReposito
 
 	@Override
 	public @Nullable KvSession findById(String id) {
-		StoredSession stored = await(this.store.find(id));
-		return (stored != null) ? new KvSession(this.store, stored, this.flushMode) : null;
+		FailedReads.rethrow();
+		try {
+			StoredSession stored = await(this.store.find(id));
+			return (stored != null) ? new KvSession(this.store, stored, this.flushMode) : null;
+		}
+		catch (KvException ex) {
+			FailedReads.remember(ex);
+			throw ex;
+		}
 	}
 
 	@Override

@@ -14,30 +14,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKv;
 import jakarta.annotation.PreDestroy;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.config.annotation.web.configuration.WebSecurityCustomizer;
 import org.springframework.security.core.authority.AuthorityUtils;
 import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.context.SecurityContextImpl;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.annotation.SessionScope;
@@ -128,6 +141,50 @@ class ServletApplicationTests {
 		assertThat(store.client().encryption().rejected()).isGreaterThan(rejected);
 	}
 
+	/** Only the first read fails, so a second one would render the error page. */
+	@ParameterizedTest
+	@ValueSource(strings = { "/cart", "/style.css" })
+	void failedReadOfTheSessionGives503AndIsNotRepeated(String path) throws Exception {
+		logIn();
+		// The end of the previous request can take the fault.
+		await().untilAsserted(() -> {
+			this.kv.failNext(KvMethod.RANGE, EtcdError.TIMEOUT);
+			assertThat(unavailable(path)).isEqualTo("The service is temporarily unavailable");
+		});
+		assertThat(get("/cart")).startsWith("ann has");
+	}
+
+	@Test
+	void failedSaveOfTheSessionGives503() {
+		await().untilAsserted(() -> {
+			this.cookies.getCookieStore().removeAll();
+			this.kv.failNext(KvMethod.TXN, EtcdError.TIMEOUT);
+			assertThat(unavailable("/login")).doesNotContain("Please sign in");
+		});
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void failureOfAControllerGivesTheErrorPageUnlessItIsHandled(CapturedOutput output) throws Exception {
+		logIn();
+		assertThat(unavailable("/lost")).contains("Whitelabel");
+		assertThat(unavailable("/lost-later")).contains("Whitelabel");
+		assertThat(get("/handled")).isEqualTo("handled");
+		assertThat(output.getAll()).doesNotContain("KvNoMajorityException");
+	}
+
+	@Test
+	void errorPageThatNeedsALoginDoesNotReplaceThe503() throws Exception {
+		assertThat(unavailable("/public")).isEqualTo("The service is temporarily unavailable");
+	}
+
+	private String unavailable(String path) throws Exception {
+		HttpResponse<String> response = this.browser.send(request(path).build(), HttpResponse.BodyHandlers.ofString());
+		assertThat(response.statusCode()).isEqualTo(503);
+		assertThat(response.headers().allValues("Retry-After")).containsExactly("5");
+		return response.body();
+	}
+
 	private static String base64(ByteString bytes) {
 		return Base64.getEncoder().encodeToString(bytes.toByteArray());
 	}
@@ -163,6 +220,11 @@ class ServletApplicationTests {
 	static class Shop implements HttpSessionListener {
 
 		final Queue<String> events = new ConcurrentLinkedQueue<>();
+
+		@Bean
+		static WebSecurityCustomizer publicPaths() {
+			return (web) -> web.ignoring().requestMatchers("/public", "/style.css");
+		}
 
 		@Override
 		public void sessionCreated(HttpSessionEvent event) {
@@ -204,6 +266,29 @@ class ServletApplicationTests {
 
 		CartController(Cart cart) {
 			this.cart = cart;
+		}
+
+		@GetMapping({ "/lost", "/public" })
+		String lost() {
+			throw new KvNoMajorityException("expected", false);
+		}
+
+		@GetMapping("/lost-later")
+		CompletableFuture<String> lostLater() {
+			return CompletableFuture.supplyAsync(this::lost);
+		}
+
+		@GetMapping("/handled")
+		String handled() {
+			throw new KvTimeoutException("handled");
+		}
+
+		@ExceptionHandler
+		String handle(KvTimeoutException ex) {
+			if (!"handled".equals(ex.getMessage())) {
+				throw ex;
+			}
+			return "handled";
 		}
 
 		@GetMapping("/cart")

@@ -85,6 +85,8 @@ public final class Autopilot implements AutoCloseable {
 
 	private volatile KvClusterStatus status;
 
+	private volatile String missingMajority = "";
+
 	/** Whether this member is going to be removed, and another one takes its calls. */
 	private volatile boolean leaving;
 
@@ -225,6 +227,11 @@ public final class Autopilot implements AutoCloseable {
 		return (engine != null && this.targetHasSpace && !engine.quota().shortage().isEmpty()) ? null : engine;
 	}
 
+	/** Returns why the replicas of the last poll cannot elect a leader, or nothing. */
+	public String missingMajority() {
+		return this.missingMajority;
+	}
+
 	public MemberRouter routes() {
 		return this.routes;
 	}
@@ -359,6 +366,7 @@ public final class Autopilot implements AutoCloseable {
 			}
 			ClusterView view = Autopilot.this.poller.poll(self, urls, withSpares);
 			this.last = view;
+			Autopilot.this.missingMajority = view.missingMajority();
 			route(view);
 			Autopilot.this.own.update(view);
 			ClusterReport report = new ClusterReport(view);

@@ -123,6 +123,18 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 			});
 	}
 
+	/** Returns why no leader can be elected; empty if one can, or a replica knows one. */
+	String missingMajority() {
+		if (this.replicas.stream().anyMatch((each) -> each.getLeaderId() != 0 && isRelated(each)) || hasMajority()) {
+			return "";
+		}
+		return this.silent.isEmpty() ? "too few replicas have the data"
+				: this.silent.entrySet()
+					.stream()
+					.map((each) -> "%s (%s)".formatted(each.getKey(), each.getValue().reason()))
+					.collect(Collectors.joining(", ", "waiting for ", ""));
+	}
+
 	/**
 	 * A member only counts as lost if its replica reports so, not if it is down.
 	 */

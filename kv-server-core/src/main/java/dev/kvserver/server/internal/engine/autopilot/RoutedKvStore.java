@@ -84,6 +84,10 @@ final class RoutedKvStore extends ForwardingKvStore {
 		}
 
 		private void attempt() {
+			if (this.result.isDone()) {
+				// The call was failed because the majority is lost.
+				return;
+			}
 			Route route = RoutedKvStore.this.routes.find(MemberRouter.ANY);
 			Engine own = RoutedKvStore.this.engine.get();
 			if (RoutedKvStore.this.routes.isClosed()) {

@@ -66,6 +66,8 @@ public final class CurrentEngine implements AutoCloseable {
 
 	private final NoLeaderWarning missingLeader;
 
+	private final MajorityMonitor majority;
+
 	private final Dependents dependents;
 
 	private final Object lock;
@@ -146,7 +148,9 @@ public final class CurrentEngine implements AutoCloseable {
 		}, first.cluster().peers(), System::nanoTime);
 		CompositeAgent warnings = new CompositeAgent(new CompositeAgent(this.missingLeader, twoVoters),
 				new MetricWarnings(() -> read((current) -> current.metrics().registry().gather(), List.of())));
-		this.supervision = new LoopThread("kv-supervisor", new CompositeAgent(this.supervisor, warnings), (failure) -> {
+		this.majority = new MajorityMonitor(() -> this.engine, this.autopilot, first.cluster());
+		CompositeAgent monitors = new CompositeAgent(this.majority, warnings);
+		this.supervision = new LoopThread("kv-supervisor", new CompositeAgent(this.supervisor, monitors), (failure) -> {
 		});
 		try {
 			start((consensus != null) ? consensus.services() : List.of());
@@ -307,6 +311,10 @@ public final class CurrentEngine implements AutoCloseable {
 	/** None for a single server, and for a cluster that only clients change. */
 	public @Nullable Autopilot autopilot() {
 		return this.autopilot;
+	}
+
+	MajorityMonitor majority() {
+		return this.majority;
 	}
 
 	private boolean hasNoEngine() {

@@ -3,7 +3,6 @@ package dev.kvserver.server.internal.engine.supervision;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
@@ -11,7 +10,6 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The store of the current engine, or of the autopilot, for the application. Its
@@ -20,20 +18,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CurrentKvStore extends ForwardingKvStore {
 
-	private final Supplier<@Nullable KvStore> store;
+	private final CurrentEngine engine;
 
 	private final Executor callbacks;
 
-	public CurrentKvStore(Supplier<@Nullable KvStore> store, Executor callbacks) {
-		this.store = store;
+	public CurrentKvStore(CurrentEngine engine, Executor callbacks) {
+		this.engine = engine;
 		this.callbacks = callbacks;
 	}
 
 	@Override
 	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
-		KvStore current = this.store.get();
-		return (current != null) ? completedBy(this.callbacks, send.apply(current))
+		KvStore current = this.engine.store();
+		return (current != null) ? completedBy(this.callbacks, this.engine.majority().call(current, request, send))
 				: CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
 	}
 
@@ -57,7 +55,7 @@ public final class CurrentKvStore extends ForwardingKvStore {
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
-		KvStore current = this.store.get();
+		KvStore current = this.engine.store();
 		if (current != null) {
 			CallbackWatch watch = new CallbackWatch(listener, this.callbacks);
 			watch.open(current, request);

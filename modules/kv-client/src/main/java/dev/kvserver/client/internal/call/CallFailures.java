@@ -84,6 +84,12 @@ public final class CallFailures {
 				|| (TRANSIENT.contains(known.code()) && !Futures.failedWith(failure, EtcdError.NO_SPACE));
 	}
 
+	/** Whether the store could not serve a call, as opposed to rejecting its request. */
+	public static boolean isUnavailable(Throwable failure) {
+		return failure instanceof KvTimeoutException
+				|| (failure instanceof KvException known && known.code() == Status.Code.UNAVAILABLE);
+	}
+
 	/** Whether the server has rejected the token, and not the user. */
 	public static boolean isTokenRejection(RuntimeException failure) {
 		return failure instanceof EtcdException etcd && TOKEN.contains(etcd.error());

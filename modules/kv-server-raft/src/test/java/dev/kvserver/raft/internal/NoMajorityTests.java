@@ -1,0 +1,110 @@
+package dev.kvserver.raft.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** The calls of an application while the majority is lost, and after it has returned. */
+@Tag("integration")
+@Timeout(300)
+class NoMajorityTests {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+	private static final ByteString KEY = ByteString.copyFromUtf8("key");
+
+	@Test
+	void oneOfTwoMembersFailsCallsUntilTheOtherReturns(@TempDir Path directory) {
+		try (ServerCluster cluster = new ServerCluster(directory, 2);
+				KvClient client = KvClient.builder(cluster.get(0).store()).build();
+				KvLocks locks = new KvLocks(client)) {
+			awaitService(client.store());
+			cluster.get(1).controls().isolate(true);
+			// Writes follow each other, so some are in progress when the loss is
+			// detected.
+			List<CompletableFuture<?>> writes = new ArrayList<>();
+			await("a write that has waited").until(() -> {
+				writes.add(client.store().put(PutRequest.newBuilder().setKey(KEY).build()));
+				return writes.stream()
+					.anyMatch((write) -> write.handle(
+							(response, failure) -> failure instanceof KvNoMajorityException ex && ex.isOutcomeUnknown())
+						.getNow(false));
+			});
+			cluster.stop(1);
+			awaitRefusal(client.store(), cluster.url(1));
+			assertThat(client.store().range(RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build()))
+				.succeedsWithin(TIMEOUT);
+			assertThatExceptionOfType(KvNoMajorityException.class)
+				.isThrownBy(() -> locks.tryAcquire("timed", Duration.ofDays(1)));
+			CompletableFuture<KvOwnership> waiter = locks.acquireAsync("unlimited");
+			cluster.start(1);
+			assertThat(waiter).succeedsWithin(TIMEOUT);
+		}
+	}
+
+	@Test
+	void leaderAndFollowersNoticeASilentPartition(@TempDir Path directory) throws IOException {
+		try (ProxiedCluster cluster = new ProxiedCluster(directory)) {
+			cluster.start(3, Duration.ZERO);
+			List<Integer> all = cluster.members.running();
+			all.forEach(cluster::awaitService);
+			all.forEach((member) -> cluster.proxy(member).hold());
+			all.forEach((member) -> awaitRefusal(cluster.members.get(member).store(), "waiting for"));
+			all.forEach((member) -> cluster.proxy(member).pass());
+			all.forEach(cluster::awaitService);
+		}
+	}
+
+	@Test
+	void voterForwardingReplicaAndExternalClientReportTheLoss(@TempDir Path directory) {
+		try (PilotedCluster cluster = new PilotedCluster(directory, 4, 3)) {
+			cluster.startAll();
+			cluster.awaitVoters(3);
+			try (GrpcKvStore external = GrpcKvStore
+				.builder(List.of(cluster.peerAddress(0).getHostString() + ":" + cluster.get(0).port()))
+				.build()) {
+				List<KvStore> stores = List.of(external, cluster.get(0).store(), cluster.get(3).store());
+				stores.forEach(NoMajorityTests::awaitService);
+				cluster.stop(1, 2);
+				await("no leader").until(() -> cluster.status(0).leaderId() == 0);
+				stores.forEach((store) -> awaitRefusal(store, "No majority"));
+				cluster.start(1);
+				stores.forEach(NoMajorityTests::awaitService);
+			}
+		}
+	}
+
+	private static void awaitService(KvStore store) {
+		await("a write").ignoreExceptions().until(() -> store.put("key", KEY, TIMEOUT) > 0);
+	}
+
+	private static void awaitRefusal(KvStore store, String reason) {
+		await("a refusal").untilAsserted(() -> assertThatExceptionOfType(KvNoMajorityException.class)
+			.isThrownBy(() -> store.put("key", KEY, TIMEOUT))
+			.withMessageContaining(reason)
+			.matches((ex) -> !ex.isOutcomeUnknown()));
+	}
+
+}

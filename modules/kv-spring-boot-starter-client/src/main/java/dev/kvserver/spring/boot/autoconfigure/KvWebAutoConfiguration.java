@@ -1,0 +1,46 @@
+package dev.kvserver.spring.boot.autoconfigure;
+
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.spring.boot.internal.web.UnavailableExceptionHandler;
+import dev.kvserver.spring.boot.internal.web.UnavailableFilter;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} that responds with 503 to web
+ * requests that fail because the store is unavailable.
+ */
+@AutoConfiguration(after = KvClientAutoConfiguration.class,
+		beforeName = "org.springframework.boot.webflux.autoconfigure.error.ErrorWebFluxAutoConfiguration")
+@ConditionalOnWebApplication
+@ConditionalOnBean(KvClient.class)
+public final class KvWebAutoConfiguration {
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+	static class ServletConfiguration {
+
+		@Bean
+		UnavailableFilter kvUnavailableFilter() {
+			return new UnavailableFilter();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+	static class ReactiveConfiguration {
+
+		@Bean
+		UnavailableExceptionHandler kvUnavailableExceptionHandler() {
+			return new UnavailableExceptionHandler();
+		}
+
+	}
+
+}

@@ -1,0 +1,53 @@
+package dev.kvserver.spring.boot.internal.web;
+
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
+import dev.kvserver.client.internal.call.CallFailures;
+
+/** What servlet and reactive applications share for a response with 503. Thread-safe. */
+final class UnavailableRequests {
+
+	/** The reason names the addresses of members, so it is only logged. */
+	static final String MESSAGE = "The service is temporarily unavailable";
+
+	static final Map<String, String> HEADERS = Map.of("Retry-After", "5", "Cache-Control", "no-store");
+
+	private static final Log logger = LogFactory.getLog(UnavailableRequests.class);
+
+	private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+	/** The causes of an exception can form a cycle. */
+	private static final int CAUSES_MAX = 20;
+
+	private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+
+	/** Returns whether an unavailable store has caused a failure, and logs it if so. */
+	boolean report(Throwable failure) {
+		Throwable cause = failure;
+		for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+			if (CallFailures.isUnavailable(cause)) {
+				log(cause);
+				return true;
+			}
+			cause = cause.getCause();
+		}
+		return false;
+	}
+
+	private void log(Throwable cause) {
+		long now = System.nanoTime();
+		long next = this.nextLogNanos.get();
+		if (now - next >= 0 && this.nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
+			// Further lines are a stack trace of gRPC.
+			logger.warn("Web requests that need the store get 503. "
+					+ String.valueOf(cause.getMessage()).lines().findFirst().orElse(""));
+		}
+		logger.debug("A web request gets 503", cause);
+	}
+
+}

@@ -1,0 +1,109 @@
+package dev.kvserver.spring.session;
+
+import java.time.Duration;
+
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.server.reactive.HttpHandler;
+import org.springframework.security.config.web.server.ServerHttpSecurity;
+import org.springframework.security.web.server.SecurityWebFilterChain;
+import org.springframework.test.web.reactive.server.HttpHandlerConnector;
+import org.springframework.test.web.reactive.server.WebTestClient;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.WebExceptionHandler;
+import org.springframework.web.server.WebSession;
+import reactor.core.publisher.Mono;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.KvMethod;
+import dev.kvserver.spring.boot.test.TestKv;
+
+import static dev.kvserver.testing.Waiting.await;
+
+/**
+ * An application with WebFlux and Spring Security whose store is unavailable. A request
+ * is repeated if a call in the background has taken its fault.
+ */
+@SpringBootTest(properties = "spring.main.web-application-type=reactive")
+@AutoConfigureTestKv
+class ReactiveApplicationTests {
+
+	private final WebTestClient browser;
+
+	private final TestKv kv;
+
+	@Autowired
+	ReactiveApplicationTests(HttpHandler handler, TestKv kv) {
+		this.browser = WebTestClient.bindToServer(new HttpHandlerConnector(handler))
+			.responseTimeout(Duration.ofMinutes(1))
+			.build();
+		this.kv = kv;
+	}
+
+	@Test
+	void failedReadOfTheSessionGives503() {
+		await().untilAsserted(() -> {
+			this.kv.failNext(KvMethod.RANGE, EtcdError.TIMEOUT);
+			assertUnavailable(this.browser.get().uri("/visit").cookie("SESSION", "any").exchange());
+		});
+	}
+
+	@Test
+	void failedSaveOfTheSessionGives503() {
+		await().untilAsserted(() -> {
+			this.kv.failNext(KvMethod.TXN, EtcdError.TIMEOUT);
+			assertUnavailable(this.browser.get().uri("/visit").exchange());
+		});
+	}
+
+	@Test
+	void failureOfAControllerGives503UnlessItIsHandled() {
+		assertUnavailable(this.browser.get().uri("/lost").exchange());
+		this.browser.get().uri("/lost?handled").exchange().expectStatus().isOk();
+	}
+
+	private static void assertUnavailable(WebTestClient.ResponseSpec response) {
+		response.expectStatus().isEqualTo(503).expectHeader().valueEquals("Retry-After", "5");
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	@RestController
+	static class Application {
+
+		@Bean
+		SecurityWebFilterChain security(ServerHttpSecurity http) {
+			return http.build();
+		}
+
+		@Bean
+		@Order(-1)
+		WebExceptionHandler ownHandler() {
+			return (exchange,
+					failure) -> (failure instanceof KvNoMajorityException
+							&& exchange.getRequest().getQueryParams().containsKey("handled"))
+									? exchange.getResponse().setComplete() : Mono.error(failure);
+		}
+
+		@GetMapping("/visit")
+		String visit(WebSession session) {
+			session.getAttributes().put("visited", true);
+			return "welcome";
+		}
+
+		@GetMapping("/lost")
+		String lost() {
+			throw new KvNoMajorityException("expected", false);
+		}
+
+	}
+
+}
