@@ -162,6 +162,7 @@ class MembershipTests {
 		this.cluster.stop(0);
 		await("the loss of the majority").until(() -> this.cluster.get(3).status().leaderId() == 0);
 		this.cluster.start(1);
+		await("a leader").until(() -> this.cluster.status(3, KvServerStatus::leaderId) != 0);
 		put(3);
 	}
 

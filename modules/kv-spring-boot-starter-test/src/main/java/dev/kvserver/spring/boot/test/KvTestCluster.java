@@ -119,7 +119,7 @@ public final class KvTestCluster implements AutoCloseable {
 					memoryBytes);
 			try {
 				for (int i = 0; i < members; i++) {
-					cluster.restart(i);
+					cluster.reopen(i);
 				}
 				cluster.leader();
 				return cluster;
@@ -238,7 +238,8 @@ public final class KvTestCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Starts a member again with its data, after stopping it if it is running.
+	 * Starts a member again with its data, after stopping it if it is running. Waits for
+	 * a leader if a majority runs and is connected.
 	 * @param member its number
 	 */
 	public void restart(int member) {
@@ -277,7 +278,7 @@ public final class KvTestCluster implements AutoCloseable {
 		this.isolated.add(member);
 	}
 
-	/** Connects all members again. */
+	/** Connects all members again, and waits for a leader if a majority runs. */
 	public void heal() {
 		connect();
 		awaitRecovery();
@@ -311,13 +312,16 @@ public final class KvTestCluster implements AutoCloseable {
 		this.recovery = recovery;
 	}
 
-	/** Waits for the application if a majority is running and connected. */
+	/** Waits for a leader and the application if a majority is running and connected. */
 	void awaitRecovery() {
 		List<KvServer> running = this.servers.stream().flatMap(Stream::ofNullable).toList();
 		// There is no agreed leader while the test has closed a server itself.
-		if (this.recovery != null && running.size() - this.isolated.size() > this.servers.size() / 2
+		if (running.size() - this.isolated.size() > this.servers.size() / 2
 				&& running.stream().allMatch((server) -> server.health().up())) {
-			this.recovery.await(server(leader()), () -> !this.isolated.isEmpty());
+			KvServer leader = server(leader());
+			if (this.recovery != null) {
+				this.recovery.await(leader, () -> !this.isolated.isEmpty());
+			}
 		}
 	}
 
