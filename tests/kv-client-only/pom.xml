@@ -81,6 +81,17 @@
 							<outputFile>${project.build.directory}/added-jars.txt</outputFile>
 						</configuration>
 					</execution>
+					<execution>
+						<!-- .ci/kubernetes starts the application of the tests. -->
+						<id>list-all-jars</id>
+						<phase>generate-test-resources</phase>
+						<goals>
+							<goal>build-classpath</goal>
+						</goals>
+						<configuration>
+							<outputFile>${project.build.directory}/all-jars.txt</outputFile>
+						</configuration>
+					</execution>
 				</executions>
 			</plugin>
 		</plugins>

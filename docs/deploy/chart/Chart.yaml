@@ -3,4 +3,4 @@ name: kv-etcd
 description: A cluster of KV Server's command, which replaces etcd and runs itself
 type: application
 version: 0.1.0
-kubeVersion: ">=1.25.0-0"
+kubeVersion: ">=1.30.0-0"

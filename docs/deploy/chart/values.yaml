@@ -55,6 +55,10 @@ clients:
   certificates: ""
   # Whether clients need a certificate that ca.crt of that Secret has issued.
   requireCertificates: false
+  # LoadBalancer is for clients outside of Kubernetes. It requires certificates, and networkPolicy.clients.
+  serviceType: ClusterIP
+  # Set the annotation with which your provider keeps a load balancer out of the internet.
+  serviceAnnotations: {}
 
 networkPolicy:
   enabled: true
@@ -66,13 +70,19 @@ networkPolicy:
 
 # Whether pods run on different nodes if possible (preferred), or do not run otherwise (required).
 antiAffinity: preferred
+# Whether the voters are spread evenly over three or more zones if possible (preferred), or do not run otherwise
+# (required). Choose before the installation, since a volume usually stays in its zone.
+zones: preferred
 nodeSelector: {}
 tolerations: []
 
-# It cannot be changed after the installation. Leave room for a copy of the data that is set aside. Backups need
-# temporary files of up to three times the size of the database.
 storage:
-  size: 10Gi
+  # With false, the data is in an emptyDir. That requires backup.location, and sets backup.restore to if-empty.
+  # docs/deployment.md states the price.
+  persistent: true
+  # Six times the quota leaves room for the temporary files of backups. A pod that exceeds it in an emptyDir is evicted.
+  # The size and the class of persistent volumes cannot be changed after the installation.
+  size: 12Gi
   className: ""
 
 # The heap is at most half of the memory limit. 1Gi is enough for about 500,000 keys, see docs/tuning.md.

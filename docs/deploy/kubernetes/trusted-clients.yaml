@@ -31,6 +31,14 @@ spec:
         runAsNonRoot: true
         runAsUser: 10001
         seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+      - topologyKey: topology.kubernetes.io/zone
+        maxSkew: 1
+        whenUnsatisfiable: ScheduleAnyway # to require different zones: DoNotSchedule, and add "minDomains: 2"
+        matchLabelKeys: [pod-template-hash]
+        labelSelector:
+          matchLabels:
+            app: web
       containers:
       - name: web
         image: my-application:1

@@ -198,7 +198,7 @@ spec:
       - name: voter
         image: my-registry/etcd:1
         command: [etcd]
-        args:
+        args: # repeat the settings of the application that docs/autopilot.md lists, such as its backups
         - --autopilot
         - --voter
         - --name=$(POD)

@@ -41,6 +41,30 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- fail "backup.location must be s3://bucket/prefix, or file:/var/lib/backups together with backup.volume" }}
 {{- end }}
 {{- end }}
+{{- if not .Values.storage.persistent }}
+{{- if or (not .Values.backup.location) (eq .Values.backup.restore "read-only") }}
+{{- fail "storage.persistent=false requires backups: set backup.location, and not backup.restore=read-only" }}
+{{- end }}
+{{- if pick .Values.backup.volume "emptyDir" "ephemeral" }}
+{{- fail "storage.persistent=false requires a backup.volume that outlasts the pods" }}
+{{- end }}
+{{- if lt (int .Values.size) 3 }}
+{{- fail "storage.persistent=false requires a size of at least 3, since a new pod copies the data from the others" }}
+{{- end }}
+{{- end }}
+{{- if and $running (eq .Values.storage.persistent (empty (dig "spec" "volumeClaimTemplates" list $running))) }}
+{{- fail (printf `storage.persistent cannot be changed in place. When all pods are ready and there are backups, run
+  kubectl --namespace %s delete statefulset %s --cascade=orphan
+and repeat the upgrade. Then see "Without volumes" in docs/kubernetes.md` .Release.Namespace .Release.Name) }}
+{{- end }}
+{{- if eq .Values.clients.serviceType "LoadBalancer" }}
+{{- if not .Values.clients.certificates }}
+{{- fail "clients.serviceType=LoadBalancer requires clients.certificates" }}
+{{- end }}
+{{- if and .Values.networkPolicy.enabled (not .Values.networkPolicy.clients) }}
+{{- fail "clients.serviceType=LoadBalancer requires an ipBlock with the clients' addresses in networkPolicy.clients" }}
+{{- end }}
+{{- end }}
 {{- if and .Values.peers.certificates (or .Values.peers.secret .Values.peers.previousSecret) }}
 {{- fail "peers.certificates cannot be combined with peers.secret or peers.previousSecret" }}
 {{- end }}

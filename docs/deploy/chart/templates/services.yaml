@@ -22,7 +22,13 @@ metadata:
   name: {{ .Release.Name }}-client
   labels:
     {{- include "kv-etcd.labels" . | nindent 4 }}
+  annotations: {{ toJson .Values.clients.serviceAnnotations }}
 spec:
+  type: {{ .Values.clients.serviceType }}
+  {{- if eq .Values.clients.serviceType "LoadBalancer" }}
+  # Keeps the addresses of clients, which the NetworkPolicy checks.
+  externalTrafficPolicy: Local
+  {{- end }}
   selector:
     {{- include "kv-etcd.selector" . | nindent 4 }}
   ports:

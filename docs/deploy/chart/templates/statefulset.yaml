@@ -54,14 +54,29 @@ spec:
                 {{- include "kv-etcd.selector" . | nindent 16 }}
           {{- end }}
           preferredDuringSchedulingIgnoredDuringExecution:
-          {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
           - weight: 100
             podAffinityTerm:
-              topologyKey: {{ . }}
+              topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels:
-                  {{- include "kv-etcd.selector" $ | nindent 18 }}
-          {{- end }}
+                  {{- include "kv-etcd.selector" . | nindent 18 }}
+      topologySpreadConstraints:
+      - topologyKey: topology.kubernetes.io/zone
+        maxSkew: 1
+        {{- if eq .Values.zones "required" }}
+        whenUnsatisfiable: DoNotSchedule
+        minDomains: 3
+        {{- else }}
+        whenUnsatisfiable: ScheduleAnyway
+        {{- end }}
+        labelSelector:
+          matchLabels:
+            {{- include "kv-etcd.selector" . | nindent 12 }}
+          # Only voters count. An even spread of all pods could have all voters in one zone.
+          matchExpressions:
+          - key: apps.kubernetes.io/pod-index
+            operator: In
+            values: {{ until (int .Values.size) | toStrings | toJson }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
@@ -102,18 +117,12 @@ spec:
         - --trusted-ca-file=/etc/etcd/clients/ca.crt
         - --client-cert-auth
         {{- end }}
-        {{- with .Values.discardHistory }}
-        - --discard-history={{ . }}
-        {{- end }}
-        {{- with .Values.forceNewCluster }}
-        - --force-new-cluster={{ . }}
-        {{- end }}
         {{- with .Values.restore.file }}
         - {{ printf "--restore-from=/var/lib/restore/%s" . | quote }}
         - --restore-bump-revision={{ int64 $.Values.restore.bumpRevision }}
         {{- end }}
         {{- if .Values.backup.location }}
-        - --backup-restore={{ .Values.backup.restore }}
+        - --backup-restore={{ ternary .Values.backup.restore "if-empty" .Values.storage.persistent }}
         {{- end }}
         {{- range .Values.extraArgs }}
         - {{ quote . }}
@@ -136,8 +145,10 @@ spec:
         - name: ETCD_BACKUP_KEY_FILE
           value: /etc/etcd/backup/keys
         {{- end }}
-        {{- with .Values.backup.credentials }}
         envFrom:
+        - configMapRef:
+            name: {{ $name }}-recovery
+        {{- with .Values.backup.credentials }}
         - secretRef:
             name: {{ quote . }}
         {{- end }}
@@ -148,6 +159,10 @@ spec:
           containerPort: 2380
         - name: metrics
           containerPort: 2381
+        # Clients that the server sends away must not be led back to it by the Service.
+        lifecycle:
+          preStop:
+            sleep: {seconds: 10}
         # The port opens after a restore or a replay of the log, for which this allows a day.
         startupProbe:
           httpGet: {path: /livez, port: 2381}
@@ -164,7 +179,8 @@ spec:
           httpGet: {path: /readyz, port: 2381}
           periodSeconds: 5
           timeoutSeconds: 10
-        resources: {{ toJson .Values.resources }}
+        {{- $disk := dict "requests" (dict "ephemeral-storage" .Values.storage.size) }}
+        resources: {{ merge (dict) .Values.resources (ternary (dict) $disk .Values.storage.persistent) | toJson }}
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
@@ -218,6 +234,11 @@ spec:
       - name: backups
         {{- toYaml . | nindent 8 }}
       {{- end }}
+  {{- if not .Values.storage.persistent }}
+      - name: data
+        emptyDir:
+          sizeLimit: {{ .Values.storage.size }}
+  {{- else }}
   volumeClaimTemplates:
   - metadata:
       name: data
@@ -229,3 +250,4 @@ spec:
       resources:
         requests:
           storage: {{ .Values.storage.size }}
+  {{- end }}
