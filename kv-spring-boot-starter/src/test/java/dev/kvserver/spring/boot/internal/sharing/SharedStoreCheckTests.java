@@ -13,8 +13,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
@@ -23,6 +27,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
 import dev.kvserver.api.KvStore;
@@ -58,6 +63,7 @@ class SharedStoreCheckTests {
 				KvCoordinationAutoConfiguration.class, KvListenerAutoConfiguration.class,
 				KvTemplateAutoConfiguration.class, KvShedLockAutoConfiguration.class,
 				KvIntegrationAutoConfiguration.class, KvServiceAutoConfiguration.class))
+		.withInitializer((context) -> context.setClassLoader(getClass().getClassLoader()))
 		.withPropertyValues("kv.client.request-timeout=1m");
 
 	private final ApplicationContextRunner pod = this.runner
@@ -152,7 +158,18 @@ class SharedStoreCheckTests {
 
 	@Test
 	void testsStartOnAPlatform() {
-		this.pod.withBean(Job.class).run((context) -> assertThat(context).hasNotFailed());
+		Runnable test = () -> this.pod.withBean(Job.class).run((context) -> assertThat(context).hasNotFailed());
+		test.run();
+		CompletableFuture.runAsync(test, (task) -> new Thread(task).start()).join();
+	}
+
+	@Test
+	void applicationInAPackageOfSpringIsSearched() {
+		DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+		beans.registerBeanDefinition("leader", new RootBeanDefinition(LockRegistryLeaderInitiator.class));
+		assertThat(new DeclaredBeans(beans).injects(LockRegistry.class)).isFalse();
+		AutoConfigurationPackages.register(beans, LockRegistryLeaderInitiator.class.getPackageName());
+		assertThat(new DeclaredBeans(beans).injects(LockRegistry.class)).isTrue();
 	}
 
 	@ParameterizedTest
@@ -168,10 +185,14 @@ class SharedStoreCheckTests {
 		deploy(application, (context) -> assertThat(context).getFailure().hasStackTraceContaining(PRIVATE));
 	}
 
-	/** On another thread, the application does not count as a test. */
+	/** On a thread without the class loader of the tests, it does not count as one. */
 	private static void deploy(ApplicationContextRunner application,
 			ContextConsumer<AssertableApplicationContext> test) {
-		CompletableFuture.runAsync(() -> application.run(test), (task) -> new Thread(task).start()).join();
+		CompletableFuture.runAsync(() -> application.run(test), (task) -> {
+			Thread thread = new Thread(task);
+			thread.setContextClassLoader(new FilteredClassLoader("org.junit"));
+			thread.start();
+		}).join();
 	}
 
 	static class Job {

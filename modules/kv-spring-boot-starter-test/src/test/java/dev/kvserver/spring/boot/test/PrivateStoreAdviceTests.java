@@ -77,7 +77,11 @@ class PrivateStoreAdviceTests {
 			.properties("spring.config.name=none", "spring.main.cloud-platform=kubernetes",
 					"kv.server.listen.addresses=127.0.0.1:0")
 			.properties(properties);
-		return CompletableFuture.supplyAsync(application::run, (task) -> new Thread(task).start()).join();
+		return CompletableFuture.supplyAsync(application::run, (task) -> {
+			Thread thread = new Thread(task);
+			thread.setContextClassLoader(null);
+			thread.start();
+		}).join();
 	}
 
 	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class,

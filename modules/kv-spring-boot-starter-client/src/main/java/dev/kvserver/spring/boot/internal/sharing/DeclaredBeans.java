@@ -8,6 +8,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ReflectionUtils;
 
@@ -66,14 +67,20 @@ public final class DeclaredBeans {
 		return Stream.of(this.beans.getBeanNamesForType(type, true, false));
 	}
 
-	/**
-	 * Spring's own classes are most of the beans, and searching them delays the start.
-	 */
 	private Stream<Class<?>> applicationClass(String name) {
 		Object bean = this.beans.containsSingleton(name) ? this.beans.getSingleton(name) : null;
 		Class<?> type = (bean != null && AopUtils.isAopProxy(bean)) ? AopUtils.getTargetClass(bean)
 				: this.beans.getType(name, false);
-		return (type == null || type.getName().startsWith("org.springframework.")) ? Stream.empty() : Stream.of(type);
+		return (type == null || isOfSpring(type.getName())) ? Stream.empty() : Stream.of(type);
+	}
+
+	/**
+	 * Spring's own classes are most of the beans, and searching them delays the start.
+	 * Applications such as PetClinic have the same prefix.
+	 */
+	private boolean isOfSpring(String type) {
+		return type.startsWith("org.springframework.") && !(AutoConfigurationPackages.has(this.beans)
+				&& AutoConfigurationPackages.get(this.beans).stream().anyMatch(type::startsWith));
 	}
 
 	private Stream<Executable> creators(String name) {

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.internal.sharing;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.springframework.core.env.Environment;
 final class Platforms {
 
 	private static final List<String> TEST_FRAMEWORKS = List.of("org.junit.", "org.testng.", "io.cucumber.",
-			"io.kotest.", "org.springframework.test.");
+			"io.kotest.", "org.scalatest.", "org.springframework.test.");
 
 	private Platforms() {
 	}
@@ -47,9 +48,16 @@ final class Platforms {
 				.equalsIgnoreCase(SpringProperties.getProperty(name)));
 	}
 
-	/** As in Spring Boot's devtools. Not every test uses Spring's test framework. */
+	/**
+	 * Looks for a test framework in the threads of this application, which have the same
+	 * class loader: a test may use an executor to start several instances at once. The
+	 * calling thread is added, since virtual threads are not listed.
+	 */
 	private static boolean isTest() {
-		return Stream.of(Thread.currentThread().getStackTrace())
+		Thread current = Thread.currentThread();
+		return Stream.concat(Stream.of(current), Thread.getAllStackTraces().keySet().stream())
+			.filter((thread) -> Objects.equals(thread.getContextClassLoader(), current.getContextClassLoader()))
+			.flatMap((thread) -> Stream.of(thread.getStackTrace()))
 			.anyMatch((frame) -> TEST_FRAMEWORKS.stream().anyMatch(frame.getClassName()::startsWith));
 	}
 

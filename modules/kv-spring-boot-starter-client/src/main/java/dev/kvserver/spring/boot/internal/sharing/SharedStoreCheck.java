@@ -42,7 +42,8 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	private static final String CHOICES = """
 			Choose one (see docs/deployment.md):
 			1. A cluster: add 'dev.kvserver:kv-server-raft' and set 'kv.cluster.secret'. Run a StatefulSet with \
-			a volume at /var/lib/kv, or set 'kv.cluster.members', 'kv.cluster.name' and 'kv.server.store.data-dir'.
+			a volume at /var/lib/kv, or set 'kv.cluster.members', 'kv.cluster.name' and 'kv.server.store.data-dir'. \
+			A pod that has the data of a single server also needs 'kv.cluster.size'.
 			2. An external server: set 'kv.server.mode=external' and 'kv.client.endpoints'.
 			3. Only one instance at a time, also during updates: set 'kv.server.mode=standalone'.""";
 
@@ -90,8 +91,11 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		}
 		ClientContext client = ClientContext.of(bean.store());
 		Sharing sharing = sharing(client);
+		if (sharing == Sharing.SHARED) {
+			return;
+		}
 		String platform = Platforms.current(this.environment);
-		if (sharing == Sharing.SHARED || (sharing == Sharing.SIDECAR && platform == null)) {
+		if (sharing == Sharing.SIDECAR && platform == null) {
 			return;
 		}
 		String declared = declaredFeatures();
