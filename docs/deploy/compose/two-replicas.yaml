@@ -63,7 +63,7 @@ services:
       ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
       ETCD_LISTEN_METRICS_URLS: http://0.0.0.0:2381
       JAVA_OPTS: -Xmx128m
-    mem_limit: 384m
+    mem_limit: 512m
     user: "10001:10001"
     volumes: ["voter:/var/lib/etcd"]
 

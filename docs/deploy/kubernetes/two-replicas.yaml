@@ -235,8 +235,8 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 10 # without a majority, the reason is known after 7
         resources:
-          requests: {cpu: 100m, memory: 384Mi}
-          limits: {memory: 384Mi}
+          requests: {cpu: 100m, memory: 512Mi}
+          limits: {memory: 512Mi}
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
