@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.console.KvConsole;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
@@ -244,7 +244,7 @@ final class ServerProcess {
 			}
 			return true;
 		}
-		catch (EtcdException | IllegalStateException ex) {
+		catch (KvException | IllegalStateException ex) {
 			logger.debug("This member has not joined its cluster yet", ex);
 			return false;
 		}
