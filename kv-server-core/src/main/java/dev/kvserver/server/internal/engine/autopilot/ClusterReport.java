@@ -246,9 +246,10 @@ final class ClusterReport {
 			return "";
 		}
 		return ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). "
-				+ (this.view.isMajorityLost()
-						? "The majority has lost its data. Unless its volumes can return, set "
-								+ "'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and restart it"
+				+ (this.view.isMajorityLost() ? "The majority has lost its data. Unless its volumes can return, set "
+						+ "'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and restart it"
+						+ ". If its data is in an emptyDir, restart only the container: deleting the pod or changing "
+						+ "its template erases the data"
 						: "Start the others, with new volumes only if theirs are lost for good"))
 			.formatted(newest.getPlace().getName(), newest.getLastTerm(), newest.getLastIndex());
 	}
