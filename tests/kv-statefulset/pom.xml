@@ -13,6 +13,8 @@
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
+		<!-- The jar of the command names libraries that only lie beside it in its distribution. -->
+		<lint>-Xlint:all,-processing,-path</lint>
 	</properties>
 
 	<dependencies>
@@ -25,6 +27,23 @@
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
 			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-session</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-etcd</artifactId>
+			<version>${project.version}</version>
+			<scope>test</scope>
+			<exclusions>
+				<exclusion>
+					<groupId>dev.kvserver</groupId>
+					<artifactId>kv-backup-s3</artifactId>
+				</exclusion>
+			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
@@ -43,6 +62,11 @@
 		<dependency>
 			<groupId>org.junit.jupiter</groupId>
 			<artifactId>junit-jupiter</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-tomcat</artifactId>
 			<scope>test</scope>
 		</dependency>
 	</dependencies>

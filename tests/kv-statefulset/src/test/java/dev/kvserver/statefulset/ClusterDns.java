@@ -20,7 +20,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  */
 final class ClusterDns {
 
-	static final String SERVICE = "app.default.svc.cluster.local";
+	private static final String DOMAIN = ".default.svc.cluster.local";
+
+	static final String SERVICE = "app" + DOMAIN;
 
 	private static final int HEADER_BYTES = 12;
 
@@ -43,12 +45,17 @@ final class ClusterDns {
 		new Thread(() -> serve(socket), "dns").start();
 	}
 
+	/** Returns the full name of a pod, whose Service has the name of its StatefulSet. */
+	static String host(String pod) {
+		return pod + "." + pod.substring(0, pod.lastIndexOf('-')) + DOMAIN;
+	}
+
 	void add(String pod, InetAddress address) {
-		this.addresses.put(pod + "." + SERVICE, address);
+		this.addresses.put(host(pod), address);
 	}
 
 	void remove(String pod) {
-		this.addresses.remove(pod + "." + SERVICE);
+		this.addresses.remove(host(pod));
 	}
 
 	private void serve(DatagramSocket socket) {
@@ -93,7 +100,7 @@ final class ClusterDns {
 	private List<InetAddress> find(String name) {
 		return this.addresses.entrySet()
 			.stream()
-			.filter((each) -> name.equals(SERVICE) || name.equals(each.getKey()))
+			.filter((each) -> name.equals(SERVICE) ? each.getKey().endsWith("." + SERVICE) : name.equals(each.getKey()))
 			.map(Map.Entry::getValue)
 			.toList();
 	}

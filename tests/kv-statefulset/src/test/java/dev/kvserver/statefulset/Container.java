@@ -31,6 +31,8 @@ final class Container {
 
 	private final InetAddress address;
 
+	private final int startupPort;
+
 	private final Process process;
 
 	private final History history;
@@ -39,17 +41,25 @@ final class Container {
 
 	private volatile boolean ready;
 
+	private volatile boolean wasReady;
+
 	private volatile PodStatus status = PodStatus.UNKNOWN;
 
 	/** When the last acknowledged write began. */
 	private volatile long writtenNanos = Long.MIN_VALUE;
 
-	Container(String name, InetAddress address, Process process, History history) {
+	Container(String name, InetAddress address, int startupPort, Process process, History history) {
 		this.name = name;
 		this.address = address;
+		this.startupPort = startupPort;
 		this.process = process;
 		this.history = history;
-		repeat(() -> this.ready = probe());
+		repeat(() -> {
+			this.ready = probe();
+			if (this.ready) {
+				this.wasReady = true;
+			}
+		});
 		repeat(() -> this.status = askForStatus());
 		repeat(this::use);
 	}
@@ -65,7 +75,10 @@ final class Container {
 
 	private boolean probe() {
 		try {
-			URI uri = URI.create("http://" + this.address.getHostAddress() + ":2381/readyz");
+			if (!this.wasReady) {
+				new Socket(this.address, this.startupPort).close();
+			}
+			URI uri = URI.create("http://" + this.address.getHostAddress() + ":" + PodSpec.PROBE_PORT + "/readyz");
 			HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
 			connection.setConnectTimeout(PROBE_MILLIS_MAX);
 			connection.setReadTimeout(PROBE_MILLIS_MAX);
@@ -133,6 +146,14 @@ final class Container {
 
 	boolean isReady() {
 		return this.ready && !this.stopped;
+	}
+
+	boolean hasBeenReady() {
+		return this.wasReady && !this.stopped;
+	}
+
+	InetAddress address() {
+		return this.address;
 	}
 
 	PodStatus status() {

@@ -1,7 +1,6 @@
 package dev.kvserver.statefulset;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +16,6 @@ import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -117,7 +115,8 @@ final class Events {
 
 	private void startInOrder() {
 		killAll();
-		Callable<Boolean> explained = logs("app-0", "'podManagementPolicy: Parallel' instead of OrderedReady");
+		Callable<Boolean> explained = this.node.logs("app-0",
+				"'podManagementPolicy: Parallel' instead of OrderedReady");
 		this.set.setOrdered(true);
 		this.set.await("the advice about OrderedReady", explained);
 		// The policy cannot be changed, so the StatefulSet is created again.
@@ -128,21 +127,6 @@ final class Events {
 
 	private void killAll() {
 		this.set.pods().stream().filter((pod) -> pod.name().startsWith("app-")).forEach(Pod::kill);
-	}
-
-	/** Returns whether a pod has logged a text since this call. */
-	private Callable<Boolean> logs(String pod, String text) {
-		Path log = this.node.log(pod);
-		long before = log.toFile().length();
-		return () -> {
-			if (log.toFile().length() == before) {
-				return false;
-			}
-			try (InputStream input = Files.newInputStream(log)) {
-				input.skipNBytes(before);
-				return new String(input.readAllBytes(), UTF_8).contains(text);
-			}
-		};
 	}
 
 	private String anyVoter() {
@@ -219,11 +203,13 @@ final class Events {
 		List<String> lost = anyMajority();
 		lost.forEach(this.set::deleteVolume);
 		lost.forEach((name) -> this.set.pod(name).kill());
-		List<Callable<Boolean>> waiting = lost.stream().map((name) -> logs(name, "has the newest data")).toList();
+		List<Callable<Boolean>> waiting = lost.stream()
+			.map((name) -> this.node.logs(name, "has the newest data"))
+			.toList();
 		waiting.forEach((each) -> this.set.await("empty pods that form no cluster", each));
 		String newest = awaitNewest(lost);
 		String empty = lost.get(0);
-		Callable<Boolean> refused = logs(empty, "it has no data, so no cluster is forced");
+		Callable<Boolean> refused = this.node.logs(empty, "it has no data, so no cluster is forced");
 		force(empty);
 		this.set.await("the refusal to force a cluster without data", refused);
 		disturb();
@@ -251,7 +237,7 @@ final class Events {
 		// The option is still in the template when the majority fails again.
 		cutOff(lost);
 		this.set.pod(newest).restart();
-		this.set.await("the notice that the option is used up", logs(newest, "has no further effect"));
+		this.set.await("the notice that the option is used up", this.node.logs(newest, "has no further effect"));
 		this.set.pause(TEMPTATION);
 		lost.forEach((name) -> this.set.pod(name).kill());
 		assertThat(this.set.settle()).as("the voters after a second start with the option").isEqualTo(voters);
@@ -289,12 +275,8 @@ final class Events {
 						.allMatch((each) -> this.set.status(each).warnings().contains(name + " has the newest data")))
 					.toList()));
 		this.node.history()
-			.loseAfter(survivors.stream().mapToLong((name) -> number(name, "revision")).max().orElseThrow());
+			.loseAfter(survivors.stream().mapToLong((name) -> this.set.number(name, "revision")).max().orElseThrow());
 		return named.get(0);
-	}
-
-	private long number(String pod, String request) {
-		return Long.parseLong(this.set.ask(pod, request).get(0));
 	}
 
 	/** Without a majority no rolling update proceeds, so the named pod is deleted. */
@@ -307,7 +289,7 @@ final class Events {
 	private void restore() {
 		String greeting = configure();
 		Path snapshot = this.node.directory().resolve("volumes").resolve(greeting + ".db");
-		long revision = number(anyVoter(), "save " + snapshot);
+		long revision = this.set.number(anyVoter(), "save " + snapshot);
 		killAll();
 		StatefulSet.names(this.set.replicas()).forEach(this.set::deleteVolume);
 		this.node.history().loseAfter(revision);
@@ -324,7 +306,7 @@ final class Events {
 		this.set.update(template().with(Template.IMPORT, "kv:"));
 		this.set.setPending(late);
 		// This is logged after five seconds, which is the timeout of a request.
-		this.set.await("a pod that reports its progress", logs("app-0", "no majority. Waiting for"));
+		this.set.await("a pod that reports its progress", this.node.logs("app-0", "no majority. Waiting for"));
 		this.set.setPending(List.of());
 		disturb();
 		verifyImport(greeting);
@@ -333,9 +315,9 @@ final class Events {
 	/** Stores a property, and waits until all voters have it. */
 	private String configure() {
 		String greeting = "greeting-" + this.random.nextInt(1_000_000);
-		long revision = number("app-0", "configure " + greeting);
+		long revision = this.set.number("app-0", "configure " + greeting);
 		for (String name : StatefulSet.names(this.size)) {
-			this.set.await("the property on " + name, () -> number(name, "revision") >= revision);
+			this.set.await("the property on " + name, () -> this.set.number(name, "revision") >= revision);
 		}
 		return greeting;
 	}

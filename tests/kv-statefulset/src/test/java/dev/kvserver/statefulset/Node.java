@@ -1,13 +1,19 @@
 package dev.kvserver.statefulset;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
 
 import org.springframework.util.FileSystemUtils;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The machine of all pods. This JVM is the first process in namespaces of its own, where
@@ -24,6 +30,10 @@ final class Node {
 	private final ClusterDns dns = new ClusterDns(ADDRESS);
 
 	private final History history = new History();
+
+	private final WebService service = new WebService();
+
+	private final Map<String, String> configMap = new TreeMap<>();
 
 	private int addresses;
 
@@ -49,13 +59,22 @@ final class Node {
 		return this.history;
 	}
 
+	WebService service() {
+		return this.service;
+	}
+
+	/** Returns the variables in the ConfigMap for recoveries, which can be changed. */
+	Map<String, String> configMap() {
+		return this.configMap;
+	}
+
 	/** Returns an address that no pod has had. */
 	InetAddress nextAddress() throws IOException {
 		int number = this.addresses++;
 		return InetAddress.getByAddress(new byte[] { 10, 1, (byte) (1 + number / 250), (byte) (1 + number % 250) });
 	}
 
-	/** Returns the volume of a pod, which is kept when that is deleted. */
+	/** Returns the volume of a pod. */
 	Path volume(String pod) {
 		return this.directory.resolve("volumes").resolve(pod);
 	}
@@ -63,6 +82,21 @@ final class Node {
 	/** Returns the output of all pods that have had a name. */
 	Path log(String pod) {
 		return this.directory.resolve(pod + ".log");
+	}
+
+	/** Returns whether a pod has logged a text since this call. */
+	Callable<Boolean> logs(String pod, String text) {
+		Path log = log(pod);
+		long before = log.toFile().length();
+		return () -> {
+			if (log.toFile().length() == before) {
+				return false;
+			}
+			try (InputStream input = Files.newInputStream(log)) {
+				input.skipNBytes(before);
+				return new String(input.readAllBytes(), UTF_8).contains(text);
+			}
+		};
 	}
 
 	static List<Path> files(Path root) {

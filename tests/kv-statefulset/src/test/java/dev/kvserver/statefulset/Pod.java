@@ -56,7 +56,7 @@ final class Pod {
 
 	private Process sandbox(boolean stateful) throws IOException {
 		String host = this.address.getHostAddress();
-		String qualified = stateful ? this.name + "." + ClusterDns.SERVICE : "";
+		String qualified = stateful ? ClusterDns.host(this.name) : "";
 		Files.write(this.directory.resolve("hosts"),
 				List.of("127.0.0.1 localhost", String.join(" ", host, qualified, this.name)));
 		Files.write(this.directory.resolve("resolv.conf"), List.of("nameserver " + Node.ADDRESS,
@@ -81,15 +81,26 @@ final class Pod {
 		List<String> command = new ArrayList<>(
 				List.of("nsenter", "--target", Long.toString(this.sandbox.pid()), "--net", "--uts", "--mount"));
 		command.addAll(this.node.java());
-		command.add(PodApplication.class.getName());
+		PodSpec spec = this.template.spec();
+		command.add(spec.main().getName());
+		spec.arguments().forEach((each) -> command.add(each.replace(PodSpec.NAME, this.name)));
 		ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
 			.redirectOutput(Redirect.appendTo(this.node.log(this.name).toFile()));
 		builder.environment().keySet().retainAll(List.of("PATH", "TZ"));
 		builder.environment().put("HOSTNAME", this.name);
 		builder.environment().put("KUBERNETES_SERVICE_HOST", Node.ADDRESS);
 		builder.environment().put("KUBERNETES_SERVICE_PORT", "443");
-		builder.environment().putAll(this.template.environment());
-		return new Container(this.name, this.address, builder.start(), this.node.history());
+		if (spec.configMap()) {
+			builder.environment().putAll(this.node.configMap());
+		}
+		this.template.environment()
+			.forEach((key, value) -> builder.environment().put(key, value.replace(PodSpec.NAME, this.name)));
+		Container started = new Container(this.name, this.address, spec.startupPort(), builder.start(),
+				this.node.history());
+		if (spec.main().equals(WebApplication.class)) {
+			this.node.service().add(started);
+		}
+		return started;
 	}
 
 	String name() {
@@ -116,6 +127,7 @@ final class Pod {
 		if (!this.deleted) {
 			logger.info("{} is deleted", this.name);
 			this.deleted = true;
+			this.node.service().drain(this.container);
 			this.container.terminate();
 		}
 	}
@@ -149,6 +161,9 @@ final class Pod {
 			this.node.dns().remove(this.name);
 			this.sandbox.destroyForcibly().onExit().join();
 			Node.delete(this.directory);
+			if (this.template.spec().emptyDir()) {
+				Node.delete(this.node.volume(this.name));
+			}
 		}
 		return this.deleted;
 	}

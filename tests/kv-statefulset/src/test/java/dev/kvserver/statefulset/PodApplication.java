@@ -20,6 +20,7 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTxn;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvConfigAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
@@ -27,11 +28,13 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.core.env.Environment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 /**
  * The application in each pod. It uses the beans of the starter for the requests on its
@@ -41,7 +44,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 		KvServerTransportAutoConfiguration.class, KvClientAutoConfiguration.class, KvConfigAutoConfiguration.class })
 final class PodApplication {
 
-	static final int PORT = 8080;
+	static final int PORT = 8081;
 
 	/** The last line of the response to a request that has succeeded. */
 	static final String DONE = "done";
@@ -65,7 +68,11 @@ final class PodApplication {
 	}
 
 	public static void main(String[] arguments) throws IOException {
-		PodApplication application = SpringApplication.run(PodApplication.class).getBean(PodApplication.class);
+		run(PodApplication.class, WebApplicationType.NONE);
+	}
+
+	static void run(Class<?> source, WebApplicationType type) throws IOException {
+		PodApplication application = new SpringApplicationBuilder(source).web(type).run().getBean(PodApplication.class);
 		ExecutorService threads = Executors.newCachedThreadPool();
 		try (ServerSocket port = new ServerSocket(PORT)) {
 			while (true) {
@@ -112,9 +119,16 @@ final class PodApplication {
 			case "greeting" -> List.of(this.environment.getProperty("greeting", "none"));
 			case "status" -> PodStatus.describe(this.server.cluster());
 			case "revision" -> List.of(Long.toString(this.server.status().revision()));
+			case "archived" -> List.of(Long.toString(requireNonNull(this.server.backupStatus()).archivedRevision()));
+			case "votes" -> List.of(Boolean.toString(votes(this.server.status())));
+			case "lead" -> List.of(Long.toString(this.server.admin().moveLeader(argument)));
 			case "save" -> List.of(Long.toString(this.server.saveSnapshot(Path.of(argument)).revision()));
 			default -> throw new IllegalArgumentException(name);
 		};
+	}
+
+	private static boolean votes(KvServerStatus status) {
+		return status.members().stream().anyMatch((each) -> each.getID() == status.memberId() && !each.getIsLearner());
 	}
 
 	/** Each write has a key of its own, so the data shows all that have taken effect. */

@@ -50,6 +50,14 @@ class PodHistoryTests {
 		assertThat(history.operations()).containsExactly(kept, later);
 	}
 
+	@Test
+	void aLostOrRepeatedVisitIsFound() {
+		Visitor.Counts before = new Visitor.Counts(4, 4);
+		assertThat(new Visitor.Counts(5, 5).follows(before, 5)).isTrue();
+		assertThat(List.of(new Visitor.Counts(4, 5), new Visitor.Counts(5, 4), new Visitor.Counts(5, 6)))
+			.noneMatch((each) -> each.follows(before, 5));
+	}
+
 	private static void assertRejected(List<Operation> operations, List<String> data, String reason) {
 		assertThatThrownBy(() -> History.verify(operations, data)).hasMessageContaining(reason);
 	}

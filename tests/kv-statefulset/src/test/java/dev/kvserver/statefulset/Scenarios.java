@@ -18,9 +18,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What a {@link Simulation} runs on its node. The exit code is the verdict. */
 final class Scenarios {
 
-	/** Each event at least once, in an order in which it can happen. */
-	static final List<Event> TABLE = List.of(Event.ORDERED_READY, Event.LOST_VOLUME, Event.DAMAGED_DATA,
-			Event.DEPLOYMENT, Event.LOST_MAJORITY, Event.DEPLOYMENT, Event.GROW, Event.WRONG_ORDER, Event.SHRINK,
+	/** The events that {@link Rollouts} lacks, in an order in which they can happen. */
+	static final List<Event> TABLE = List.of(Event.ORDERED_READY, Event.DAMAGED_DATA, Event.DEPLOYMENT,
+			Event.LOST_MAJORITY, Event.DEPLOYMENT, Event.GROW, Event.WRONG_ORDER, Event.SHRINK,
 			Event.RETURNING_MAJORITY, Event.LATE_POD, Event.RESTORE, Event.SHRINK, Event.CLIENTS, Event.GROW);
 
 	private static final Logger logger = LoggerFactory.getLogger(Scenarios.class);
@@ -44,6 +44,8 @@ final class Scenarios {
 				case "archive" -> scenarios.archive();
 				case "rounds" -> scenarios.rounds(Long.parseLong(arguments[2]), arguments[3]);
 				case "replace" -> scenarios.replace(Integer.parseInt(arguments[2]), Boolean.parseBoolean(arguments[3]));
+				case "no-volumes" -> scenarios.rollouts(arguments[3]).withoutVolumes(Integer.parseInt(arguments[2]));
+				case "two-replicas" -> scenarios.rollouts(arguments[3]).withTwoReplicas(Integer.parseInt(arguments[2]));
 				default -> throw new IllegalArgumentException(arguments[1]);
 			}
 			Runtime.getRuntime().halt(0);
@@ -65,11 +67,14 @@ final class Scenarios {
 		Runtime.getRuntime().halt(2);
 	}
 
+	private Rollouts rollouts(String patient) {
+		return new Rollouts(this.node, this.set, Boolean.parseBoolean(patient));
+	}
+
 	/** Runs a pod until it has loaded most classes, which its JVM saves at the end. */
-	private void archive() {
-		this.set.update(Template.PLAIN.with(Template.SIZE, 2));
-		this.set.scale(2);
-		this.set.settle();
+	private void archive() throws IOException {
+		new Rollouts(this.node, this.set, false)
+			.start(new Manifest("no-volumes", this.node).application().with(Template.SIZE, 2), 2);
 		this.set.ask("app-0", "list");
 		this.set.setPending(StatefulSet.names(2));
 		this.set.pod("app-0").delete();
@@ -90,11 +95,11 @@ final class Scenarios {
 			logger.info("Round {} of seed {} begins: {} with size {} and {} replicas", round, seed, event,
 					this.set.template().size(), this.set.replicas());
 			voters = new Events(this.node, this.set, random.split(), name.isEmpty()).run(event, voters);
-			int operations = verify(StatefulSet.name(random.nextInt(this.set.replicas())));
+			int operations = this.set.verify(StatefulSet.name(random.nextInt(this.set.replicas())));
 			logger.info("Round {} of seed {} has passed: {} in {} s, {} failed requests, {} operations so far", round,
 					seed, event, secondsSince(begin), this.node.history().takeFailures().size(), operations);
 		}
-		this.set.pods().forEach((pod) -> verify(pod.name()));
+		this.set.pods().forEach((pod) -> this.set.verify(pod.name()));
 	}
 
 	private Event anyEvent(SplittableRandom random) {
@@ -102,13 +107,6 @@ final class Scenarios {
 		Stream.of(Event.values())
 			.forEach((event) -> lots.addAll(Collections.nCopies(event.weight(this.set.template().size()), event)));
 		return lots.get(random.nextInt(lots.size()));
-	}
-
-	/** Checks the history with the data of one pod, and returns its length. */
-	private int verify(String pod) {
-		List<History.Operation> operations = this.node.history().operations();
-		History.verify(operations, this.set.ask(pod, "list"));
-		return operations.size();
 	}
 
 	private static long secondsSince(long nanos) {
@@ -122,9 +120,7 @@ final class Scenarios {
 	 */
 	private void replace(int megabytes, boolean patient) {
 		if (patient) {
-			this.set.update(Template.PLAIN.withShortLog()
-				.with("kv.cluster.election-timeout", "8s")
-				.with("kv.client.request-timeout", "60s"));
+			this.set.update(Template.PLAIN.withShortLog().withLongTimeouts());
 		}
 		this.set.scale(4);
 		this.set.settle();
@@ -144,7 +140,7 @@ final class Scenarios {
 		assertThat(Node.files(this.node.volume(name)).stream().mapToLong((file) -> file.toFile().length()).sum())
 			.isGreaterThan((long) megabytes << 20);
 		logger.info("The replacement has passed: {} MB in {} s, during {} requests", megabytes, secondsSince(begin),
-				verify(name) - operations);
+				this.set.verify(name) - operations);
 	}
 
 }

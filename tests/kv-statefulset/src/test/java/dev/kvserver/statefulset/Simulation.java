@@ -137,8 +137,8 @@ final class Simulation {
 	private List<String> java() {
 		int level = (System.getProperty("kv.pods.megabytes") != null) ? 4 : 1;
 		return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=" + level, "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xms128m", "-Xmx512m", "-cp",
-				this.classPath);
+				"-XX:TieredStopAtLevel=" + level, "-XX:+UseSerialGC", "-XX:-UsePerfData",
+				"-Dkeystore.pkcs12.keyPbeIterationCount=1", "-Xms128m", "-Xmx512m", "-cp", this.classPath);
 	}
 
 }

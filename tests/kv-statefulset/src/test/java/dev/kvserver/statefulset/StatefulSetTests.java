@@ -15,6 +15,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +32,15 @@ class StatefulSetTests {
 
 	private static final long SEED = Long.getLong("kv.seed", System.nanoTime());
 
-	private static final int ROUNDS = Integer.getInteger("kv.pods.rounds", 16);
+	private static final int ROUNDS = Integer.getInteger("kv.pods.rounds", Scenarios.TABLE.size());
 
 	private static final int CLUSTERS = Integer.getInteger("kv.pods.clusters", 1);
 
 	private static final String FIRST_EVENTS = System.getProperty("kv.pods.events",
 			Scenarios.TABLE.stream().map(Event::name).collect(Collectors.joining(",")));
+
+	/** The shorter tests take turns beside the rounds. */
+	private static final String SECOND_CORE = "second core";
 
 	private final Simulation simulation;
 
@@ -66,10 +70,30 @@ class StatefulSetTests {
 
 	/** A run with a chosen size is made by hand, and has the default timeouts. */
 	@Test
+	@ResourceLock(SECOND_CORE)
 	void aMemberReplacesItselfWithoutAFailedRequest() {
 		String megabytes = System.getProperty("kv.pods.megabytes");
 		this.simulation.run("replacement",
 				List.of("replace", (megabytes != null) ? megabytes : "32", Boolean.toString(megabytes == null)));
+	}
+
+	@Test
+	@ResourceLock(SECOND_CORE)
+	void rollingUpdatesNeedNoVolumes() {
+		roll("no-volumes");
+	}
+
+	@Test
+	@ResourceLock(SECOND_CORE)
+	void rollingUpdatesNeedOnlyTwoReplicasAndAVoter() {
+		roll("two-replicas");
+	}
+
+	/** A run with a chosen number of updates has the default timeouts, too. */
+	private void roll(String manifest) {
+		String updates = System.getProperty("kv.pods.updates");
+		this.simulation.run(manifest,
+				List.of(manifest, (updates != null) ? updates : "1", Boolean.toString(updates == null)));
 	}
 
 }

@@ -3,13 +3,15 @@ package dev.kvserver.statefulset;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import dev.kvserver.etcd.internal.Main;
 
 /**
  * The configuration of all pods. A pod with another one is out of date.
  *
+ * @param spec what the pod runs
  * @param properties those of Spring Boot, which a pod gets as environment variables
  */
-record Template(Map<String, String> properties) {
+record Template(PodSpec spec, Map<String, String> properties) {
 
 	static final String SIZE = "kv.cluster.size";
 
@@ -19,24 +21,33 @@ record Template(Map<String, String> properties) {
 
 	static final String IMPORT = "spring.config.import";
 
+	/** Any value of a Secret. It is also valid as the key of backups. */
+	static final String SECRET = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
+
 	/** All that the documented manifest has. */
-	static final Template PLAIN = new Template(Map.of("kv.cluster.secret", "0123456789abcdef".repeat(2)));
+	static final Template PLAIN = new Template(PodSpec.PLAIN, Map.of("kv.cluster.secret", SECRET));
 
 	Template with(String name, Object value) {
 		Map<String, String> next = new TreeMap<>(this.properties);
 		next.put(name, value.toString());
-		return new Template(next);
+		return new Template(this.spec, next);
 	}
 
 	Template without(String name) {
 		Map<String, String> next = new TreeMap<>(this.properties);
 		next.remove(name);
-		return new Template(next);
+		return new Template(this.spec, next);
 	}
 
 	/** Keeps little of the log, so that new members soon need a snapshot. */
 	Template withShortLog() {
 		return with("kv.cluster.catch-up-entries", 200).with("kv.server.snapshot.count", 200);
+	}
+
+	/** Sets timeouts so long that a busy machine does not reach them. */
+	Template withLongTimeouts() {
+		return this.spec.main().equals(Main.class) ? with("etcd.election.timeout", 8000)
+				: with("kv.cluster.election-timeout", "8s").with("kv.client.request-timeout", "60s");
 	}
 
 	boolean has(String name) {

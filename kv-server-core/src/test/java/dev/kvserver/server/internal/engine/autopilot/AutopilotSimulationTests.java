@@ -8,10 +8,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.Simulations;
+import dev.kvserver.server.internal.engine.autopilot.ClusterSimulation.Shape;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,18 +38,24 @@ class AutopilotSimulationTests {
 
 	@Test
 	void noStepDiscardsWritesAndTheAdviceLeadsToOneCluster() {
-		Simulations.run(400, AutopilotSimulationTests::simulate);
+		Simulations.run(400, (seed) -> simulate(seed, Shape.VOLUMES));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "NO_VOLUMES", "TWO_REPLICAS" })
+	void rollingUpdatesAndSingleKillsNeedNoDecision(Shape shape) {
+		Simulations.run(100, (seed) -> simulate(seed, shape));
 	}
 
 	/** Each of them has found a fault. */
 	@ParameterizedTest
 	@ValueSource(longs = { 6834, 7051, 9286, 9325, 9707, 13278, 18435, 23838 })
 	void rareRunsEndWell(long seed) {
-		simulate(seed);
+		simulate(seed, Shape.VOLUMES);
 	}
 
-	private static void simulate(long seed) {
-		ClusterSimulation simulation = new ClusterSimulation(seed);
+	private static void simulate(long seed, Shape shape) {
+		ClusterSimulation simulation = new ClusterSimulation(seed, shape);
 		// The simulated operator cannot restore by hand.
 		assertThat(simulation.run()).as(() -> String.join("\n", simulation.trace()))
 			.matches(
@@ -60,7 +68,7 @@ class AutopilotSimulationTests {
 	}
 
 	private static List<String> trace(long seed) {
-		ClusterSimulation simulation = new ClusterSimulation(seed);
+		ClusterSimulation simulation = new ClusterSimulation(seed, Shape.VOLUMES);
 		simulation.run();
 		return simulation.trace();
 	}

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,6 +40,8 @@ final class ClusterSimulation implements Clock {
 
 	private static final int ADVICE_MAX = 12;
 
+	private static final int ROUNDS_MAX = 60;
+
 	final SplittableRandom random;
 
 	final List<SimulatedReplica> replicas = new ArrayList<>();
@@ -58,6 +61,8 @@ final class ClusterSimulation implements Clock {
 
 	private final List<String> trace = new ArrayList<>();
 
+	private final Shape shape;
+
 	private int size = 3;
 
 	private @Nullable String forced;
@@ -66,10 +71,11 @@ final class ClusterSimulation implements Clock {
 
 	private int writes;
 
-	ClusterSimulation(long seed) {
+	ClusterSimulation(long seed, Shape shape) {
+		this.shape = shape;
 		this.random = new SplittableRandom(seed);
-		this.location = new SimulatedLocation(this, this.random.nextBoolean());
-		this.production = IntStream.rangeClosed(1, (this.random.nextInt(5) == 0) ? 5 : 3)
+		this.location = new SimulatedLocation(this, this.random.nextBoolean() || shape == Shape.NO_VOLUMES);
+		this.production = IntStream.rangeClosed(1, (this.random.nextInt(5) == 0 && shape != Shape.TWO_REPLICAS) ? 5 : 3)
 			.mapToObj((number) -> new SimulatedReplica(this, "m" + number, 0))
 			.toList();
 		this.replicas.addAll(this.production);
@@ -79,6 +85,9 @@ final class ClusterSimulation implements Clock {
 	/** Returns the reason why the cluster is not complete at the end, or nothing. */
 	String run() {
 		try {
+			if (this.shape != Shape.VOLUMES) {
+				operate();
+			}
 			heal();
 			rounds(5);
 			this.production.forEach((each) -> this.oldVolumes.put(each, each.copyVolume()));
@@ -96,9 +105,61 @@ final class ClusterSimulation implements Clock {
 		}
 	}
 
+	/** Rolling updates and a kill of each pod must need no decision, and lose nothing. */
+	private void operate() {
+		// Without crashes, after which the model of a first leader cannot go on.
+		this.production.forEach((each) -> each.start(this.production, this.size, null, List.of()));
+		await("a cluster", this::isComplete);
+		int applications = (this.shape == Shape.TWO_REPLICAS) ? 2 : this.production.size();
+		for (int updates = this.random.nextInt(1, 4); updates > 0; updates--) {
+			for (int ordinal = applications - 1; ordinal >= 0; ordinal--) {
+				replaceUntilReady(this.production.get(ordinal));
+			}
+		}
+		this.production.forEach(this::replaceUntilReady);
+		await("a complete cluster", this::isComplete);
+		this.rules.requireAllWrites();
+		if (this.shape == Shape.NO_VOLUMES && this.random.nextBoolean()) {
+			rounds(1);
+			List<ModelEntry> archived = List.copyOf(this.location.timelines.values());
+			this.production.forEach(this::deletePod);
+			await("a restored cluster", this::isComplete);
+			this.rules.requireWrites(archived.get(0).writes());
+		}
+	}
+
+	/** The new pod can be late, can crash, and can be deleted again while it joins. */
+	private void replaceUntilReady(SimulatedReplica replica) {
+		do {
+			deletePod(replica);
+			rounds(this.random.nextInt(3));
+			restart(replica);
+			rounds(this.random.nextInt(4));
+		}
+		while (this.random.nextInt(4) == 0);
+		await("the readiness of " + replica.name, replica::isReady);
+	}
+
+	private void deletePod(SimulatedReplica replica) {
+		trace("the pod " + replica.name + " is deleted");
+		replica.kill();
+		if (this.shape == Shape.NO_VOLUMES) {
+			this.rules.volumeLost = true;
+			replica.wipe();
+		}
+	}
+
+	private void await(String state, BooleanSupplier condition) {
+		for (int round = 0; !condition.getAsBoolean(); round++) {
+			HistoryRules.require(round < ROUNDS_MAX, "the operator has waited in vain for " + state);
+			heal();
+			rounds(1);
+		}
+	}
+
 	private void inject(Fault fault, SimulatedReplica replica) {
 		switch (fault) {
-			case STOP -> replica.kill();
+			case STOP -> deletePod(replica);
 			case RESTART -> restart(replica);
 			case CRASH -> replica.disk.crashAt(replica.disk.calls() + this.random.nextInt(1, 20));
 			case COPY_VOLUME -> this.oldVolumes.put(replica, replica.copyVolume());
@@ -135,7 +196,7 @@ final class ClusterSimulation implements Clock {
 
 	private void loseVolumes(List<SimulatedReplica> losers) {
 		this.rules.volumeLost = true;
-		boolean old = this.random.nextBoolean();
+		boolean old = this.random.nextBoolean() && this.shape != Shape.NO_VOLUMES;
 		trace(old ? "by old copies" : "by empty ones");
 		losers.forEach(old ? (each) -> requireNonNull(this.oldVolumes.get(each)).run() : SimulatedReplica::wipe);
 		losers.forEach(this::restart);
@@ -269,6 +330,20 @@ final class ClusterSimulation implements Clock {
 	public Instant now() {
 		this.nanos += TimeUnit.MILLISECONDS.toNanos(1);
 		return BEGIN.plusNanos(this.nanos);
+	}
+
+	/** How the cluster is deployed. */
+	enum Shape {
+
+		/** Three or five replicas with volumes. */
+		VOLUMES,
+
+		/** A pod only keeps its data when its container restarts. There are backups. */
+		NO_VOLUMES,
+
+		/** Two replicas, and a third voter that their rolling updates leave running. */
+		TWO_REPLICAS
+
 	}
 
 	private enum Fault {

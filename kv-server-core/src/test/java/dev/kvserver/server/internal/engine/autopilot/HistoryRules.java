@@ -45,6 +45,14 @@ final class HistoryRules {
 		this.highestRevision = Math.max(this.highestRevision, entry.position().revision());
 	}
 
+	void requireAllWrites() {
+		requireWrites(this.acknowledged);
+	}
+
+	void requireWrites(BigInteger writes) {
+		require(this.world.leaders().anyMatch((each) -> has(each, writes)), "the cluster has lost writes");
+	}
+
 	void onArchive(List<ModelMember> archiving) {
 		this.owners.keySet().retainAll(archiving);
 		archiving.forEach((each) -> this.owners.putIfAbsent(each, this.world.nanoTime()));

@@ -88,6 +88,13 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 		return this.running != null;
 	}
 
+	/** Whether it has a leader, and votes if it should. */
+	boolean isReady() {
+		KvClusterStatus status = isUp() ? status() : null;
+		return status != null && status.leaderId() != 0 && status.role() != KvClusterStatus.Role.JOINING
+				&& (this.member == null || this.member.serving);
+	}
+
 	boolean reaches(SimulatedReplica other) {
 		return other.isUp() && other.network == this.network;
 	}

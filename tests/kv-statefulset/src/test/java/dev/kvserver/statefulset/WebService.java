@@ -1,0 +1,42 @@
+package dev.kvserver.statefulset;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/**
+ * The Service in front of the application. A container is an endpoint from its first
+ * passed readiness probe until it is stopped, so a later failure of the probe hides no
+ * failed request. Thread-safe.
+ */
+final class WebService {
+
+	private final List<Container> containers = new CopyOnWriteArrayList<>();
+
+	/** Guarded by this. */
+	private int turn;
+
+	void add(Container container) {
+		this.containers.removeIf(Container::isStopped);
+		this.containers.add(container);
+	}
+
+	/**
+	 * Removes an endpoint when its request has ended, for which a pod has its preStop
+	 * hook.
+	 */
+	synchronized void drain(Container container) {
+		this.containers.remove(container);
+	}
+
+	/** Sends a request to the next endpoint. */
+	synchronized <T> T route(Function<InetAddress, T> request) {
+		List<Container> endpoints = this.containers.stream().filter(Container::hasBeenReady).toList();
+		if (endpoints.isEmpty()) {
+			throw new IllegalStateException("The Service has no endpoints");
+		}
+		return request.apply(endpoints.get(this.turn++ % endpoints.size()).address());
+	}
+
+}
