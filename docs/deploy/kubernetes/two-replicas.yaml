@@ -1,5 +1,6 @@
 # Two replicas of an application with kv-server-raft, and the command as the third voter. See docs/deployment.md
-# Replace both images, and create the secret first:
+# Replace both images; docs/command.md builds the voter's, for which etcd's own image does not work.
+# Create the secret first:
 #   kubectl create secret generic app-kv --from-literal=secret="$(openssl rand -base64 32)"
 apiVersion: v1
 kind: Service
