@@ -36,6 +36,12 @@ final class PeerSocket implements PeerCall {
 	private static final int WINDOW_BYTES = 2 * PeerMethods.MESSAGE_BYTES_MAX;
 
 	/**
+	 * The window for a snapshot. The sender's event loop can encrypt a whole window
+	 * before it reads again, and its other connections wait that long.
+	 */
+	private static final int SNAPSHOT_WINDOW_BYTES = 2 << 20;
+
+	/**
 	 * The time without input after which a ping is sent. A member accepts one in 5
 	 * seconds.
 	 */
@@ -111,7 +117,7 @@ final class PeerSocket implements PeerCall {
 		}
 		OutputStream out = secured.getOutputStream();
 		out.write(Http2Frames.start(url.getScheme(), url.getRawAuthority(), this.method.getFullMethodName(),
-				this.target.headers(), WINDOW_BYTES));
+				this.target.headers(), windowBytes()));
 		if (this.method.getType().clientSendsOneMessage()) {
 			send(new byte[0], false);
 			endRequests();
@@ -168,10 +174,14 @@ final class PeerSocket implements PeerCall {
 		}
 	}
 
+	private int windowBytes() {
+		return (this.method == PeerMethods.SNAPSHOT) ? SNAPSHOT_WINDOW_BYTES : WINDOW_BYTES;
+	}
+
 	private void data(byte[] payload) throws IOException {
 		this.messages.read(ByteBuffer.wrap(payload));
 		this.unreturned += payload.length;
-		if (this.unreturned >= WINDOW_BYTES / 2) {
+		if (this.unreturned >= windowBytes() / 2) {
 			this.output.send(Http2Frames.windowUpdate(Http2Frames.CONNECTION, this.unreturned), false);
 			this.output.send(Http2Frames.windowUpdate(Http2Frames.STREAM, this.unreturned), false);
 			this.unreturned = 0;
