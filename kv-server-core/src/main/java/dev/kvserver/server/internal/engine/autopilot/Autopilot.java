@@ -48,6 +48,7 @@ import static java.util.Objects.requireNonNull;
  * <li>whether it runs a member itself ({@link StartPolicy});
  * <li>on the leader, the next change of members ({@link MembershipPlanner});
  * <li>on the leader, whether there is space for writes ({@link SpaceRule});
+ * <li>on the leader, whether another member should lead ({@link LeadershipRule});
  * <li>where its calls go while its own member cannot serve ({@link RoutedKvStore});
  * <li>what the operator should know ({@link ClusterReport}).
  * </ul>
@@ -306,7 +307,7 @@ public final class Autopilot implements AutoCloseable {
 
 		private final ClusterWarningLog clusterWarnings = new ClusterWarningLog();
 
-		private final SpaceRule space = new SpaceRule();
+		private final LeadershipRule leadership = new LeadershipRule();
 
 		private @Nullable ClusterView last;
 
@@ -327,7 +328,8 @@ public final class Autopilot implements AutoCloseable {
 				ClusterView view = poll(false);
 				Autopilot.this.unseen.set(view);
 				Autopilot.this.server.wakeUp();
-				boolean lowOnSpace = this.space.enforce(view, Autopilot.this.server.engine());
+				boolean lowOnSpace = SpaceRule.enforce(view, Autopilot.this.server.engine());
+				this.leadership.enforce(view, Autopilot.this.server.engine());
 				changing = lead(view) || lowOnSpace || view.leader() == null
 						|| Autopilot.this.status.role() == KvClusterStatus.Role.JOINING
 						|| (ClusterView.leads(view.self()) && !this.settled);

@@ -88,6 +88,11 @@ final class SharedSettings {
 			.toList();
 	}
 
+	/** Whether two replicas differ in a setting that both report. */
+	static boolean differ(ReplicaState replica, ReplicaState other) {
+		return !Maps.difference(replica.getSettingsMap(), other.getSettingsMap()).entriesDiffering().isEmpty();
+	}
+
 	private static String warning(String setting, Collection<List<ReplicaState>> groups) {
 		String names = groups.stream()
 			.map((group) -> "[" + ClusterView.names(group.stream()) + "]")

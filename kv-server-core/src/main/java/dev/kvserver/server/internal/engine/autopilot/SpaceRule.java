@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.engine.autopilot;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * only reports that, and stores the writes of the others for as long as it can. The
  * leader raises the alarm as soon as it needs such a member for its majority, so that
  * there is space left for deletions. That alarm belongs to no member, so each later
- * leader ends it, and leaves the alarms of clients alone. Not thread-safe.
+ * leader ends it, and leaves the alarms of clients alone.
  */
 final class SpaceRule {
 
@@ -31,27 +30,23 @@ final class SpaceRule {
 
 	private static final AlarmMember ALARM = AlarmMember.newBuilder().setAlarm(AlarmType.NOSPACE).build();
 
-	/** A leadership transfer blocks writes, so it is attempted only once per term. */
-	private long handedOverTerm;
+	private SpaceRule() {
+	}
 
 	/**
 	 * Raises or ends the alarm if this member leads. Does not wait for the result.
 	 * @return whether the next poll should follow soon, since the alarm may be near
 	 */
-	boolean enforce(ClusterView view, @Nullable Engine engine) {
+	static boolean enforce(ClusterView view, @Nullable Engine engine) {
 		if (engine == null || !ClusterView.leads(view.self())) {
 			return false;
 		}
 		boolean raised = engine.alarms().isStored(ALARM);
-		boolean enough = majorityHasSpace(view);
 		if (!raised && stopsWrites(view)) {
 			propose(AlarmAction.ACTIVATE, view, engine);
 		}
-		else if (raised && enough) {
+		else if (raised && majorityHasSpace(view)) {
 			propose(AlarmAction.DEACTIVATE, view, engine);
-		}
-		else if (enough && !hasSpace(view.self()) && this.handedOverTerm != view.self().getTerm()) {
-			handOver(view, engine);
 		}
 		return !raised && isAnyVoterShort(view);
 	}
@@ -85,12 +80,12 @@ final class SpaceRule {
 		return !runningVoters(view).stream().allMatch(SpaceRule::hasSpace);
 	}
 
-	private static boolean majorityHasSpace(ClusterView view) {
+	static boolean majorityHasSpace(ClusterView view) {
 		long voters = view.members().stream().filter((member) -> !member.getIsLearner()).count();
 		return runningVoters(view).stream().filter(SpaceRule::hasSpace).count() > voters / 2;
 	}
 
-	private static List<ReplicaState> runningVoters(ClusterView view) {
+	static List<ReplicaState> runningVoters(ClusterView view) {
 		return view.members()
 			.stream()
 			.filter((member) -> !member.getIsLearner())
@@ -104,21 +99,6 @@ final class SpaceRule {
 			.proposerOfLeader(view.self().getTerm())
 			.propose(AlarmStore.request(action, ALARM.getAlarm(), 0), Completion.of((response) -> {
 			}, (failure) -> logger.debug("The alarm NOSPACE could not be changed. This is tried again", failure)));
-	}
-
-	/** Transfers leadership before a full disk can fail the writes in progress. */
-	private void handOver(ClusterView view, Engine engine) {
-		ReplicaState next = runningVoters(view).stream()
-			.filter((each) -> hasSpace(each) && each.getServing())
-			.max(Comparator.comparingLong(ReplicaState::getAppliedIndex))
-			.orElse(null);
-		if (next != null) {
-			this.handedOverTerm = view.self().getTerm();
-			logger.info("This member is short of {}, and hands its leadership over to {}", view.self().getShortage(),
-					next.getPlace().getName());
-			engine.consensus().transferLeadership(next.getMemberId(), Completion.of((response) -> {
-			}, (failure) -> logger.warn("The leadership could not be handed over: {}", failure.getMessage())));
-		}
 	}
 
 }
