@@ -240,7 +240,7 @@ final class ClusterReport {
 		ReplicaState newest = this.view.newest();
 		if (this.view.silent().values().stream().anyMatch(PollFailure::isRefusal)) {
 			return "Other replicas are alive, but do not accept this one. "
-					+ "Compare their secrets, certificates and tokens";
+					+ "Unless they are still starting, compare their secrets, certificates and tokens";
 		}
 		if (newest == null || !conflict().isEmpty()) {
 			return "";
