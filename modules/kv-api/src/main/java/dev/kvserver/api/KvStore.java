@@ -16,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -96,6 +97,14 @@ public interface KvStore {
 	 * @return etcd's response; a time to live of 0 means that the lease does not exist
 	 */
 	CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id);
+
+	/**
+	 * Reads the remaining and the granted time of a lease, without renewing it.
+	 * @param id the lease id
+	 * @return etcd's response, in seconds and without keys; a time to live of -1 means
+	 * that the lease does not exist
+	 */
+	CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(long id);
 
 	/**
 	 * Watches keys until the watch is closed or cancelled by the server.

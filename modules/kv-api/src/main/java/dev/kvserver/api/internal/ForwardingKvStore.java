@@ -19,6 +19,8 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -72,6 +74,12 @@ public abstract class ForwardingKvStore implements KvStore {
 	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
 		return call(LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveRequest.newBuilder().setID(id).build(),
 				(store) -> store.leaseKeepAlive(id));
+	}
+
+	@Override
+	public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(long id) {
+		return call(LeaseGrpc.getLeaseTimeToLiveMethod(), LeaseTimeToLiveRequest.newBuilder().setID(id).build(),
+				(store) -> store.leaseTimeToLive(id));
 	}
 
 }

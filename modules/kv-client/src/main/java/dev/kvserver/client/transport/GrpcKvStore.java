@@ -22,6 +22,8 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -152,6 +154,12 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	@Override
 	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
 		return this.calls.renew(id);
+	}
+
+	@Override
+	public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(long id) {
+		return this.calls.call(LeaseGrpc.getLeaseTimeToLiveMethod(),
+				LeaseTimeToLiveRequest.newBuilder().setID(id).build(), this.timeout);
 	}
 
 	@Override

@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -85,6 +86,11 @@ public final class EmbeddedKvStore implements KvStore {
 	@Override
 	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
 		return this.leases.keepAlive(id);
+	}
+
+	@Override
+	public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(long id) {
+		return this.leases.timeToLive(id);
 	}
 
 	@Override

@@ -9,6 +9,8 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -72,6 +74,21 @@ public record EmbeddedLeases(Lessor lessor, LeaseTimes times, Proposer proposer,
 			future.complete(response.setTTL(ttl).build());
 		}
 		return future;
+	}
+
+	CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id) {
+		try {
+			this.barrier.requireOpen();
+			this.authorizer.checkUser(this.caller);
+		}
+		catch (EtcdException ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+		FutureCompletion<LeaseTimeToLiveResponse> time = new FutureCompletion<>(LeaseTimeToLiveResponse.class);
+		if (!this.times.requestTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build(), time)) {
+			time.done(LeaseTimes.timeToLive(id, this.lessor.find(id), this.times.nanoTime()).build());
+		}
+		return time.future().thenApply((response) -> response.toBuilder().setHeader(header()).build());
 	}
 
 	private ResponseHeader header() {

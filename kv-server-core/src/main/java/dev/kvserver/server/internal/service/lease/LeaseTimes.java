@@ -64,7 +64,7 @@ public final class LeaseTimes {
 	 * there is no such lease
 	 * @return {@code false} on a standalone server, which has no leader to call
 	 */
-	boolean requestTimeToLive(LeaseTimeToLiveRequest request, Completion completion) {
+	public boolean requestTimeToLive(LeaseTimeToLiveRequest request, Completion completion) {
 		if (this.cluster == null) {
 			return false;
 		}
@@ -99,7 +99,7 @@ public final class LeaseTimes {
 	}
 
 	/** The current time of the clock. */
-	long nanoTime() {
+	public long nanoTime() {
 		return this.clock.nanoTime();
 	}
 

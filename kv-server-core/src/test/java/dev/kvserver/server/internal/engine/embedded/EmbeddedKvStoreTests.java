@@ -116,7 +116,9 @@ class EmbeddedKvStoreTests {
 		this.store.put(PutRequest.newBuilder().setKey(utf8("k")).setLease(lease.getID()).build())
 			.get(60, TimeUnit.SECONDS);
 		assertThat(this.store.leaseKeepAlive(lease.getID()).get(60, TimeUnit.SECONDS).getTTL()).isEqualTo(60);
+		assertThat(this.store.leaseTimeToLive(lease.getID()).join().getGrantedTTL()).isEqualTo(60);
 		this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease.getID()).build()).get(60, TimeUnit.SECONDS);
+		assertThat(this.store.leaseTimeToLive(lease.getID()).join().getTTL()).isEqualTo(-1);
 		assertThat(this.store.get("k", TIMEOUT)).isNull();
 		assertThat(this.store.leaseKeepAlive(lease.getID()).get(60, TimeUnit.SECONDS).getTTL()).isZero();
 	}
