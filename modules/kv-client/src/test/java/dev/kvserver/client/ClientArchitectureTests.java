@@ -38,7 +38,7 @@ class ClientArchitectureTests {
 	@Test
 	void packagesOnlyDependOnLowerLayers() {
 		List<String> layers = List.of(".internal.naming", ".concurrency .queue .naming", ".value .internal.session", "",
-				".internal.context", ".transport .internal.namespace",
+				".internal.update", ".internal.context", ".transport .internal.namespace",
 				".internal.call .internal.endpoint .internal.encryption", ".spi", ".watch .lease");
 		Map<String, Integer> depths = new HashMap<>();
 		layers.forEach((layer) -> Stream.of(layer.split(" "))

@@ -8,12 +8,12 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 
 /**
- * The counters below a prefix. Use one object for all threads, since its counters combine
- * their concurrent additions. Thread-safe.
+ * The counters and adders below a prefix. Use one object for all threads, since it
+ * remembers the cell of each adder. Thread-safe.
  */
 public final class KvCounters {
 
-	/** The cache size. Evicted counters still work; a new one costs one more request. */
+	/** The cache size. Evicted adders still work; a new one chooses its cell again. */
 	private static final int CACHED_MAX = 10_000;
 
 	private final ClientContext client;
@@ -21,7 +21,7 @@ public final class KvCounters {
 	private final String prefix;
 
 	/** In the order of their last use. Guarded by this. */
-	private final Map<String, KvCounter> counters = new LinkedHashMap<>(16, 0.75f, true);
+	private final Map<String, KvAdder> adders = new LinkedHashMap<>(16, 0.75f, true);
 
 	/**
 	 * Creates counters with the prefix {@code counters/}.
@@ -47,14 +47,25 @@ public final class KvCounters {
 	 * @param name the key after the prefix, not empty
 	 * @return the counter
 	 */
-	public synchronized KvCounter counter(String name) {
+	public KvCounter counter(String name) {
 		this.client.features().use("counters");
-		KvCounter counter = this.counters.computeIfAbsent(Keys.checkName(name),
-				(any) -> new KvCounter(this.client, this.prefix + name));
-		if (this.counters.size() > CACHED_MAX) {
-			this.counters.remove(this.counters.keySet().iterator().next());
+		return new KvCounter(this.client, this.prefix + Keys.checkName(name));
+	}
+
+	/**
+	 * Returns an adder without sending a request. It is independent of the counter with
+	 * the same name.
+	 * @param name the start of its keys after the prefix, not empty
+	 * @return the adder
+	 */
+	public synchronized KvAdder adder(String name) {
+		this.client.features().use("counters");
+		KvAdder adder = this.adders.computeIfAbsent(Keys.checkName(name),
+				(any) -> new KvAdder(this.client, this.prefix + name));
+		if (this.adders.size() > CACHED_MAX) {
+			this.adders.remove(this.adders.keySet().iterator().next());
 		}
-		return counter;
+		return adder;
 	}
 
 }

@@ -23,6 +23,8 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.update.BufferedWrite;
+import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -51,7 +53,19 @@ public final class KvStm {
 
 	private static final Duration MAX_BACKOFF = Duration.ofMillis(50);
 
+	/** Larger values are read one by one, since the size of a response is limited. */
+	private static final long RETURNED_BYTES_MAX = 1 << 20;
+
 	private final ClientContext client;
+
+	/** The values that the conflict of the previous attempt has returned. */
+	private final Map<ByteString, RangeResponse> returned = new HashMap<>();
+
+	/** The keys whose values a conflict of this attempt returns. */
+	private List<ByteString> requested = List.of();
+
+	/** The response with those values, after a conflict. */
+	private @Nullable TxnResponse conflict;
 
 	/** What the server has, {@code null} for a key that does not exist. */
 	private final Map<ByteString, @Nullable KvEntry> stored = new HashMap<>();
@@ -108,8 +122,8 @@ public final class KvStm {
 	static <R extends @Nullable Object> R run(ClientContext client, Duration timeout, Function<KvStm, R> function) {
 		long begin = System.nanoTime();
 		Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, ThreadLocalRandom.current().nextLong());
+		KvStm attempt = new KvStm(client);
 		for (int attempts = 1;; attempts++) {
-			KvStm attempt = new KvStm(client);
 			try {
 				R result = function.apply(attempt);
 				if (!attempt.revisionLost && attempt.commit()) {
@@ -129,8 +143,27 @@ public final class KvStm {
 						"Others have changed the keys of the transaction in each of %d attempts: %s".formatted(attempts,
 								attempt.stored.keySet().stream().map(ByteString::toStringUtf8).toList()));
 			}
-			pause(backoff.next());
+			attempt = attempt.next(backoff);
 		}
+	}
+
+	/**
+	 * Returned values would be old after a pause. So attempts that use them at once
+	 * alternate with those that pause and read.
+	 */
+	private KvStm next(Backoff backoff) {
+		KvStm next = new KvStm(this.client);
+		TxnResponse response = this.conflict;
+		if (response == null || this.requested.isEmpty()) {
+			pause(backoff.next());
+			return next;
+		}
+		next.revision = response.getHeader().getRevision();
+		int index = response.getResponsesCount() - this.requested.size();
+		for (ByteString key : this.requested) {
+			next.returned.put(key, response.getResponses(index++).getResponseRange());
+		}
+		return next;
 	}
 
 	private static void pause(Duration time) {
@@ -207,32 +240,14 @@ public final class KvStm {
 	 * @throws KvDecodeException if the value cannot be decoded
 	 */
 	public <T> @Nullable T update(KvValues<T> values, String key, UnaryOperator<@Nullable T> function) {
-		return update(values, key, null, function);
-	}
-
-	/** A value that the function creates gets the time to live, if there is one. */
-	<T> @Nullable T update(KvValues<T> values, String key, @Nullable Duration timeToLive,
-			UnaryOperator<@Nullable T> function) {
 		ByteString name = name(values, key);
 		T before = get(values, key);
 		T after = function.apply(before);
-		if (after == null) {
-			if (before != null) {
-				add(BufferedWrite.delete(name));
-			}
-			return null;
-		}
-		ByteString encoded = values.encode(after);
-		ByteString bytes = values.encrypt(name, encoded);
 		BufferedWrite own = this.writes.get(name);
-		if (before == null) {
-			add(BufferedWrite.put(name, bytes, timeToLive));
-		}
-		else if (own != null) {
-			add(new BufferedWrite(name, bytes, own.timeToLive(), own.keepsLease()));
-		}
-		else if (!values.isUnchanged(Objects.requireNonNull(read(name)), encoded)) {
-			add(new BufferedWrite(name, bytes, null, true));
+		Change<?> change = values.change(name, before != null, (own != null) ? null : read(name), after, null);
+		BufferedWrite write = BufferedWrite.of(name, change, before != null, own);
+		if (write != null) {
+			add(write);
 		}
 		return after;
 	}
@@ -273,7 +288,7 @@ public final class KvStm {
 
 	private @Nullable KvEntry read(ByteString key) {
 		if (!this.stored.containsKey(key)) {
-			RangeResponse response = range(key);
+			RangeResponse response = Objects.requireNonNullElseGet(this.returned.get(key), () -> range(key));
 			KvEntry entry = (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : null;
 			this.stored.put(key, entry);
 			if (entry != null && !this.client.expiring().isExpired(entry)) {
@@ -301,12 +316,17 @@ public final class KvStm {
 		if (this.writes.isEmpty() && this.ownerships.isEmpty()) {
 			return true;
 		}
+		long bytes = this.live.values().stream().mapToLong((entry) -> entry.value().size()).sum();
+		if (this.returned.isEmpty() && bytes <= RETURNED_BYTES_MAX) {
+			this.requested = List.copyOf(this.stored.keySet());
+		}
 		TxnResponse response = this.client.expiring().write((leases) -> this.client.txn(request(leases)));
 		if (!response.getSucceeded() && !this.ownerships.isEmpty()
 				&& !response.getResponses(0).getResponseTxn().getSucceeded()) {
 			throw new KvConflictException("The transaction requires a lock or a leadership that is lost: "
 					+ this.ownerships.stream().map(KvOwnership::name).toList());
 		}
+		this.conflict = response.getSucceeded() ? null : response;
 		return response.getSucceeded();
 	}
 
@@ -321,6 +341,7 @@ public final class KvStm {
 			request.addAllCompare(held)
 				.addFailure(RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addAllCompare(held)));
 		}
+		this.requested.forEach((key) -> request.addFailure(Requests.getOp(key)));
 		return request.build();
 	}
 

@@ -22,6 +22,9 @@ import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ExpiringLeases;
 import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.update.BufferedWrite;
+import dev.kvserver.client.internal.update.Change;
+import dev.kvserver.client.internal.update.KeyUpdates;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -175,7 +178,9 @@ public final class KvValues<T> {
 
 	/**
 	 * Changes a value atomically, as {@link KvStm#atomically} does. It expires when it
-	 * would have before. If its bytes stay the same, nothing is written.
+	 * would have before. If its bytes stay the same, nothing is written. Otherwise, each
+	 * update is a revision of its own. The updates of a key take turns, within a client
+	 * and between clients. The function runs on the calling thread.
 	 * @param key the key
 	 * @param function gets the value or {@code null}, and returns the new one, or
 	 * {@code null} to delete it. It is called again if another client has changed the
@@ -201,9 +206,29 @@ public final class KvValues<T> {
 	}
 
 	private @Nullable T updateInOrder(String key, @Nullable Duration timeToLive, UnaryOperator<@Nullable T> function) {
-		return this.client.updates()
-			.runInOrder(name(key), this.client.requestTimeout(), () -> KvStm.run(this.client, KvStm.DEFAULT_TIMEOUT,
-					(stm) -> stm.update(this, key, timeToLive, function)));
+		ByteString name = name(key);
+		return KeyUpdates.of(this.client).<@Nullable T>run(name, KvStm.DEFAULT_TIMEOUT, (stored) -> {
+			KvEntry entry = decrypt(stored);
+			T after = function.apply((entry != null) ? typed(entry).value() : null);
+			return change(name, entry != null, stored, after, timeToLive);
+		});
+	}
+
+	/**
+	 * Decides what an update writes: nothing if the stored entry has the same value. Only
+	 * a value that is created gets the time to live.
+	 */
+	Change<@Nullable T> change(ByteString name, boolean exists, @Nullable KvEntry stored, @Nullable T after,
+			@Nullable Duration timeToLive) {
+		if (after == null) {
+			return exists ? Change.<@Nullable T>delete(null) : Change.<@Nullable T>none(null);
+		}
+		ByteString encoded = encode(after);
+		if (!exists) {
+			return Change.<@Nullable T>put(encrypt(name, encoded), timeToLive, after);
+		}
+		return (stored != null && isUnchanged(stored, encoded)) ? Change.<@Nullable T>none(after)
+				: Change.<@Nullable T>replace(encrypt(name, encoded), after);
 	}
 
 	/**
@@ -346,7 +371,7 @@ public final class KvValues<T> {
 	}
 
 	/** Whether writing an encoded value would change nothing. */
-	boolean isUnchanged(KvEntry stored, ByteString encoded) {
+	private boolean isUnchanged(KvEntry stored, ByteString encoded) {
 		return this.encrypted ? this.client.encryption().isCurrent(stored, encoded) : encoded.equals(stored.value());
 	}
 

@@ -3,7 +3,6 @@ package dev.kvserver.client.concurrency;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.client.TwoInstances.get;
-import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -102,24 +100,31 @@ class KvCounterTests {
 		assertThat(stored().version()).isEqualTo(2);
 	}
 
-	/** Before each write of the slow instance, the fast one writes if it can. */
 	@Test
-	void instanceThatKeepsLosingReservesTheNextWrite() throws Exception {
-		List<CompletableFuture<Long>> heldBack = new CopyOnWriteArrayList<>();
-		KvCounter slow = new KvCounters(before(() -> {
-			if (this.client.getAll("counters/").size() < 2) {
-				this.far.incrementAndGet();
-			}
-			else {
-				int watches = this.instances.line.watches();
-				CompletableFuture<Long> fast = this.near.addAndGetAsync(1);
-				heldBack.add(fast);
-				await().until(() -> this.instances.line.watches() > watches || fast.isDone());
-			}
-		}, new VirtualTimer()), "counters/").counter("a");
-		assertThat(get(this.instances.start(() -> slow.addAndGet(1_000)))).isGreaterThanOrEqualTo(1_005);
-		assertThat(get(heldBack.get(heldBack.size() - 1))).isPositive();
-		this.instances.awaitKeys("counters/", 1);
+	void addersThatMeetInACellMoveApart() {
+		KvAdder adder = new KvCounters(this.instances.near).adder("a");
+		assertThat(adder.sum()).isZero();
+		adder.increment();
+		adder.add(2);
+		assertThat(this.client.getAll("counters/")).extracting(KvEntry::text).containsExactly("3");
+		this.client.put(this.client.getAll("counters/a/cell-").get(0).keyText(), "10");
+		LongStream.of(1, 100, -300).forEach(adder::add);
+		assertThat(this.client.getAll("counters/")).extracting(KvEntry::text).containsExactlyInAnyOrder("11", "-200");
+		assertThat(adder.sum()).isEqualTo(-189);
+	}
+
+	@Test
+	void adderHasALimitedNumberOfCellsThatNoOtherNameShares() {
+		for (int restarts = 0; restarts < 200; restarts++) {
+			new KvCounters(this.instances.near).adder("a").increment();
+		}
+		assertThat(this.client.getAll("counters/")).hasSizeBetween(2, 64);
+		KvCounters counters = new KvCounters(this.client);
+		List.of("ab", "a/b", "a/cell-01").forEach((name) -> counters.adder(name).increment());
+		assertThat(this.far.incrementAndGet()).isOne();
+		assertThat(counters.adder("a").sum()).isEqualTo(200);
+		counters.adder("a").add(Long.MAX_VALUE);
+		assertThat(counters.adder("a").sum()).isEqualTo(Long.MIN_VALUE + 199);
 	}
 
 	@Test

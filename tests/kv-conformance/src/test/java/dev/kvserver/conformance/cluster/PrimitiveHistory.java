@@ -12,36 +12,40 @@ import dev.kvserver.proto.mvccpb.Event.EventType;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * What the users of a counter and a semaphore have seen. The counter is only incremented,
- * so its values give the order of its operations.
+ * What the users of a counter, an adder and a semaphore have seen. The counter is only
+ * incremented, so its values give the order of its operations.
  *
  * @param counts the operations of the counter, without those that were refused
+ * @param sums those of the adder, whose increments have no value
  * @param permits the permits that were held
  */
-record PrimitiveHistory(List<Count> counts, List<Permit> permits) {
+record PrimitiveHistory(List<Count> counts, List<Count> sums, List<Permit> permits) {
 
 	static final String PREFIX = "shared/";
 
 	static final String COUNTER = "counter";
 
+	static final String ADDER = "adder";
+
 	static final String SEMAPHORE = "semaphore";
 
 	static final int PERMITS = 2;
 
-	/** Whether an event concerns the counter or the semaphore. */
+	/** Whether an event concerns the counter, the adder or the semaphore. */
 	static boolean includes(Event event) {
 		return event.getKv().getKey().startsWith(ByteString.copyFromUtf8(PREFIX));
 	}
 
 	/**
-	 * Checks that the counter is linearizable, and that the semaphore was fair and never
-	 * had too many holders.
+	 * Checks that counter and adder are linearizable, and that the semaphore was fair and
+	 * never had too many holders.
 	 * @param events all events of the store, in order
 	 * @throws AssertionError if that is not so
 	 */
 	void verify(List<Event> events) {
 		ByteString counter = ByteString.copyFromUtf8(PREFIX + COUNTER);
 		verifyCounter(events.stream().filter((event) -> event.getKv().getKey().equals(counter)).toList());
+		verifyAdder(eventsOf(ADDER, events));
 		verifySemaphore(eventsOf(SEMAPHORE, events));
 	}
 
@@ -57,14 +61,15 @@ record PrimitiveHistory(List<Count> counts, List<Permit> permits) {
 			require(next >= stored, "The counter has gone back", event);
 			stored = next;
 		}
-		require(stored <= incrementsBefore(Long.MAX_VALUE), "An increment was applied twice", stored);
+		require(stored <= incrementsBefore(this.counts, Long.MAX_VALUE), "An increment was applied twice", stored);
 		Set<Long> results = new HashSet<>();
 		List<Count> answered = this.counts.stream().filter((count) -> count.kind() != Kind.UNKNOWN).toList();
 		for (Count count : answered) {
 			boolean increment = count.kind() == Kind.INCREMENT;
 			require(count.value() <= stored, "An increment is lost", count);
 			require(!increment || results.add(count.value()), "Two increments have the same result", count);
-			require(count.value() <= incrementsBefore(count.returnedNanos()), "An increment was applied twice", count);
+			require(count.value() <= incrementsBefore(this.counts, count.returnedNanos()),
+					"An increment was applied twice", count);
 			long seen = answered.stream()
 				.filter((earlier) -> earlier.returnedNanos() < count.calledNanos())
 				.mapToLong(Count::value)
@@ -74,10 +79,26 @@ record PrimitiveHistory(List<Count> counts, List<Permit> permits) {
 		}
 	}
 
-	private long incrementsBefore(long nanos) {
-		return this.counts.stream()
-			.filter((count) -> count.kind() != Kind.READ && count.calledNanos() <= nanos)
-			.count();
+	private void verifyAdder(List<Event> events) {
+		Map<ByteString, Long> cells = new HashMap<>();
+		events.forEach(
+				(event) -> cells.put(event.getKv().getKey(), Long.valueOf(event.getKv().getValue().toStringUtf8())));
+		long stored = cells.values().stream().mapToLong(Long::longValue).sum();
+		verifySum(new Count(Kind.READ, Long.MAX_VALUE, Long.MAX_VALUE, stored));
+		this.sums.stream().filter((sum) -> sum.kind() == Kind.READ).forEach(this::verifySum);
+	}
+
+	private void verifySum(Count read) {
+		List<Count> earlier = this.sums.stream().filter((sum) -> sum.returnedNanos() < read.calledNanos()).toList();
+		require(read.value() >= earlier.stream().filter((sum) -> sum.kind() == Kind.INCREMENT).count(),
+				"An addition is lost", read);
+		require(read.value() <= incrementsBefore(this.sums, read.returnedNanos()), "An addition was applied twice",
+				read);
+		require(earlier.stream().allMatch((sum) -> sum.value() <= read.value()), "A higher sum was seen before", read);
+	}
+
+	private static long incrementsBefore(List<Count> counts, long nanos) {
+		return counts.stream().filter((count) -> count.kind() != Kind.READ && count.calledNanos() <= nanos).count();
 	}
 
 	private void verifySemaphore(List<Event> events) {

@@ -3,6 +3,7 @@ package dev.kvserver.client.internal.context;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,7 +72,7 @@ public final class ClientContext {
 		KvStore background = new ClientStore(this, settings.store(), (tracing != null) ? tracing.background() : null);
 		this.state = new State(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet(),
 				ConcurrentHashMap.newKeySet(), new AtomicBoolean(), onClose,
-				new ExpiringLeases(background, settings.timeouts(), settings.timer()), new UpdateQueues(),
+				new ExpiringLeases(background, settings.timeouts(), settings.timer()), new ConcurrentHashMap<>(),
 				ConcurrentHashMap.newKeySet());
 	}
 
@@ -133,8 +134,9 @@ public final class ClientContext {
 		return this.state.expiring();
 	}
 
-	public UpdateQueues updates() {
-		return this.state.updates();
+	/** Returns the client's only object of a type, for the state of higher layers. */
+	public <T> T shared(Class<T> type, Supplier<T> factory) {
+		return type.cast(this.state.shared().computeIfAbsent(type, (any) -> factory.get()));
 	}
 
 	public Duration requestTimeout() {
@@ -337,13 +339,13 @@ public final class ClientContext {
 	 */
 	public record Settings(KvStore store, RequestTimeout timeouts, KvTimer timer, ListenerExecutor listeners,
 			Duration initialBackoff, Duration maxBackoff, ValueEncryption encryption, FeatureRegistry features,
-			boolean remote) {
+			boolean remote, String namespace) {
 	}
 
 	/** What all views of a client share. */
 	private record State(Set<ResumingWatch> watches, Set<KeepAliveLease> leases,
 			Set<Supplier<CompletableFuture<?>>> closeActions, AtomicBoolean closed, List<Runnable> onClose,
-			ExpiringLeases expiring, UpdateQueues updates, Set<Recoverable> recoverables) {
+			ExpiringLeases expiring, Map<Class<?>, Object> shared, Set<Recoverable> recoverables) {
 	}
 
 }

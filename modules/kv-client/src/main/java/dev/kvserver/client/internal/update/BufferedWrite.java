@@ -1,0 +1,64 @@
+package dev.kvserver.client.internal.update;
+
+import java.time.Duration;
+import java.util.function.ToLongFunction;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.context.ExpiringLeases;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A put or a deletion of one key that has not been sent yet.
+ *
+ * @param key the key
+ * @param value the new value, {@code null} for a deletion
+ * @param timeToLive the new time to live, {@code null} for none
+ * @param keepsLease whether the key exists, and keeps its lease instead
+ */
+public record BufferedWrite(ByteString key, @Nullable ByteString value, @Nullable Duration timeToLive,
+		boolean keepsLease) {
+
+	public static BufferedWrite put(ByteString key, ByteString value, @Nullable Duration timeToLive) {
+		return new BufferedWrite(key, value, (timeToLive != null) ? ExpiringLeases.check(timeToLive) : null, false);
+	}
+
+	public static BufferedWrite delete(ByteString key) {
+		return new BufferedWrite(key, null, null, false);
+	}
+
+	/**
+	 * Returns the write for a change that follows an earlier write, if any.
+	 * @param key the key
+	 * @param change the change
+	 * @param exists whether the key has a value before the change
+	 * @param earlier the write that has not been sent, or {@code null}
+	 * @return one write for both, or {@code null} if none is needed
+	 */
+	public static @Nullable BufferedWrite of(ByteString key, Change<?> change, boolean exists,
+			@Nullable BufferedWrite earlier) {
+		return switch (change.kind()) {
+			case NONE -> earlier;
+			case PUT -> put(key, change.value(), change.timeToLive());
+			case REPLACE ->
+				(earlier != null) ? new BufferedWrite(key, change.value(), earlier.timeToLive(), earlier.keepsLease())
+						: new BufferedWrite(key, change.value(), null, exists);
+			case DELETE -> exists ? delete(key) : earlier;
+		};
+	}
+
+	public RequestOp toOp(ToLongFunction<Duration> leases) {
+		if (this.value == null) {
+			return Requests.deleteOp(this.key);
+		}
+		PutRequest.Builder put = PutRequest.newBuilder()
+			.setKey(this.key)
+			.setValue(this.value)
+			.setIgnoreLease(this.keepsLease)
+			.setLease((this.timeToLive != null) ? leases.applyAsLong(this.timeToLive) : 0);
+		return Requests.op(put.build());
+	}
+
+}

@@ -1,0 +1,204 @@
+package dev.kvserver.client.internal.update;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+
+/**
+ * Compares and sets one key, and remembers its value for the next write. Not thread-safe:
+ * one write follows the other.
+ */
+final class KeyWriter {
+
+	/**
+	 * A restored store uses revisions again. So a value is only remembered without
+	 * waiting updates if it is small enough to be compared as well.
+	 */
+	private static final int COMPARED_BYTES_MAX = 512;
+
+	private final ByteString key;
+
+	private final boolean combined;
+
+	private final Reservation reservation;
+
+	/** Has version 0 if the key did not exist; {@code null} if it must be read. */
+	private @Nullable KvEntry known;
+
+	KeyWriter(ClientContext client, ByteString key, boolean combined) {
+		this.key = key;
+		this.combined = combined;
+		this.reservation = new Reservation(client, key);
+	}
+
+	/**
+	 * Applies updates in one write. At the end, each one in the batch has its outcome.
+	 * @param client sends the requests
+	 * @param batch the updates; those that are cancelled or time out are removed
+	 * @param arrivals further updates, which are added before each attempt
+	 * @return the first step
+	 */
+	Step write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals) {
+		return new Write(client, batch, arrivals).begin();
+	}
+
+	/** Called when no update waits. The result must be run, outside of any lock. */
+	Runnable suspend() {
+		// The function of an application should not get a value from long ago.
+		if (!this.combined || (this.known != null && this.known.value().size() > COMPARED_BYTES_MAX)) {
+			this.known = null;
+		}
+		return this.reservation.end();
+	}
+
+	private KvEntry absent() {
+		return new KvEntry(this.key, ByteString.EMPTY, 0, 0, 0, 0);
+	}
+
+	/** The attempts for one batch. */
+	private final class Write {
+
+		private final ByteString key = KeyWriter.this.key;
+
+		private final ClientContext client;
+
+		private final List<Update<?>> batch;
+
+		private final Supplier<List<Update<?>>> arrivals;
+
+		/** Whether the known value was requested after all updates had begun. */
+		private boolean current;
+
+		/** The lease that the key has after the last attempt. */
+		private long lease;
+
+		Write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals) {
+			this.client = client;
+			this.batch = batch;
+			this.arrivals = arrivals;
+		}
+
+		Step begin() {
+			if (this.batch.isEmpty()) {
+				return Step.END;
+			}
+			if (KeyWriter.this.combined && this.client.isClosed()) {
+				throw new IllegalStateException("The client is closed");
+			}
+			// If a step fails, the next write reads the key.
+			KvEntry remembered = KeyWriter.this.known;
+			KeyWriter.this.known = null;
+			return KeyWriter.this.reservation.beforeAttempt(this.batch.get(0).timeoutNanos / 2, (waited) -> {
+				if (this.batch.addAll(this.arrivals.get())) {
+					this.current = false;
+				}
+				return (remembered == null || waited) ? read(this::attempt) : attempt(remembered);
+			});
+		}
+
+		private Step read(Function<KvEntry, Step> next) {
+			return Step.after(this.client.withTimeout(this.client.store().range(Requests.range(this.key))),
+					(response) -> next.apply(onRead(response)));
+		}
+
+		private KvEntry onRead(RangeResponse response) {
+			this.current = true;
+			return (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : absent();
+		}
+
+		private Step attempt(KvEntry stored) {
+			this.batch.removeIf((update) -> update.future.isDone());
+			BufferedWrite write = apply(stored);
+			if (write == null) {
+				// Without a comparison, only a read shows that the outcomes are right.
+				return this.current ? end(stored) : read((found) -> found.equals(stored) ? end(found) : attempt(found));
+			}
+			long sent = System.nanoTime();
+			return Step.after(send(stored, write), (response) -> {
+				KeyWriter.this.reservation.afterAttempt(response.getSucceeded(), System.nanoTime() - sent);
+				return response.getSucceeded() ? end(written(stored, write, response.getHeader().getRevision()))
+						: onConflict(response);
+			});
+		}
+
+		/** Calls the functions, and returns the write with all their changes, if any. */
+		private @Nullable BufferedWrite apply(KvEntry stored) {
+			KvEntry entry = (stored.version() == 0 || this.client.expiring().isExpired(stored)) ? null : stored;
+			BufferedWrite write = null;
+			for (Update<?> update : this.batch) {
+				Change<?> change = update.apply(entry);
+				write = BufferedWrite.of(this.key, change, entry != null, write);
+				if (write != null) {
+					entry = (write.value() != null) ? written(stored, write, stored.modRevision()) : null;
+				}
+			}
+			return write;
+		}
+
+		private CompletableFuture<TxnResponse> send(KvEntry stored, BufferedWrite write) {
+			Duration timeToLive = write.timeToLive();
+			if (timeToLive == null) {
+				return this.client.txnAsync(request(stored, write, 0));
+			}
+			if (KeyWriter.this.combined) {
+				return this.client.txnAsync(timeToLive, (granted) -> request(stored, write, granted));
+			}
+			// The request stays in the caller's context, even if it waits for a lease.
+			return CompletableFuture.completedFuture(this.client.expiring()
+				.write((leases) -> this.client.txn(request(stored, write, leases.applyAsLong(timeToLive)))));
+		}
+
+		private TxnRequest request(KvEntry stored, BufferedWrite write, long granted) {
+			this.lease = write.keepsLease() ? stored.lease() : granted;
+			TxnRequest.Builder txn = TxnRequest.newBuilder()
+				.addCompare(Requests.modifiedAt(this.key, stored.modRevision()));
+			if (KeyWriter.this.combined && stored.version() > 0 && stored.value().size() <= COMPARED_BYTES_MAX) {
+				txn.addCompare(Requests.hasValue(this.key, stored.value()));
+			}
+			return txn.addSuccess(write.toOp((timeToLive) -> granted)).addFailure(Requests.getOp(this.key)).build();
+		}
+
+		private KvEntry written(KvEntry before, BufferedWrite write, long revision) {
+			ByteString value = write.value();
+			long created = (before.version() > 0) ? before.createRevision() : revision;
+			return (value != null) ? new KvEntry(this.key, value, created, revision, before.version() + 1, this.lease)
+					: absent();
+		}
+
+		private Step onConflict(TxnResponse response) {
+			KeyWriter.this.known = onRead(response.getResponses(0).getResponseRange());
+			List<Update<?>> failed = this.batch.stream()
+				.filter((update) -> update.failsAfterConflict(this.key))
+				.toList();
+			if (failed.size() == this.batch.size()) {
+				return Step.END;
+			}
+			if (!failed.isEmpty()) {
+				this.batch.removeAll(Set.copyOf(failed));
+				// Their dependent stages must not delay the next attempt.
+				Step.EXECUTOR.execute(() -> failed.forEach((update) -> update.complete(null)));
+			}
+			return begin();
+		}
+
+		private Step end(KvEntry stored) {
+			KeyWriter.this.known = stored;
+			return Step.END;
+		}
+
+	}
+
+}

@@ -1,0 +1,246 @@
+package dev.kvserver.client.internal.update;
+
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+
+/**
+ * Lets instances take turns at a contended key. One that writes without a break always
+ * knows the value, so a slower one would never win a comparison.
+ * <p>
+ * An instance that keeps losing reserves a turn of several writes. It grants a lease
+ * whose id is a hash of the key, which only one can do at a time. Each writer looks for
+ * that lease every few writes, and then waits for a turn of its own. One that is passed
+ * over reserves the next turn with a second lease. Unlike keys, leases need no permission
+ * and appear in no range or watch, but they have to be polled.
+ * <p>
+ * All this only serves fairness, so each wait is limited, and a failed request ends it.
+ * Not thread-safe.
+ */
+final class Reservation {
+
+	private static final int CONFLICTS_BEFORE_RESERVING = 3;
+
+	private static final int WRITES_BETWEEN_CHECKS = 16;
+
+	private static final int WRITES_PER_TURN = 16;
+
+	private static final int POLLS_BEFORE_RESERVING_NEXT = 6;
+
+	private static final int WRITES_PER_POLL = 3;
+
+	/** Of the leases, which are not renewed. Also the longest wait. */
+	private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
+
+	/** A slow instance ends its turn with the first write after this time. */
+	private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+	private static final long POLL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+
+	private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+
+	private final ClientContext client;
+
+	private final ByteString key;
+
+	private final Marker turn = new Marker(0);
+
+	private final Marker nextTurn = new Marker(1);
+
+	/** Since the last successful write. */
+	private int conflicts;
+
+	/** Since the last turn. */
+	private int polls;
+
+	/** Until the end of the turn, or without one, until the next check. */
+	private int writesLeft = WRITES_BETWEEN_CHECKS;
+
+	private long pollNanos = POLL_NANOS_MIN;
+
+	Reservation(ClientContext client, ByteString key) {
+		this.client = client;
+		this.key = key;
+	}
+
+	/**
+	 * Waits for a turn, if one is needed.
+	 * @param waitNanos limits the wait
+	 * @param attempt what follows; gets whether it had to wait
+	 * @return the first step
+	 */
+	Step beforeAttempt(long waitNanos, Function<Boolean, Step> attempt) {
+		if (this.turn.isOlderThan((this.conflicts > 0) ? TIME_TO_LIVE.toNanos() : TURN_NANOS)
+				|| (this.turn.held && this.writesLeft <= 0)) {
+			end().run();
+		}
+		boolean losing = this.conflicts >= CONFLICTS_BEFORE_RESERVING;
+		if (this.turn.held || (!losing && this.writesLeft > 0)) {
+			return attempt.apply(false);
+		}
+		this.writesLeft = WRITES_BETWEEN_CHECKS;
+		Wait wait = new Wait(Math.min(waitNanos, TIME_TO_LIVE.toNanos()), () -> attempt.apply(true));
+		return losing ? wait.poll() : wait.unlessTaken(this.turn, () -> attempt.apply(false));
+	}
+
+	void afterAttempt(boolean succeeded, long tookNanos) {
+		this.conflicts = succeeded ? 0 : this.conflicts + 1;
+		this.pollNanos = Math.max(POLL_NANOS_MIN, Math.min(WRITES_PER_POLL * tookNanos, POLL_NANOS_MAX));
+		if (succeeded) {
+			this.writesLeft--;
+		}
+	}
+
+	/** Gives up what is reserved. The result sends the requests. */
+	Runnable end() {
+		if (this.turn.held) {
+			// Another instance is likely to take the next turn.
+			this.writesLeft = 0;
+		}
+		Runnable revokeTurn = this.turn.release();
+		Runnable revokeNext = this.nextTurn.release();
+		return () -> {
+			revokeTurn.run();
+			revokeNext.run();
+		};
+	}
+
+	private <T> CompletableFuture<T> send(Function<KvStore, CompletableFuture<T>> request) {
+		return this.client.withTimeout(Futures
+			.detached(() -> CompletableFuture.completedFuture(this.client.background().store()).thenCompose(request)));
+	}
+
+	/** One wait for a turn. */
+	private final class Wait {
+
+		private final Marker turn = Reservation.this.turn;
+
+		private final Marker nextTurn = Reservation.this.nextTurn;
+
+		private final long deadline;
+
+		private final Supplier<Step> attempt;
+
+		Wait(long limitNanos, Supplier<Step> attempt) {
+			this.deadline = System.nanoTime() + limitNanos;
+			this.attempt = attempt;
+		}
+
+		Step poll() {
+			if (this.nextTurn.isOlderThan(TIME_TO_LIVE.toNanos())) {
+				this.nextTurn.release().run();
+			}
+			return unlessTaken(this.turn, () -> unlessTaken(this.nextTurn, this::reserve));
+		}
+
+		Step unlessTaken(Marker marker, Supplier<Step> next) {
+			return marker.held ? next.get() : Step.after(marker.lookUp(), (state) -> switch (state) {
+				case FREE -> next.get();
+				case TAKEN -> pollLater();
+				case UNKNOWN -> this.attempt.get();
+			});
+		}
+
+		private Step reserve() {
+			return this.turn.grant((state) -> {
+				if (state == State.TAKEN) {
+					return pollLater();
+				}
+				this.nextTurn.release().run();
+				Reservation.this.polls = 0;
+				Reservation.this.writesLeft = WRITES_PER_TURN;
+				return this.attempt.get();
+			});
+		}
+
+		private Step pollLater() {
+			if (!this.nextTurn.held && ++Reservation.this.polls % POLLS_BEFORE_RESERVING_NEXT == 0) {
+				return this.nextTurn.grant((state) -> poll());
+			}
+			return (System.nanoTime() - this.deadline >= 0) ? this.attempt.get()
+					: Step.afterDelay(Reservation.this.pollNanos, this::poll);
+		}
+
+	}
+
+	/** How a request has found a lease. */
+	private enum State {
+
+		FREE, TAKEN, UNKNOWN
+
+	}
+
+	/** A lease without keys, whose id all instances know. */
+	private final class Marker {
+
+		private final int number;
+
+		private long id;
+
+		private boolean held;
+
+		private long grantedNanos;
+
+		Marker(int number) {
+			this.number = number;
+		}
+
+		private long id() {
+			if (this.id == 0) {
+				ByteString name = Keys.of(Reservation.this.client.settings().namespace()).concat(Reservation.this.key);
+				// The two highest bits of this half are always 10.
+				long hash = UUID.nameUUIDFromBytes(name.toByteArray()).getLeastSignificantBits();
+				this.id = (hash >>> 1) ^ this.number;
+			}
+			return this.id;
+		}
+
+		boolean isOlderThan(long nanos) {
+			return this.held && System.nanoTime() - this.grantedNanos > nanos;
+		}
+
+		CompletableFuture<State> lookUp() {
+			return send((store) -> store.leaseTimeToLive(id()))
+				.thenApply((lease) -> (lease.getGrantedTTL() > 0) ? State.TAKEN : State.FREE)
+				.exceptionally((failure) -> State.UNKNOWN);
+		}
+
+		Step grant(Function<State, Step> next) {
+			LeaseGrantRequest request = Requests.leaseGrant(TIME_TO_LIVE).toBuilder().setID(id()).build();
+			CompletableFuture<State> found = send((store) -> store.leaseGrant(request)).thenApply((lease) -> State.FREE)
+				.exceptionally(
+						(failure) -> Futures.failedWith(failure, EtcdError.LEASE_EXISTS) ? State.TAKEN : State.UNKNOWN);
+			return Step.after(found, (state) -> {
+				this.held = state == State.FREE;
+				this.grantedNanos = System.nanoTime();
+				return next.apply(state);
+			});
+		}
+
+		@SuppressWarnings("FutureReturnValueIgnored") // the lease also expires by itself
+		Runnable release() {
+			long granted = this.held ? id() : 0;
+			this.held = false;
+			return () -> {
+				if (granted != 0) {
+					send((store) -> store.leaseRevoke(Requests.leaseRevoke(granted)));
+				}
+			};
+		}
+
+	}
+
+}

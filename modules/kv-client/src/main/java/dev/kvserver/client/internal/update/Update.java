@@ -1,0 +1,94 @@
+package dev.kvserver.client.internal.update;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.KvConflictException;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Futures;
+
+/**
+ * One call of {@link KeyUpdates}, with the outcome of the last call of its function.
+ *
+ * @param <R> the type of the result
+ */
+final class Update<R extends @Nullable Object> {
+
+	final CompletableFuture<R> future = new CompletableFuture<>();
+
+	final long timeoutNanos;
+
+	private final Function<@Nullable KvEntry, Change<R>> function;
+
+	private final LongSupplier clock;
+
+	private final long beginNanos;
+
+	private int conflicts;
+
+	private @Nullable Change<R> change;
+
+	private @Nullable Throwable failure;
+
+	Update(Function<@Nullable KvEntry, Change<R>> function, Duration timeout, LongSupplier clock) {
+		this.function = function;
+		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
+		this.clock = clock;
+		this.beginNanos = clock.getAsLong();
+	}
+
+	/** Calls the function. If it throws, it changes nothing. */
+	Change<?> apply(@Nullable KvEntry entry) {
+		try {
+			this.failure = null;
+			this.change = this.function.apply(entry);
+			return this.change;
+		}
+		catch (Throwable ex) {
+			this.failure = ex;
+			return Change.none(ex);
+		}
+	}
+
+	/**
+	 * Counts a conflict, and returns whether the update has failed with it. The first one
+	 * may only mean that the remembered value was old.
+	 */
+	boolean failsAfterConflict(ByteString key) {
+		if (++this.conflicts == 1 || this.clock.getAsLong() - this.beginNanos < this.timeoutNanos) {
+			return false;
+		}
+		this.failure = new KvConflictException(
+				"Nothing was written, since others have changed '%s' in each of %d attempts"
+					.formatted(key.toStringUtf8(), this.conflicts));
+		return true;
+	}
+
+	/** Returns the result, or throws what the function has thrown. */
+	@SuppressWarnings("unchecked") // a function in Kotlin can throw checked exceptions
+	<E extends Throwable> R outcome() throws E {
+		if (this.failure != null) {
+			throw (E) this.failure;
+		}
+		return Objects.requireNonNull(this.change).result();
+	}
+
+	/** Completes the future with the outcome, unless a request has failed. */
+	void complete(@Nullable Throwable requestFailure) {
+		Throwable cause = (requestFailure != null) ? Futures.unwrap(requestFailure) : this.failure;
+		if (cause != null) {
+			this.future.completeExceptionally(cause);
+		}
+		else {
+			this.future.complete(outcome());
+		}
+	}
+
+}

@@ -1,0 +1,307 @@
+package dev.kvserver.client.internal.update;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.ForwardingStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.TwoInstances;
+import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.concurrency.KvCounter;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvStm;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static dev.kvserver.client.TwoInstances.LONG;
+import static dev.kvserver.client.TwoInstances.get;
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** The requests of updates, and their turns within and between instances. */
+class KeyUpdatesTests {
+
+	private static final ByteString KEY = Keys.of("a");
+
+	private final TwoInstances instances = new TwoInstances();
+
+	private final RecordingStore store = new RecordingStore(this.instances.store);
+
+	/** Its clock stands still. */
+	private final KvClient client = this.instances.client(this.store, (builder) -> builder.timer(new VirtualTimer()));
+
+	private final KvClient other = this.instances.far;
+
+	private final KvValues<String> values = KvValues.of(this.client, "", KvCodec.text());
+
+	private final KeyUpdates updates = KeyUpdates.of(ClientContext.of(this.client.store()));
+
+	@AfterEach
+	void stop() {
+		this.instances.close();
+	}
+
+	/** Starts an update, and returns when it waits for its turn. */
+	private Future<String> enqueue(UnaryOperator<@Nullable String> function) {
+		CompletableFuture<Thread> thread = new CompletableFuture<>();
+		Future<String> result = this.instances.start(() -> {
+			thread.complete(Thread.currentThread());
+			return requireNonNull(this.values.update("a", (value) -> {
+				assertThat(Thread.currentThread()).isSameAs(thread.join());
+				return function.apply(value);
+			}));
+		});
+		await().until(() -> thread.join().getState() == Thread.State.TIMED_WAITING);
+		return result;
+	}
+
+	/** Writes "1" while other updates line up. */
+	private List<Future<String>> afterAWrite(List<UnaryOperator<@Nullable String>> functions) {
+		List<Future<String>> results = new ArrayList<>();
+		this.values.update("a", (any) -> {
+			functions.forEach((function) -> results.add(enqueue(function)));
+			return "1";
+		});
+		return results;
+	}
+
+	@Test
+	void waitingUpdatesNeedOneRequestAndOneRevisionEach() throws Exception {
+		assertThat(get(afterAWrite(List.of((value) -> value + "2", (value) -> value + "3")).get(1))).isEqualTo("123");
+		assertThat(this.store.requests).containsExactly("Range", "Txn", "Txn", "Txn");
+		assertThat(requireNonNull(this.other.get("a")).version()).isEqualTo(3);
+	}
+
+	@Test
+	void conflictReturnsTheValues() {
+		UnaryOperator<@Nullable String> disturbed = (value) -> {
+			if (!"other".equals(value)) {
+				this.other.put("a", "other");
+			}
+			return value + "!";
+		};
+		assertThat(this.values.update("a", disturbed)).isEqualTo("other!");
+		assertThat(this.store.requests).containsExactly("Range", "Txn", "Txn");
+		this.store.requests.clear();
+		this.other.put("b", "b");
+		String both = KvStm.atomically(this.client,
+				(stm) -> stm.get(this.values, "b") + stm.update(this.values, "a", disturbed));
+		assertThat(both).isEqualTo("bother!");
+		assertThat(this.store.requests).containsExactly("Range", "Range", "Txn", "Txn");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void outcomeWithoutAWriteIsConfirmedByARead(boolean throwing) throws Exception {
+		List<Future<String>> results = afterAWrite(List.of((value) -> {
+			if ("1".equals(value)) {
+				this.other.put("a", "2");
+				if (throwing) {
+					throw new IllegalStateException();
+				}
+			}
+			return value;
+		}));
+		assertThat(get(results.get(0))).isEqualTo("2");
+		assertThat(this.store.requests).containsExactly("Range", "Txn", "Range");
+	}
+
+	@Test
+	void interruptedUpdateLeavesTheQueue() {
+		this.values.update("a", (none) -> {
+			FutureTask<?> waiter = new FutureTask<>(() -> this.values.update("a", (value) -> "interrupted"), true);
+			Thread thread = new Thread(waiter);
+			thread.start();
+			thread.interrupt();
+			assertThatThrownBy(() -> get(waiter)).hasCauseInstanceOf(KvException.class);
+			return "1";
+		});
+		assertThat(this.values.update("a", (value) -> value + "2")).isEqualTo("12");
+	}
+
+	@Test
+	void nestedUpdateDoesNotWaitForTheOuterOne() throws Exception {
+		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
+		KvValues<String> texts = KvValues.of(patient, "", KvCodec.text());
+		Future<String> outer = this.instances.start(() -> requireNonNull(
+				texts.update("a", (value) -> (value != null) ? value + "2" : texts.update("a", (none) -> "1"))));
+		assertThat(get(outer)).isEqualTo("12");
+	}
+
+	private CompletableFuture<String> append(String text) {
+		return this.updates.submit(KEY, LONG, (entry) -> {
+			String value = ((entry != null) ? entry.text() : "") + text;
+			return Change.replace(Keys.of(value), value);
+		});
+	}
+
+	@Test
+	void rememberedValueIsNotMistakenForAnotherOneWithItsRevision() throws Exception {
+		// The client sees the same if a restored store uses a revision again.
+		this.store.rewrite = (txn) -> txn.toBuilder()
+			.setSuccess(0, Requests.putOp(txn.getCompare(0).getKey(), Keys.of("restored"), 0))
+			.build();
+		get(append("1"));
+		this.store.rewrite = UnaryOperator.identity();
+		assertThat(get(append("2"))).isEqualTo("restored2");
+		assertThat(this.store.requests).containsExactly("Range", "Txn", "Txn", "Txn");
+	}
+
+	@Test
+	void rememberedValueExpires() throws Exception {
+		get(this.updates.submit(KEY, LONG, (none) -> Change.put(Keys.of("1"), Duration.ofHours(1), true)));
+		assertThat(get(append("2"))).isEqualTo("12");
+		((VirtualTimer) ClientContext.of(this.client.store()).timer()).advance(Duration.ofHours(2));
+		assertThat(get(append("3"))).isEqualTo("3");
+		assertThat(requireNonNull(this.other.get("a")).lease()).isZero();
+	}
+
+	/**
+	 * The slow function only returns when it has lost, or when all the others have polled
+	 * for a turn without writing. So it never wins by luck.
+	 */
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 3 })
+	void slowInstanceGetsATurnWithoutAFurtherKey(int others) throws Exception {
+		Set<String> keys = ConcurrentHashMap.newKeySet();
+		this.values.watch((change) -> keys.add(change.key()));
+		AtomicBoolean done = new AtomicBoolean();
+		AtomicLong written = new AtomicLong();
+		List<RecordingStore> stores = Stream.generate(() -> new RecordingStore(this.instances.store))
+			.limit(others)
+			.toList();
+		List<Future<?>> writers = new ArrayList<>();
+		for (RecordingStore fast : stores) {
+			KvCounter counter = new KvCounters(this.instances.client(fast), "").counter("a");
+			writers.add(this.instances.start(() -> {
+				while (!done.get()) {
+					written.accumulateAndGet(counter.incrementAndGet(), Math::max);
+				}
+				return true;
+			}));
+		}
+		this.updates.run(KEY, LONG, (entry) -> {
+			long value = (entry != null) ? Long.parseLong(entry.text()) : 0;
+			await().until(() -> written.get() > value || stores.stream().allMatch((fast) -> fast.polls.get() > 2));
+			return Change.replace(Keys.of(Long.toString(value + 1_000_000_000)), true);
+		});
+		await().until(() -> written.get() > 1_000_000_000);
+		done.set(true);
+		for (Future<?> writer : writers) {
+			get(writer);
+		}
+		this.other.put("end", "");
+		await().until(() -> keys.contains("end"));
+		assertThat(keys).containsOnly("a", "end");
+	}
+
+	/** Returns the reservation of an instance that has lost three times. */
+	private Reservation loser() {
+		Reservation reservation = new Reservation(ClientContext.of(this.client.store()), KEY);
+		IntStream.range(0, 3).forEach((i) -> reservation.afterAttempt(false, 0));
+		return reservation;
+	}
+
+	/** Runs one poll, and returns its requests. */
+	private List<String> poll(Reservation reservation) {
+		this.store.requests.clear();
+		Step.run(reservation.beforeAttempt(0, (waited) -> Step.END));
+		return List.copyOf(this.store.requests);
+	}
+
+	@Test
+	void instanceThatHasWaitedLongIsNotPassedOver() {
+		this.store.leasesNeverExpire = true;
+		Reservation holder = loser();
+		assertThat(poll(holder)).contains("LeaseGrant");
+		Reservation slow = loser();
+		await().until(() -> poll(slow).contains("LeaseGrant"));
+		holder.end().run();
+		await().until(() -> poll(loser()).equals(List.of("LeaseTimeToLive", "LeaseTimeToLive")));
+		await().until(() -> poll(slow).contains("LeaseRevoke"));
+	}
+
+	@Test
+	void turnOfADeadInstanceFailsNoUpdate() {
+		this.store.leasesNeverExpire = true;
+		assertThat(poll(loser())).contains("LeaseGrant");
+		for (int i = 0; i < 20; i++) {
+			this.updates.run(KEY, Duration.ofMillis(100), (any) -> Change.replace(KEY, true));
+		}
+		assertThat(requireNonNull(this.other.get("a")).version()).isEqualTo(20);
+	}
+
+	private static final class RecordingStore extends ForwardingStore {
+
+		private final Queue<String> requests = new ConcurrentLinkedQueue<>();
+
+		/** Since the last transaction. */
+		private final AtomicInteger polls = new AtomicInteger();
+
+		private volatile UnaryOperator<TxnRequest> rewrite = UnaryOperator.identity();
+
+		private volatile boolean leasesNeverExpire;
+
+		RecordingStore(KvStore store) {
+			super(store);
+		}
+
+		@Override
+		public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+			this.polls.set(0);
+			return super.txn(this.rewrite.apply(request));
+		}
+
+		@Override
+		public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
+			return super.leaseGrant(this.leasesNeverExpire ? request.toBuilder().setTTL(3_600).build() : request);
+		}
+
+		@Override
+		protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+				Function<KvStore, CompletableFuture<T>> send) {
+			this.requests.add(requireNonNull(method.getBareMethodName()));
+			if (request instanceof LeaseTimeToLiveRequest) {
+				this.polls.incrementAndGet();
+			}
+			return super.call(method, request, send);
+		}
+
+	}
+
+}
