@@ -54,6 +54,7 @@
 		<module>tests/kv-client-only</module>
 		<module>tests/kv-coexistence</module>
 		<module>tests/kv-own-jraft</module>
+		<module>tests/kv-rate-limits</module>
 		<module>tests/kv-security</module>
 		<module>tests/kv-guide</module>
 		<module>sample-app</module>
@@ -71,6 +72,7 @@
 		<class-archive.skip>true</class-archive.skip>
 
 		<archunit.version>1.4.1</archunit.version>
+		<bucket4j.version>8.21.0</bucket4j.version>
 		<aws-sdk.version>2.59.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
 		<disruptor.version>4.0.0</disruptor.version>
@@ -139,6 +141,11 @@
 				<groupId>io.etcd</groupId>
 				<artifactId>jetcd-core</artifactId>
 				<version>${jetcd.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>com.bucket4j</groupId>
+				<artifactId>bucket4j_jdk17-core</artifactId>
+				<version>${bucket4j.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>net.javacrumbs.shedlock</groupId>

@@ -20,6 +20,7 @@
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<maven.install.skip>true</maven.install.skip>
 		<archunit.version>1.4.1</archunit.version>
+		<bucket4j.version>8.21.0</bucket4j.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<shedlock.version>7.10.1</shedlock.version>
 		<shedlock-test-support.version>6.6.1</shedlock-test-support.version>
@@ -78,6 +79,12 @@
 		<dependency>
 			<groupId>io.projectreactor</groupId>
 			<artifactId>reactor-core</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.bucket4j</groupId>
+			<artifactId>bucket4j_jdk17-core</artifactId>
+			<version>${bucket4j.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

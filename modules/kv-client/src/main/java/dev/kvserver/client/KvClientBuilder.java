@@ -210,7 +210,8 @@ public final class KvClientBuilder {
 		return new KvClient(new ClientContext(
 				new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace), timeouts, time, listeners,
 						this.initialBackoff, this.maxBackoff, new ValueEncryption(this.namespace, this.secrets),
-						new FeatureRegistry(this.namespace), this.store instanceof GrpcKvStore, this.namespace),
+						new FeatureRegistry(this.namespace),
+						(this.store instanceof GrpcKvStore external) ? external : null, this.namespace),
 				tracing, actions));
 	}
 

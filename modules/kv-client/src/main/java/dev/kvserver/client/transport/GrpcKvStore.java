@@ -24,10 +24,13 @@ import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.StatusRequest;
+import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -114,6 +117,15 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 */
 	public Duration requestTimeout() {
 		return this.timeout;
+	}
+
+	/**
+	 * Asks one of the servers for its status, such as its size and quota. Does not block.
+	 * @return the response; fails with a {@code KvException}, at the latest after the
+	 * request timeout
+	 */
+	public CompletableFuture<StatusResponse> status() {
+		return this.calls.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), this.timeout);
 	}
 
 	@Override

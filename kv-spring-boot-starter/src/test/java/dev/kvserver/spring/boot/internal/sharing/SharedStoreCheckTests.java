@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
@@ -37,6 +39,7 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration;
@@ -61,7 +64,7 @@ class SharedStoreCheckTests {
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class,
 				KvCoordinationAutoConfiguration.class, KvListenerAutoConfiguration.class,
-				KvTemplateAutoConfiguration.class, KvShedLockAutoConfiguration.class,
+				KvTemplateAutoConfiguration.class, KvShedLockAutoConfiguration.class, KvBucket4jAutoConfiguration.class,
 				KvIntegrationAutoConfiguration.class, KvServiceAutoConfiguration.class))
 		.withInitializer((context) -> context.setClassLoader(getClass().getClassLoader()))
 		.withPropertyValues("kv.client.request-timeout=1m");
@@ -70,7 +73,8 @@ class SharedStoreCheckTests {
 		.withPropertyValues("spring.main.cloud-platform=kubernetes");
 
 	@ParameterizedTest
-	@ValueSource(classes = { Job.class, Worker.class, LockedJob.class, RegistryUser.class, DefaultCandidate.class })
+	@ValueSource(classes = { Job.class, Worker.class, LockedJob.class, RegistryUser.class, DefaultCandidate.class,
+			Limiter.class, AsyncLimiter.class })
 	void declaredFeatureFailsBeforeDataIsWritten(Class<?> bean, @TempDir Path data) {
 		assertRejected(this.pod.withBean(bean).withPropertyValues("kv.server.store.data-dir=" + data));
 		assertThat(data).isEmptyDirectory();
@@ -230,6 +234,12 @@ class SharedStoreCheckTests {
 			return KvClient.builder(store).build();
 		}
 
+	}
+
+	record Limiter(ProxyManager<String> buckets) {
+	}
+
+	record AsyncLimiter(AsyncProxyManager<String> buckets) {
 	}
 
 }

@@ -58,6 +58,8 @@ class AutoConfigurationImportsTests {
 		missing.removeIf((name) -> ClassUtils.isPresent(name, LOADER));
 		// Only the module kv-security has this library, and tests the order.
 		missing.removeIf((name) -> name.endsWith(".OAuth2ResourceServerAutoConfiguration"));
+		// Likewise the module kv-rate-limits.
+		missing.removeIf((name) -> name.endsWith(".GatewayAutoConfiguration"));
 		assertThat(missing).isEmpty();
 	}
 

@@ -34,6 +34,7 @@ import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -336,10 +337,11 @@ public final class ClientContext {
 
 	/**
 	 * What a client is built with. The store is within the namespace, and has no spans.
+	 * {@code external} is the connection to external servers, if the client has one.
 	 */
 	public record Settings(KvStore store, RequestTimeout timeouts, KvTimer timer, ListenerExecutor listeners,
 			Duration initialBackoff, Duration maxBackoff, ValueEncryption encryption, FeatureRegistry features,
-			boolean remote, String namespace) {
+			@Nullable GrpcKvStore external, String namespace) {
 	}
 
 	/** What all views of a client share. */

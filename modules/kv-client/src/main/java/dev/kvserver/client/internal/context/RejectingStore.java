@@ -36,7 +36,7 @@ final class RejectingStore extends ForwardingKvStore {
 		ValueEncryption encryption = new ValueEncryption("",
 				() -> List.of(UUID.randomUUID() + "/" + UUID.randomUUID()));
 		return new ClientContext(new ClientContext.Settings(new RejectingStore(), timeouts, timer, listeners,
-				Backoff.DEFAULT_INITIAL, Backoff.DEFAULT_MAX, encryption, new FeatureRegistry(""), false, ""), null,
+				Backoff.DEFAULT_INITIAL, Backoff.DEFAULT_MAX, encryption, new FeatureRegistry(""), null, ""), null,
 				List.of());
 	}
 

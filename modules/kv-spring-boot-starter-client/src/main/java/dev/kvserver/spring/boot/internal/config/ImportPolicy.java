@@ -32,7 +32,8 @@ final class ImportPolicy {
 	private static final Names BACKUPS = Names.of("kv.backup");
 
 	/** These protect values from those who can access the store. */
-	private static final Names SECRETS = Names.of("kv.encryption", "kv.cluster.secret", "kv.cluster.previous-secret");
+	private static final Names SECRETS = Names.of("kv.encryption", "kv.cluster.secret", "kv.cluster.previous-secret",
+			"kv.rate-limit.secret");
 
 	/** The properties of Spring, logging and gRPC libraries, the JVM and the server. */
 	private static final Names RESERVED = Names.of("spring", "server", "management", "logging", "debug", "trace",

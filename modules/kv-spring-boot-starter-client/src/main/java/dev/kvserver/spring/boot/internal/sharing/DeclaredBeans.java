@@ -47,7 +47,7 @@ public final class DeclaredBeans {
 	}
 
 	/** Whether this context has beans of a type, and the starters define all of them. */
-	boolean isAutoConfigured(Class<?> type) {
+	public boolean isAutoConfigured(Class<?> type) {
 		return has(type) && names(type).allMatch((name) -> creators(name).map(Executable::getDeclaringClass)
 			.anyMatch((owner) -> owner.getName().startsWith("dev.kvserver.")
 					&& owner.isAnnotationPresent(AutoConfiguration.class)));

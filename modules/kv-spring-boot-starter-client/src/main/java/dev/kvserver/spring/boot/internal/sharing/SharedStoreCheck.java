@@ -120,7 +120,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	}
 
 	private Sharing sharing(ClientContext client) {
-		boolean remote = client.settings().remote();
+		boolean remote = client.settings().external() != null;
 		if (remote && !(usesConnectionDetails()
 				&& areLocal(this.factory.getBean(KvConnectionDetails.class).getEndpoints()))) {
 			return Sharing.SHARED;

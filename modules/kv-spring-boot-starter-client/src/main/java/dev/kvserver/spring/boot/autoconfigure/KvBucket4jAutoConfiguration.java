@@ -1,0 +1,53 @@
+package dev.kvserver.spring.boot.autoconfigure;
+
+import java.util.stream.Stream;
+
+import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for the rate limits of Bucket4j.
+ */
+@AutoConfiguration(after = KvClientAutoConfiguration.class,
+		beforeName = "org.springframework.cloud.gateway.config.GatewayAutoConfiguration")
+@ConditionalOnClass(ProxyManager.class)
+@ConditionalOnSingleCandidate(KvClient.class)
+@EnableConfigurationProperties(KvRateLimitProperties.class)
+public final class KvBucket4jAutoConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean(ProxyManager.class)
+	KvProxyManager kvProxyManager(KvClient client, KvRateLimitProperties properties) {
+		return new KvProxyManager(client, properties);
+	}
+
+	/** Does not inject the other bean, which would count as a use of the feature. */
+	@Bean
+	@ConditionalOnBean(KvProxyManager.class)
+	@ConditionalOnMissingBean(AsyncProxyManager.class)
+	AsyncProxyManager<String> kvAsyncProxyManager(KvClient client, KvRateLimitProperties properties) {
+		return new KvProxyManager(client, properties).asAsync();
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvRateLimitFeature")
+	static SharedFeature kvRateLimitFeature() {
+		return new SharedFeature(KvProxyManager.FEATURE,
+				(beans) -> Stream.of(ProxyManager.class, AsyncProxyManager.class)
+					.anyMatch((type) -> beans.isAutoConfigured(type) && beans.injects(type)));
+	}
+
+}

@@ -1,0 +1,174 @@
+package dev.kvserver.spring.boot.internal.ratelimit;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.update.Change;
+import dev.kvserver.client.internal.update.KeyUpdates;
+import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
+import io.github.bucket4j.distributed.proxy.ClientSideConfig;
+import io.github.bucket4j.distributed.remote.CommandResult;
+import io.github.bucket4j.distributed.remote.MutableBucketEntry;
+import io.github.bucket4j.distributed.remote.Request;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+
+/**
+ * Keeps Bucket4j's buckets in a hash table with a fixed number of {@link Slot slots}. So
+ * the update of a single key enforces both a rate limit and the size of the table, for
+ * all instances. Thread-safe.
+ */
+public final class KvProxyManager extends AbstractProxyManager<String> {
+
+	/** The name of this feature in messages. */
+	public static final String FEATURE = "rate limits";
+
+	private static final Log logger = LogFactory.getLog(KvProxyManager.class);
+
+	private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+	/** Keeps deadlines within the range of leases. */
+	private static final long REFILL_MILLIS_MAX = TimeUnit.DAYS.toMillis(50 * 365);
+
+	private final ClientContext client;
+
+	private final QuotaGuard quota;
+
+	private final String prefix;
+
+	private final int slots;
+
+	private final String secret;
+
+	private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+
+	public KvProxyManager(KvClient client, KvRateLimitProperties properties) {
+		super(ClientSideConfig.getDefault());
+		if (properties.getSlots() < 1) {
+			throw new InvalidConfigurationPropertyValueException("kv.rate-limit.slots", properties.getSlots(),
+					"Set it to 1 or more.");
+		}
+		this.client = ClientContext.of(client.store());
+		this.quota = new QuotaGuard(this.client);
+		this.prefix = properties.getPrefix();
+		this.slots = properties.getSlots();
+		this.secret = Objects.requireNonNullElse(properties.getSecret(), "").strip();
+	}
+
+	@Override
+	public boolean isAsyncModeSupported() {
+		return true;
+	}
+
+	@Override
+	public boolean isExpireAfterWriteSupported() {
+		return true;
+	}
+
+	@Override
+	protected <T> CommandResult<T> execute(String key, Request<T> request) {
+		return Futures.await(executeAsync(key, request));
+	}
+
+	@Override
+	protected <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
+		this.client.features().use(FEATURE);
+		this.quota.poll();
+		ByteString id = hash(key);
+		return update(id, (slot, now) -> apply(request, id, slot, now));
+	}
+
+	@Override
+	public void removeProxy(String key) {
+		Futures.await(removeAsync(key));
+	}
+
+	@Override
+	protected CompletableFuture<Void> removeAsync(String key) {
+		ByteString id = hash(key);
+		return CompletableFuture
+			.allOf(update(id, (slot, now) -> slot.remove(id) ? slot.toChange(now, true) : Change.none(false)));
+	}
+
+	private <T> Change<CommandResult<T>> apply(Request<T> request, ByteString id, Slot slot, long now) {
+		Slot.StoredBucket stored = slot.get(id);
+		// A slow clock must not make the bucket expire early for the other instances.
+		long time = (stored != null) ? Math.max(now, stored.changedAt()) : now;
+		long nanos = TimeUnit.MILLISECONDS.toNanos(time);
+		MutableBucketEntry entry = new MutableBucketEntry((stored != null) ? stored.state().toByteArray() : null);
+		CommandResult<T> result = request.getCommand().execute(entry, nanos);
+		if (!entry.isStateModified()) {
+			return Change.none(result);
+		}
+		this.quota.checkWrite(stored == null);
+		long refillMillis = TimeUnit.NANOSECONDS.toMillis(entry.get().calculateFullRefillingTime(nanos)) + 1;
+		long fullAt = time + Math.min(refillMillis, REFILL_MILLIS_MAX);
+		ByteString state = ByteString.copyFrom(entry.getStateBytes(request.getBackwardCompatibilityVersion()));
+		if (!slot.put(id, new Slot.StoredBucket(time, fullAt, state), now)) {
+			throw new NoRoomException("There is no room for the rate limit of a new key. Unless this is an attack, "
+					+ "raise 'kv.rate-limit.slots' (now " + this.slots + ")");
+		}
+		return slot.toChange(now, result);
+	}
+
+	private <R> CompletableFuture<R> update(ByteString id, BiFunction<Slot, Long, Change<R>> function) {
+		ByteString key = ByteString
+			.copyFromUtf8(this.prefix + Math.floorMod(id.asReadOnlyByteBuffer().getLong(), this.slots));
+		return KeyUpdates.of(this.client).submit(key, this.client.requestTimeout(), (entry) -> {
+			long now = this.client.timer().now().toEpochMilli();
+			try {
+				return function.apply(decode(entry, now), now);
+			}
+			catch (NoRoomException ex) {
+				// The reactive gateway hides the failures of its limiter.
+				warn(String.valueOf(ex.getMessage()));
+				throw ex;
+			}
+		});
+	}
+
+	private Slot decode(@Nullable KvEntry entry, long now) {
+		if (entry != null) {
+			Slot slot = Slot.decode(entry.value(), now);
+			if (slot != null) {
+				return slot;
+			}
+			warn("The value of '" + entry.keyText() + "' has no rate limits and counts as absent. If the key has "
+					+ "another use, change 'kv.rate-limit.prefix'");
+		}
+		return new Slot();
+	}
+
+	private ByteString hash(String key) {
+		try {
+			byte[] text = (this.secret + '\0' + key).getBytes(StandardCharsets.UTF_8);
+			return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(text), 0, Slot.ID_BYTES);
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	private void warn(String message) {
+		long now = System.nanoTime();
+		long next = this.nextWarningNanos.get();
+		if (now - next >= 0 && this.nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+			logger.warn(message);
+		}
+	}
+
+}

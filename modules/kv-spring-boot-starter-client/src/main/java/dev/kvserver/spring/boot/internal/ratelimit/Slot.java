@@ -1,0 +1,116 @@
+package dev.kvserver.spring.boot.internal.ratelimit;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.zip.CRC32C;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.internal.update.Change;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The buckets that share a key of the store. The value has the deadline of its lease, the
+ * buckets, and a checksum. Times are milliseconds since 1970. Not thread-safe.
+ */
+final class Slot {
+
+	static final int ID_BYTES = 16;
+
+	static final int BUCKETS_MAX = 16;
+
+	/** How long a bucket is kept after it is full again, unless its place is needed. */
+	private static final long IDLE_MILLIS = 10_000;
+
+	private final Map<ByteString, StoredBucket> buckets = new LinkedHashMap<>();
+
+	private long deadline;
+
+	/**
+	 * Reads the buckets that have not expired. Returns {@code null} if the value is not a
+	 * slot.
+	 */
+	static @Nullable Slot decode(ByteString value, long now) {
+		ByteBuffer input = value.asReadOnlyByteBuffer().slice();
+		int end = value.size() - Integer.BYTES;
+		if (end < Long.BYTES || input.getInt(end) != checksum(input.slice(0, end))) {
+			return null;
+		}
+		Slot slot = new Slot();
+		slot.deadline = input.getLong();
+		while (input.position() < end) {
+			ByteString id = ByteString.copyFrom(input, ID_BYTES);
+			StoredBucket bucket = new StoredBucket(input.getLong(), input.getLong(),
+					ByteString.copyFrom(input, input.getInt()));
+			if (now < bucket.fullAt() + IDLE_MILLIS) {
+				slot.buckets.put(id, bucket);
+			}
+		}
+		return slot;
+	}
+
+	private ByteString encode() {
+		int size = Long.BYTES + Integer.BYTES;
+		for (StoredBucket bucket : this.buckets.values()) {
+			size += ID_BYTES + 2 * Long.BYTES + Integer.BYTES + bucket.state().size();
+		}
+		ByteBuffer output = ByteBuffer.allocate(size).putLong(this.deadline);
+		this.buckets.forEach((id, bucket) -> {
+			id.copyTo(output);
+			output.putLong(bucket.changedAt()).putLong(bucket.fullAt()).putInt(bucket.state().size());
+			bucket.state().copyTo(output);
+		});
+		return ByteString.copyFrom(output.putInt(checksum(output.slice(0, output.position()))).flip());
+	}
+
+	private static int checksum(ByteBuffer bytes) {
+		CRC32C checksum = new CRC32C();
+		checksum.update(bytes);
+		return (int) checksum.getValue();
+	}
+
+	@Nullable StoredBucket get(ByteString id) {
+		return this.buckets.get(id);
+	}
+
+	boolean remove(ByteString id) {
+		return this.buckets.remove(id) != null;
+	}
+
+	/**
+	 * Stores a bucket, and returns whether there was room. Only full buckets make room:
+	 * any other would get its tokens back.
+	 */
+	boolean put(ByteString id, StoredBucket bucket, long now) {
+		if (!this.buckets.containsKey(id) && this.buckets.size() >= BUCKETS_MAX
+				&& !this.buckets.values().removeIf((other) -> other.fullAt() <= now)) {
+			return false;
+		}
+		this.buckets.put(id, bucket);
+		return true;
+	}
+
+	/** Returns the write of this slot, with a lease that outlasts its buckets. */
+	<R extends @Nullable Object> Change<R> toChange(long now, R result) {
+		if (this.buckets.isEmpty()) {
+			return Change.delete(result);
+		}
+		long needed = this.buckets.values().stream().mapToLong(StoredBucket::fullAt).max().orElseThrow() + IDLE_MILLIS;
+		if (needed <= this.deadline) {
+			return Change.replace(encode(), result);
+		}
+		// Few deadlines need few leases. The steps grow with the distance.
+		long step = 1_000 * Long.highestOneBit((needed - now) / 2_000 + 1);
+		this.deadline = (needed / step + 1) * step;
+		return Change.put(encode(), Duration.ofMillis(this.deadline - now), result);
+	}
+
+	/**
+	 * A state in Bucket4j's format, with the times of its last change and of its complete
+	 * refill.
+	 */
+	record StoredBucket(long changedAt, long fullAt, ByteString state) {
+	}
+
+}
