@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
+import com.google.protobuf.ByteString;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
@@ -23,6 +24,7 @@ import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.MemberProcess;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 
@@ -41,7 +43,10 @@ class RateLimitTests {
 		.addLimit((limit) -> limit.capacity(LIMIT).refillIntervally(LIMIT, Duration.ofDays(1)))
 		.build();
 
-	private static final int QUOTA_BYTES = 16 << 20;
+	private static final long QUOTA_BYTES = 8L << 20;
+
+	/** Slow enough that the writes of a wait hardly add to the history. */
+	private static final Duration POLL = Duration.ofMillis(100);
 
 	private final AtomicInteger admitted = new AtomicInteger();
 
@@ -112,19 +117,19 @@ class RateLimitTests {
 			Bucket stranger = buckets.getProxy("stranger", () -> DAILY);
 			assertThat(known.tryConsume(1)).isTrue();
 			addHistory(client, 82);
-			await("the refusal of new buckets").untilAsserted(() -> {
+			await("the refusal of new buckets").pollInterval(POLL).untilAsserted(() -> {
 				buckets.removeProxy("stranger");
 				assertThatThrownBy(() -> stranger.tryConsume(1)).hasMessageContaining("Compact its history");
 			});
 			assertThat(known.tryConsume(1)).isTrue();
 			addHistory(client, 91);
-			await("the refusal of writes")
+			await("the refusal of writes").pollInterval(POLL)
 				.untilAsserted(() -> assertThatThrownBy(known::reset).hasMessageContaining("Compact its history"));
 			long revision = client.put("sessions/a", "still has room");
 			client.store()
 				.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build())
 				.join();
-			await("room").ignoreExceptionsInstanceOf(KvException.class).until(() -> {
+			await("room").pollInterval(POLL).ignoreExceptionsInstanceOf(KvException.class).until(() -> {
 				// etcd counts its free pages when it commits.
 				client.put("sessions/a", "again");
 				return stranger.tryConsume(1);
@@ -134,8 +139,16 @@ class RateLimitTests {
 
 	private static void addHistory(KvClient client, int percent) {
 		GrpcKvStore store = requireNonNull(ClientContext.of(client.store()).settings().external());
+		// Large values would leave gaps in etcd's file, which count against the quota.
+		TxnRequest.Builder puts = TxnRequest.newBuilder();
+		for (int i = 0; i < 120; i++) {
+			puts.addSuccessBuilder()
+				.getRequestPutBuilder()
+				.setKey(ByteString.copyFromUtf8("history/" + i))
+				.setValue(ByteString.copyFrom(new byte[500]));
+		}
 		while (store.status().join().getDbSizeInUse() < QUOTA_BYTES / 100 * percent) {
-			client.put("history", "x".repeat(64_000));
+			store.txn(puts.build()).join();
 		}
 	}
 

@@ -1,4 +1,4 @@
-/** Rate limits that instances share, for Bucket4j. */
+/** Internal: rate limits that instances share, for Bucket4j. */
 @NullMarked
 package dev.kvserver.spring.boot.internal.ratelimit;
 
