@@ -11,7 +11,7 @@ import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
-import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -82,7 +82,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return its value and revisions, or {@code null} if it does not exist
 	 */
 	public @Nullable KvEntry get(String key) {
-		return Futures.await(getAsync(key));
+		return BlockingCall.run(() -> getAsync(key));
 	}
 
 	/**
@@ -101,7 +101,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the keys in their order
 	 */
 	public List<KvEntry> getAll(String prefix) {
-		return Futures.await(getAllAsync(prefix));
+		return BlockingCall.run(() -> getAllAsync(prefix));
 	}
 
 	/**
@@ -121,7 +121,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public long put(String key, ByteString value) {
-		return Futures.await(putAsync(key, value));
+		return BlockingCall.run(() -> putAsync(key, value));
 	}
 
 	/**
@@ -142,7 +142,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public long put(String key, ByteString value, KvLease lease) {
-		return Futures.await(putAsync(key, value, lease));
+		return BlockingCall.run(() -> putAsync(key, value, lease));
 	}
 
 	/**
@@ -173,7 +173,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write, or 0 if the key exists
 	 */
 	public long putIfAbsent(String key, ByteString value) {
-		return Futures.await(putIfAbsentAsync(key, value));
+		return BlockingCall.run(() -> putIfAbsentAsync(key, value));
 	}
 
 	/**
@@ -206,7 +206,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write, or 0 if the key has another revision
 	 */
 	public long compareAndSet(String key, long modRevision, ByteString value) {
-		return Futures.await(compareAndSetAsync(key, modRevision, value));
+		return BlockingCall.run(() -> compareAndSetAsync(key, modRevision, value));
 	}
 
 	/**
@@ -233,7 +233,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return whether it existed
 	 */
 	public boolean delete(String key) {
-		return Futures.await(deleteAsync(key));
+		return BlockingCall.run(() -> deleteAsync(key));
 	}
 
 	/**
@@ -251,7 +251,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the number of deleted keys
 	 */
 	public long deleteAll(String prefix) {
-		return Futures.await(deleteAllAsync(prefix));
+		return BlockingCall.run(() -> deleteAllAsync(prefix));
 	}
 
 	/**
@@ -269,7 +269,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return etcd's response
 	 */
 	public TxnResponse txn(TxnRequest request) {
-		return Futures.await(txnAsync(request));
+		return BlockingCall.run(() -> txnAsync(request));
 	}
 
 	/**
@@ -328,7 +328,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the lease
 	 */
 	public KvLease lease(Duration timeToLive, Consumer<KvLease> listener) {
-		return Futures.await(leaseAsync(timeToLive, listener));
+		return BlockingCall.run(() -> leaseAsync(timeToLive, listener));
 	}
 
 	/**

@@ -42,12 +42,13 @@ public final class Futures {
 
 	/**
 	 * Sends a request outside of the caller's gRPC context. The caller may be a gRPC
-	 * service whose own call was cancelled, which would cancel this request as well.
+	 * service whose own call was cancelled, which would cancel this request as well. The
+	 * response is not processed by the thread of a {@link BlockingCall} either.
 	 */
 	public static <T> T detached(Supplier<T> request) {
 		Context previous = Context.ROOT.attach();
 		try {
-			return request.get();
+			return BlockingCall.outside(request);
 		}
 		finally {
 			Context.ROOT.detach(previous);

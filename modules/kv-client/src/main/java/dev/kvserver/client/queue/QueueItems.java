@@ -18,6 +18,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
@@ -169,7 +170,7 @@ final class QueueItems {
 	String add(ByteString value, Duration delay) {
 		ByteString id = ItemKey.newId(this.client.range(Requests.range(this.items)).getHeader().getRevision(), now());
 		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, delay, 0) : key(id);
-		Futures.await(this.client.putAsync(Requests.put(key, value, 0)));
+		BlockingCall.run(() -> this.client.putAsync(Requests.put(key, value, 0)));
 		return id.toStringUtf8();
 	}
 

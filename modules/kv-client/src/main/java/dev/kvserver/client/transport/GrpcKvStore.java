@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
-import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.spi.KvTracer;
@@ -182,20 +182,22 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	@Override
 	public @Nullable ByteString get(String key, Duration limit) {
 		RangeRequest request = Requests.range(Keys.of(key));
-		RangeResponse response = Futures.await(this.calls.call(KVGrpc.getRangeMethod(), request, limit));
+		RangeResponse response = BlockingCall.run(() -> this.calls.call(KVGrpc.getRangeMethod(), request, limit));
 		return (response.getKvsCount() > 0) ? response.getKvs(0).getValue() : null;
 	}
 
 	@Override
 	public long put(String key, ByteString value, Duration limit) {
-		return Futures.await(this.calls.call(KVGrpc.getPutMethod(), Requests.put(Keys.of(key), value, 0), limit))
+		return BlockingCall
+			.run(() -> this.calls.call(KVGrpc.getPutMethod(), Requests.put(Keys.of(key), value, 0), limit))
 			.getHeader()
 			.getRevision();
 	}
 
 	@Override
 	public boolean delete(String key, Duration limit) {
-		return Futures.await(this.calls.call(KVGrpc.getDeleteRangeMethod(), Requests.delete(Keys.of(key)), limit))
+		return BlockingCall
+			.run(() -> this.calls.call(KVGrpc.getDeleteRangeMethod(), Requests.delete(Keys.of(key)), limit))
 			.getDeleted() > 0;
 	}
 

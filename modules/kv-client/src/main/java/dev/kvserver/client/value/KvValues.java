@@ -14,6 +14,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -141,7 +142,7 @@ public final class KvValues<T> {
 
 	private long put(BufferedWrite write) {
 		return this.client.expiring()
-			.write((leases) -> Futures.await(this.client.putAsync(write.toOp(leases).getRequestPut())));
+			.write((leases) -> BlockingCall.run(() -> this.client.putAsync(write.toOp(leases).getRequestPut())));
 	}
 
 	/**
@@ -238,7 +239,8 @@ public final class KvValues<T> {
 	 */
 	public boolean delete(String key) {
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
-		DeleteRangeResponse response = Futures.await(this.client.withTimeout(this.client.store().deleteRange(request)));
+		DeleteRangeResponse response = BlockingCall
+			.run(() -> this.client.withTimeout(this.client.store().deleteRange(request)));
 		KvEntry deleted = (response.getPrevKvsCount() > 0) ? decrypt(KvEntry.of(response.getPrevKvs(0))) : null;
 		return deleted != null && isLive(deleted);
 	}

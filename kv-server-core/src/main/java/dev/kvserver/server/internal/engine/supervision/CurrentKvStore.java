@@ -7,6 +7,7 @@ import java.util.function.Function;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.MethodDescriptor;
@@ -31,7 +32,9 @@ public final class CurrentKvStore extends ForwardingKvStore {
 	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
 		KvStore current = this.engine.store();
-		return (current != null) ? completedBy(this.callbacks, this.engine.majority().call(current, request, send))
+		return (current != null)
+				? completedBy(BlockingCall.executor(this.callbacks),
+						this.engine.majority().call(current, request, send))
 				: CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
 	}
 

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 
 /** Applies the request timeout to futures, and waits for them. */
@@ -70,9 +71,8 @@ public final class RequestTimeout {
 		return future;
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // it is the same future
 	private void limit(CompletableFuture<?> future) {
-		future.orTimeout(TimeUnit.NANOSECONDS.convert(this.timeout), TimeUnit.NANOSECONDS);
+		BlockingCall.orTimeout(future, TimeUnit.NANOSECONDS.convert(this.timeout));
 	}
 
 	/** Dependent stages must not block the JDK's only thread for timeouts. */

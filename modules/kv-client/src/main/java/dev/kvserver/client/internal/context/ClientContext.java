@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -198,7 +199,7 @@ public final class ClientContext {
 
 	/** Runs a transaction, and blocks. */
 	public TxnResponse txn(TxnRequest request) {
-		return Futures.await(txnAsync(request));
+		return BlockingCall.run(() -> txnAsync(request));
 	}
 
 	/** Sets a key, and returns the revision. */
@@ -213,7 +214,7 @@ public final class ClientContext {
 
 	/** Reads a range, and blocks. */
 	public RangeResponse range(RangeRequest request) {
-		return Futures.await(withTimeout(this.store.range(request)));
+		return BlockingCall.run(() -> withTimeout(this.store.range(request)));
 	}
 
 	/** Returns the only key of a response, unless there is none or it has expired. */

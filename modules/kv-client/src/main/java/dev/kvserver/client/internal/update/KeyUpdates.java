@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.client.internal.context.ClientContext;
 
 /**
@@ -57,7 +58,8 @@ public final class KeyUpdates {
 	 */
 	public <R extends @Nullable Object> R run(ByteString key, Duration timeout,
 			Function<@Nullable KvEntry, Change<R>> function) {
-		Update<R> update = new Update<>(function, timeout, System::nanoTime);
+		Update<R> update = new Update<>((entry) -> BlockingCall.outside(() -> function.apply(entry)), timeout,
+				System::nanoTime);
 		boolean nested = RUNNING.get() != null;
 		KeyQueue queue = this.queues.enter(this.client, new Name(key, false));
 		KeyWriter writer = null;
@@ -68,7 +70,8 @@ public final class KeyUpdates {
 			hasTurn = queue.turn.tryAcquire(nested ? 0 : TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()),
 					TimeUnit.NANOSECONDS);
 			writer = hasTurn ? queue.writer : new KeyWriter(this.client, key, false);
-			Step.run(writer.write(this.client, new ArrayList<>(List.of(update)), List::of));
+			KeyWriter chosen = writer;
+			Step.run(() -> chosen.write(this.client, new ArrayList<>(List.of(update)), List::of));
 			return update.outcome();
 		}
 		catch (InterruptedException ex) {

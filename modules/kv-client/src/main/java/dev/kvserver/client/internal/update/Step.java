@@ -3,14 +3,18 @@ package dev.kvserver.client.internal.update;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * A future, and what follows its success. Work that is written as steps can run on a
@@ -22,7 +26,7 @@ import dev.kvserver.api.internal.Futures;
 record Step(CompletableFuture<?> awaited, Supplier<Step> next) {
 
 	/** The end of the work. */
-	static final Step END = new Step(new CompletableFuture<>(), () -> Step.END);
+	static final Step END = new Step(CompletableFuture.completedFuture(true), () -> Step.END);
 
 	/** Its threads end when they are idle, so it needs no closing. */
 	static final Executor EXECUTOR = DaemonThreads.cachedPool("kv-client-update");
@@ -38,9 +42,14 @@ record Step(CompletableFuture<?> awaited, Supplier<Step> next) {
 	}
 
 	/** Runs all steps on the calling thread. */
-	static void run(Step first) {
-		for (Step step = first; !step.equals(END); step = step.next().get()) {
-			Futures.await(step.awaited());
+	static void run(Supplier<Step> first) {
+		AtomicReference<Step> last = new AtomicReference<>(new Step(END.awaited(), first));
+		while (!END.equals(last.get())) {
+			BlockingCall.run(() -> {
+				Step step = requireNonNull(last.get()).next().get();
+				last.set(step);
+				return step.awaited();
+			});
 		}
 	}
 
