@@ -28,10 +28,15 @@ final class FailedReads {
 	}
 
 	static void remember(KvException failure) {
-		if (CallFailures.isUnavailable(failure) && attribute(SessionRepositoryFilter.SESSION_REPOSITORY_ATTR) != null) {
+		if (CallFailures.isUnavailable(failure) && isInRequest()) {
 			RequestContextHolder.currentRequestAttributes()
 				.setAttribute(FAILURE, failure, RequestAttributes.SCOPE_REQUEST);
 		}
+	}
+
+	/** Whether the thread serves a request that has passed Spring Session's filter. */
+	static boolean isInRequest() {
+		return attribute(SessionRepositoryFilter.SESSION_REPOSITORY_ATTR) != null;
 	}
 
 	private static @Nullable Object attribute(String name) {

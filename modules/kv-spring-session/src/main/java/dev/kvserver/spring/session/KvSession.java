@@ -44,6 +44,8 @@ public final class KvSession implements Session {
 	/** The names of those that it has set since they were last encoded. */
 	private final Set<String> assigned = new HashSet<>();
 
+	private volatile FailedSaves.@Nullable Failure saveFailure;
+
 	private boolean missedAttribute;
 
 	private String id;
@@ -102,7 +104,7 @@ public final class KvSession implements Session {
 			isStored = !this.saved.isDone() || this.saved.join().stored() != null;
 		}
 		if (this.flushMode != null && isStored) {
-			KvSessionRepository.await(save());
+			KvSessionRepository.await(this::save);
 		}
 		return changed;
 	}
@@ -190,7 +192,7 @@ public final class KvSession implements Session {
 			change.run();
 		}
 		if (this.flushMode == FlushMode.IMMEDIATE) {
-			KvSessionRepository.await(save());
+			KvSessionRepository.await(this::save);
 		}
 	}
 
@@ -198,7 +200,7 @@ public final class KvSession implements Session {
 	 * Stores the changes since the last successful save.
 	 * @throws IllegalArgumentException if an attribute cannot be encoded
 	 */
-	synchronized CompletableFuture<?> save() {
+	synchronized CompletableFuture<@Nullable Void> save() {
 		boolean onlyAssigned = this.store.settings().saveMode() == SaveMode.ON_SET_ATTRIBUTE;
 		this.values.forEach((name, value) -> {
 			if (!onlyAssigned || this.assigned.contains(name)) {
@@ -211,7 +213,8 @@ public final class KvSession implements Session {
 		CompletableFuture<Saved> previous = this.saved;
 		CompletableFuture<Saved> result = previous.thenCompose((last) -> store(last, after));
 		this.saved = result.exceptionally((failure) -> previous.join().after(failure));
-		return result;
+		return result.thenAccept((last) -> {
+		});
 	}
 
 	/**
@@ -224,6 +227,14 @@ public final class KvSession implements Session {
 		}
 		Object unchanged = this.store.decodeAttribute(name, before);
 		return unchanged != null && encode(name, unchanged).equals(now);
+	}
+
+	FailedSaves.@Nullable Failure saveFailure() {
+		return this.saveFailure;
+	}
+
+	void saveFailure(FailedSaves.Failure failure) {
+		this.saveFailure = failure;
 	}
 
 	/** Whether an attribute was asked for that cannot be decoded. */

@@ -29,6 +29,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.SessionTimeout;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -84,7 +85,7 @@ public final class KvSessionAutoConfiguration {
 		return new SessionStore(client,
 				new SessionSettings(prefix(properties, environment, beans), timeout(timeout), properties.getSaveMode(),
 						codec, ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
-						indexes.getIfAvailable(PrincipalIndex::new)));
+						indexes.getIfAvailable(PrincipalIndex::new), properties.isCreatedEvents()));
 	}
 
 	private static String prefix(KvSessionProperties properties, Environment environment, BeanFactory beans) {
@@ -110,6 +111,11 @@ public final class KvSessionAutoConfiguration {
 	@Bean
 	SessionLifecycle kvSessionLifecycle(SessionStore store, ApplicationEventPublisher publisher) {
 		return new SessionLifecycle(store, publisher);
+	}
+
+	@Bean
+	CreatedListenerCheck kvSessionListenerCheck(ApplicationContext context, KvSessionProperties properties) {
+		return new CreatedListenerCheck(context, properties.isCreatedEvents());
 	}
 
 	@Configuration(proxyBeanMethods = false)

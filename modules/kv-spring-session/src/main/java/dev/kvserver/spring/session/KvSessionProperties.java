@@ -34,6 +34,13 @@ public class KvSessionProperties implements KvPropertyGroup {
 	 */
 	private FlushMode flushMode = FlushMode.ON_SAVE;
 
+	/**
+	 * Whether all instances publish a SessionCreatedEvent for each new session, and call
+	 * HttpSessionListener.sessionCreated. A new session then takes two writes instead of
+	 * one.
+	 */
+	private boolean createdEvents;
+
 	public boolean isEnabled() {
 		return this.enabled;
 	}
@@ -64,6 +71,14 @@ public class KvSessionProperties implements KvPropertyGroup {
 
 	public void setFlushMode(FlushMode flushMode) {
 		this.flushMode = flushMode;
+	}
+
+	public boolean isCreatedEvents() {
+		return this.createdEvents;
+	}
+
+	public void setCreatedEvents(boolean createdEvents) {
+		this.createdEvents = createdEvents;
 	}
 
 }

@@ -1,12 +1,12 @@
 package dev.kvserver.spring.session;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.client.KvClient;
 import org.jspecify.annotations.Nullable;
 import org.springframework.session.FindByIndexNameSessionRepository;
@@ -16,7 +16,9 @@ import org.springframework.session.FlushMode;
  * The sessions of a servlet application. Thread-safe. The methods block, and fail with
  * the exceptions of {@link KvClient}. Saving a session that was deleted or has expired
  * has no effect. If the outcome of a save is unknown, further saves of that object fail,
- * too, and the session has to be read again.
+ * too, and the session has to be read again. The session of a web request is not saved
+ * again after the store was unavailable, and that failure is not thrown once the response
+ * has a status of 500 or above.
  */
 public final class KvSessionRepository implements FindByIndexNameSessionRepository<KvSession> {
 
@@ -40,14 +42,14 @@ public final class KvSessionRepository implements FindByIndexNameSessionReposito
 
 	@Override
 	public void save(KvSession session) {
-		await(session.save());
+		FailedSaves.attempt(session, () -> await(session::save));
 	}
 
 	@Override
 	public @Nullable KvSession findById(String id) {
 		FailedReads.rethrow();
 		try {
-			StoredSession stored = await(this.store.find(id));
+			StoredSession stored = await(() -> this.store.find(id));
 			return (stored != null) ? new KvSession(this.store, stored, this.flushMode) : null;
 		}
 		catch (KvException ex) {
@@ -58,21 +60,23 @@ public final class KvSessionRepository implements FindByIndexNameSessionReposito
 
 	@Override
 	public void deleteById(String id) {
-		await(this.store.delete(id));
+		await(() -> this.store.delete(id));
 	}
 
 	@Override
 	public Map<String, KvSession> findByIndexNameAndIndexValue(String name, String value) {
 		Map<String, KvSession> sessions = new HashMap<>();
-		for (StoredSession stored : await(this.store.findByIndex(name, value))) {
+		for (StoredSession stored : await(() -> this.store.findByIndex(name, value))) {
 			sessions.put(stored.content().id(), new KvSession(this.store, stored, this.flushMode));
 		}
 		return sessions;
 	}
 
-	/** Needs no limit, since each request to the store has the client's timeout. */
-	static <T> T await(CompletableFuture<T> result) {
-		return KvStore.await(result, Duration.ofNanos(Long.MAX_VALUE));
+	/**
+	 * Waits for a copy, since an interrupt must not cancel what later writes wait for.
+	 */
+	static <T extends @Nullable Object> T await(Supplier<CompletableFuture<T>> operation) {
+		return BlockingCall.run(() -> operation.get().copy());
 	}
 
 }

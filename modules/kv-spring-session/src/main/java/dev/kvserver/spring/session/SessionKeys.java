@@ -6,7 +6,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The keys of the sessions of one application. Ids and index values are hashed, since
@@ -15,7 +14,7 @@ import java.util.Locale;
  * <pre>
  * data/ID               the session
  * index/VALUE/ID        empty, for each index value of the session
- * new/ID                the session, only while it is created
+ * new/ID                the session, only while it is announced
  * leases/END/id-LEASE   empty, for each lease of sessions
  * </pre>
  *
@@ -74,7 +73,8 @@ record SessionKeys(String prefix) {
 
 	/** Returns the first key of the leases with an end. Keys are sorted by the end. */
 	String leases(long endSeconds) {
-		return leasePrefix() + String.format(Locale.ROOT, "%012d/", endSeconds);
+		String digits = Long.toString(endSeconds);
+		return leasePrefix() + "0".repeat(Math.max(0, 12 - digits.length())) + digits + "/";
 	}
 
 }

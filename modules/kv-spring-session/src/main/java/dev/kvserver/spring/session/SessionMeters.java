@@ -1,31 +1,43 @@
 package dev.kvserver.spring.session;
 
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.context.ApplicationListener;
-import org.springframework.session.events.AbstractSessionEvent;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.session.events.SessionDeletedEvent;
+import org.springframework.session.events.SessionDestroyedEvent;
 import org.springframework.session.events.SessionExpiredEvent;
 
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 
-/** The meters of sessions. Each instance reports those of the whole application. */
-final class SessionMeters implements MeterBinder, ApplicationListener<AbstractSessionEvent> {
+/**
+ * The meters of sessions. Each instance reports those of the whole application. A scrape
+ * gets the last number of sessions, which a thread reads periodically and after the
+ * scrape.
+ */
+final class SessionMeters implements MeterBinder, SmartApplicationListener, AutoCloseable {
 
-	/** The other meters must still be scraped while the store is unavailable. */
-	private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(1);
+	private static final long PERIOD_SECONDS = 10;
+
+	private final ScheduledExecutorService reader = DaemonThreads.timer("kv-session-meters");
+
+	private final AtomicBoolean started = new AtomicBoolean();
+
+	private final AtomicBoolean requested = new AtomicBoolean();
 
 	private final SessionStore store;
 
@@ -35,38 +47,65 @@ final class SessionMeters implements MeterBinder, ApplicationListener<AbstractSe
 
 	private final LongAdder expired = new LongAdder();
 
+	private volatile double active = Double.NaN;
+
 	SessionMeters(SessionStore store) {
 		this.store = store;
 	}
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		Gauge.builder("kv.session.active", this, SessionMeters::count)
+		if (this.started.compareAndSet(false, true)) {
+			var unused = this.reader.scheduleWithFixedDelay(this::count, PERIOD_SECONDS, PERIOD_SECONDS,
+					TimeUnit.SECONDS);
+		}
+		Gauge.builder("kv.session.active", this, SessionMeters::lastCount)
 			.description("Sessions in the store")
 			.register(registry);
-		Map.of("created", this.created, "deleted", this.deleted, "expired", this.expired)
-			.forEach((type, count) -> FunctionCounter.builder("kv.session.events", count, LongAdder::sum)
-				.description("Sessions that were created, deleted or have expired")
-				.tag("type", type)
-				.register(registry));
+		Map<String, LongAdder> counts = new HashMap<>(Map.of("deleted", this.deleted, "expired", this.expired));
+		if (this.store.settings().createdEvents()) {
+			counts.put("created", this.created);
+		}
+		counts.forEach((type, count) -> FunctionCounter.builder("kv.session.events", count, LongAdder::sum)
+			.description("Sessions that were created, deleted or have expired")
+			.tag("type", type)
+			.register(registry));
 	}
 
-	private double count() {
+	private double lastCount() {
+		if (this.requested.compareAndSet(false, true)) {
+			this.reader.execute(this::count);
+		}
+		return this.active;
+	}
+
+	private void count() {
 		RangeRequest request = Requests.prefix(Keys.of(this.store.keys().dataPrefix()))
 			.setCountOnly(true)
 			.setSerializable(true)
 			.build();
 		try {
-			ClientContext client = this.store.client().background();
-			return (double) KvStore.await(client.withTimeout(client.store().range(request)), COUNT_TIMEOUT).getCount();
+			this.active = (double) this.store.client().background().range(request).getCount();
 		}
 		catch (KvException | IllegalStateException ex) {
-			return Double.NaN;
+			this.active = Double.NaN;
 		}
+		this.requested.set(false);
 	}
 
 	@Override
-	public void onApplicationEvent(AbstractSessionEvent event) {
+	public void close() {
+		this.reader.shutdownNow();
+	}
+
+	@Override
+	public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+		return SessionDestroyedEvent.class.isAssignableFrom(type)
+				|| (type == SessionCreatedEvent.class && this.store.settings().createdEvents());
+	}
+
+	@Override
+	public void onApplicationEvent(ApplicationEvent event) {
 		if (event instanceof SessionCreatedEvent) {
 			this.created.increment();
 		}

@@ -298,8 +298,10 @@ final class SessionStore {
 		TxnRequest.Builder txn = TxnRequest.newBuilder()
 			.addCompare(Requests.modifiedAt(Keys.of(key), current.modRevision()))
 			.addSuccess(Requests.deleteOp(Keys.of(key)))
-			.addSuccess(Requests.deleteOp(Keys.of(this.keys.announcement(current.content().id()))))
 			.addFailure(Requests.getOp(Keys.of(key)));
+		if (this.settings.createdEvents()) {
+			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.announcement(current.content().id()))));
+		}
 		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
 		return this.client.txnAsync(txn.build())
 			.thenCompose((response) -> response.getSucceeded() ? CompletableFuture.completedFuture(null)
@@ -319,8 +321,9 @@ final class SessionStore {
 
 	/**
 	 * One attempt to store a version. {@link SessionEvents} only sees deletions. So a new
-	 * session is also written to a key that is deleted right afterwards. And the key of a
-	 * former id is emptied before it is deleted, which would otherwise be a logout.
+	 * session that has to be announced is also written to a key that is deleted right
+	 * afterwards. And the key of a former id is emptied before it is deleted, which would
+	 * otherwise be a logout.
 	 */
 	private final class Write {
 
@@ -388,7 +391,7 @@ final class SessionStore {
 		private void addWrites(TxnRequest.Builder txn) {
 			ByteString value = encode(this.key, this.next);
 			txn.addSuccess(Requests.putOp(Keys.of(this.key), value, this.leaseId));
-			if (createsKey()) {
+			if (hasTemporaryKey()) {
 				SessionRecord announced = (value.size() <= ANNOUNCED_BYTES_MAX) ? this.next
 						: this.next.withoutAttributes();
 				txn.addSuccess(Requests.putOp(Keys.of(temporaryKey()),
@@ -405,17 +408,20 @@ final class SessionStore {
 				.forEach((index) -> txn.addSuccess(Requests.putOp(Keys.of(index), ByteString.EMPTY, this.leaseId)));
 		}
 
+		private boolean hasTemporaryKey() {
+			return (this.current == null) ? SessionStore.this.settings.createdEvents() : createsKey();
+		}
+
 		private String temporaryKey() {
 			return (this.current == null) ? this.keys.announcement(this.next.id()) : this.currentKey;
 		}
 
 		private CompletableFuture<@Nullable StoredSession> written(long revision) {
-			if (this.current != null && !createsKey()) {
-				return CompletableFuture.completedFuture(
-						new StoredSession(this.next, this.current.createRevision(), revision, this.leaseId));
-			}
-			return SessionStore.this.temporaryKeys.delete(temporaryKey())
-				.thenApply((ended) -> new StoredSession(this.next, revision, revision, this.leaseId));
+			long created = (this.current == null || createsKey()) ? revision : this.current.createRevision();
+			StoredSession stored = new StoredSession(this.next, created, revision, this.leaseId);
+			return hasTemporaryKey()
+					? SessionStore.this.temporaryKeys.delete(temporaryKey()).thenApply((ended) -> stored)
+					: CompletableFuture.completedFuture(stored);
 		}
 
 		private CompletableFuture<@Nullable StoredSession> refused(TxnResponse response, Retry retry) {

@@ -2,17 +2,17 @@ package dev.kvserver.spring.session;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the keys that are left when a session is created or gets a new id. Keys that
+ * Deletes the keys that are left when a session is announced or gets a new id. Keys that
  * arrive during a deletion are combined into the next one. Thread-safe.
  */
 final class TemporaryKeys {
@@ -57,12 +57,12 @@ final class TemporaryKeys {
 		return batch;
 	}
 
-	/** Uses the root gRPC context, so that no caller can cancel the shared batch. */
+	/** Detached, so that no caller can cancel the shared batch. */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void send(@Nullable Batch batch) {
 		if (batch != null) {
 			CompletableFuture.completedFuture(batch.txn.build())
-				.thenComposeAsync(this.client::txnAsync, Context.ROOT::run)
+				.thenCompose((txn) -> Futures.detached(() -> this.client.txnAsync(txn)))
 				.whenComplete((response, failure) -> end(batch, failure));
 		}
 	}

@@ -337,7 +337,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		return new KvSessionRepository(
 				new SessionStore(client(),
 						new SessionSettings(store().keys().prefix(), TIMEOUT, SaveMode.ALWAYS, codec,
-								UuidSessionIdGenerator.getInstance(), new PrincipalNameIndexResolver<>())),
+								UuidSessionIdGenerator.getInstance(), new PrincipalNameIndexResolver<>(), false)),
 				FlushMode.IMMEDIATE);
 	}
 

@@ -37,7 +37,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 
 	final SessionStore store(String name, SaveMode saveMode, SessionIdGenerator ids) {
 		return new SessionStore(client(), new SessionSettings("sessions/" + name + "/", TIMEOUT, saveMode,
-				new KvSerialization(getClass().getClassLoader()), ids, new PrincipalIndex()));
+				new KvSerialization(getClass().getClassLoader()), ids, new PrincipalIndex(), true));
 	}
 
 	@Override

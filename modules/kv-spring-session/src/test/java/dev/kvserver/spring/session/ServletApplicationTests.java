@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.server.KvServer;
@@ -28,6 +30,7 @@ import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKv;
 import jakarta.annotation.PreDestroy;
+import jakarta.servlet.http.HttpSession;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +48,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.http.ResponseEntity;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.config.annotation.web.configuration.WebSecurityCustomizer;
 import org.springframework.security.core.authority.AuthorityUtils;
@@ -63,7 +67,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
 		properties = { "server.address=127.0.0.1", "server.servlet.session.timeout=10m",
 				"server.servlet.session.cookie.name=SID", "spring.security.user.name=ann",
-				"spring.security.user.password=secret" })
+				"spring.security.user.password=secret", "kv.session.created-events=true" })
 @AutoConfigureTestKv(transport = AutoConfigureTestKv.Transport.RANDOM_PORT)
 class ServletApplicationTests {
 
@@ -173,6 +177,22 @@ class ServletApplicationTests {
 		assertThat(output.getAll()).doesNotContain("KvNoMajorityException");
 	}
 
+	/** Only the first save fails, so a second one would store the session. */
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	@ExtendWith(OutputCaptureExtension.class)
+	void exceptionHandlerRespondsAlthoughTheSessionCannotBeSaved(boolean controllerFails, CapturedOutput output) {
+		// The sweep of leases can take the fault.
+		await().untilAsserted(() -> {
+			this.cookies.getCookieStore().removeAll();
+			String visitor = UUID.randomUUID().toString();
+			this.kv.failNext(KvMethod.TXN, EtcdError.NO_LEADER);
+			assertThat(get("/visit?fails=" + controllerFails + "&name=" + visitor)).isEqualTo("come back later");
+			assertThat(this.sessions.findByPrincipalName(visitor)).isEmpty();
+		});
+		assertThat(output.getAll()).doesNotContain(EtcdError.NO_LEADER.text());
+	}
+
 	@Test
 	void errorPageThatNeedsALoginDoesNotReplaceThe503() throws Exception {
 		assertThat(unavailable("/public")).isEqualTo("The service is temporarily unavailable");
@@ -216,14 +236,14 @@ class ServletApplicationTests {
 
 	@SpringBootConfiguration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
-	@Import({ Cart.class, CartController.class })
+	@Import({ Cart.class, CartController.class, VisitController.class })
 	static class Shop implements HttpSessionListener {
 
 		final Queue<String> events = new ConcurrentLinkedQueue<>();
 
 		@Bean
 		static WebSecurityCustomizer publicPaths() {
-			return (web) -> web.ignoring().requestMatchers("/public", "/style.css");
+			return (web) -> web.ignoring().requestMatchers("/public", "/visit", "/style.css");
 		}
 
 		@Override
@@ -255,6 +275,25 @@ class ServletApplicationTests {
 		@PreDestroy
 		void empty() {
 			this.items = 0;
+		}
+
+	}
+
+	@RestController
+	static class VisitController {
+
+		@GetMapping("/visit")
+		String visit(HttpSession session, String name, boolean fails) {
+			session.setAttribute(SessionContract.PRINCIPAL, name);
+			if (fails) {
+				throw new KvNoMajorityException("expected", false);
+			}
+			return "Welcome, guest!";
+		}
+
+		@ExceptionHandler(KvException.class)
+		ResponseEntity<String> handle() {
+			return ResponseEntity.status(503).body("come back later");
 		}
 
 	}

@@ -17,7 +17,10 @@ import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.KvServerExtension;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.servlet.http.HttpSessionEvent;
+import jakarta.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,14 +32,25 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
 import org.springframework.boot.webflux.autoconfigure.WebSessionIdResolverAutoConfiguration;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.EventListener;
+import org.springframework.security.core.session.SessionRegistryImpl;
+import org.springframework.security.web.session.HttpSessionCreatedEvent;
+import org.springframework.security.web.session.HttpSessionEventPublisher;
 import org.springframework.session.IndexResolver;
 import org.springframework.session.ReactiveMapSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
+import org.springframework.session.events.AbstractSessionEvent;
+import org.springframework.session.events.SessionCreatedEvent;
+import org.springframework.session.events.SessionDestroyedEvent;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.test.web.reactive.server.ExchangeResult;
 import org.springframework.test.web.reactive.server.WebTestClient;
@@ -137,7 +151,7 @@ class SessionConfigurationTests {
 
 	@Test
 	void metersCountSessions() {
-		this.servlet.run((context) -> {
+		this.servlet.withPropertyValues("kv.session.created-events=true").run((context) -> {
 			MeterRegistry registry = new SimpleMeterRegistry();
 			context.getBean(SessionMeters.class).bindTo(registry);
 			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
@@ -150,6 +164,37 @@ class SessionConfigurationTests {
 				.forEach((type, count) -> await(type).until(
 						() -> registry.get("kv.session.events").tag("type", type).functionCounter().count() == count));
 		});
+	}
+
+	@Test
+	void newSessionIsOneWrite() {
+		this.servlet.run((context) -> {
+			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+			long before = server.kv().revision();
+			sessions.save(sessions.createSession());
+			assertThat(server.kv().revision()).isEqualTo(before + 1);
+			assertThat(server.kv().dump().keySet()).map((key) -> key.split("/", -1)[2])
+				.containsExactly("data", "leases");
+		});
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void listenersForNewSessionsNeedTheProperty(CapturedOutput output) {
+		WebApplicationContextRunner others = this.servlet.withUserConfiguration(OtherListeners.class)
+			.withBean(HttpSessionEventPublisher.class)
+			.withBean(SessionRegistryImpl.class);
+		others.run((context) -> assertThat(context).hasNotFailed());
+		others.withUserConfiguration(CreatedListeners.class)
+			.withPropertyValues("kv.session.created-events=true")
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).doesNotContain("kv.session.created-events");
+		this.reactive.withUserConfiguration(CreatedListeners.class)
+			.run((context) -> assertThat(output).contains("kv.session.created-events", "onCreated(", "onSession(",
+					"'lambda'", "'lazy'", "$CreatedListeners,"));
+		others.withUserConfiguration(CreatedListeners.class)
+			.run((context) -> assertThat(output).contains("CreatedListeners.sessionCreated", "onSecurity(")
+				.doesNotContain("OtherListeners"));
 	}
 
 	@Test
@@ -188,6 +233,54 @@ class SessionConfigurationTests {
 				assertThat(server.kv().dump()).isEmpty();
 				web.get().uri("/").cookie("SID", id).exchange().expectBody(String.class).isEqualTo("1");
 			});
+	}
+
+	static class CreatedListeners implements HttpSessionListener, ApplicationListener<SessionCreatedEvent> {
+
+		@Override
+		public void sessionCreated(HttpSessionEvent event) {
+		}
+
+		@Override
+		public void onApplicationEvent(SessionCreatedEvent event) {
+		}
+
+		@EventListener(SessionCreatedEvent.class)
+		void onCreated() {
+		}
+
+		@EventListener
+		void onSession(AbstractSessionEvent event) {
+		}
+
+		@EventListener
+		void onSecurity(HttpSessionCreatedEvent event) {
+		}
+
+		@Bean
+		ApplicationListener<SessionCreatedEvent> lambda() {
+			return this::onSession;
+		}
+
+		@Bean
+		@Lazy
+		ApplicationListener<AbstractSessionEvent> lazy() {
+			return this::onSession;
+		}
+
+	}
+
+	static class OtherListeners implements HttpSessionListener {
+
+		@EventListener
+		void onAny(Object event) {
+		}
+
+		@Bean
+		ApplicationListener<SessionDestroyedEvent> destroyed() {
+			return this::onAny;
+		}
+
 	}
 
 	/** Not a {@code @Configuration}, so that other tests do not find it. */
