@@ -5,6 +5,8 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
@@ -13,6 +15,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,9 @@ final class EnvelopeCipher {
 	/** The result of HKDF-Extract for each secret. */
 	private final List<byte[]> masterKeys;
 
+	/** Not per thread, since a virtual thread only serves one request. */
+	private final Queue<Primitives> idle = new ConcurrentLinkedQueue<>();
+
 	EnvelopeCipher(List<String> secrets) {
 		this.masterKeys = secrets.stream()
 			.map((secret) -> hmac(HKDF_SALT).doFinal(secret.getBytes(StandardCharsets.UTF_8)))
@@ -63,22 +69,26 @@ final class EnvelopeCipher {
 	}
 
 	ByteString encrypt(ByteString name, ByteString plaintext) {
-		byte[] header = randomBytes(HEADER_BYTES);
+		byte[] randomBytes = new byte[HEADER_BYTES + KEY_BYTES];
+		this.random.nextBytes(randomBytes);
+		byte[] header = Arrays.copyOf(randomBytes, HEADER_BYTES);
 		header[0] = VERSION;
 		header[1] = (byte) this.masterKeys.size();
 		int body = wrappedKeyOffset(this.masterKeys.size());
 		byte[] value = Arrays.copyOf(header, body + plaintext.size() + TAG_BYTES);
-		byte[] dataKey = randomBytes(KEY_BYTES);
+		byte[] dataKey = Arrays.copyOfRange(randomBytes, HEADER_BYTES, randomBytes.length);
 		try {
-			Cipher cipher = Cipher.getInstance(GCM);
+			Primitives primitives = borrow();
+			Cipher cipher = primitives.cipher();
 			cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(dataKey, "AES"), NONCE);
 			cipher.doFinal(plaintext.toByteArray(), 0, plaintext.size(), value, body);
 			for (int i = 0; i < this.masterKeys.size(); i++) {
-				cipher.init(Cipher.ENCRYPT_MODE, wrappingKey(this.masterKeys.get(i), header, name), NONCE);
+				cipher.init(Cipher.ENCRYPT_MODE, wrappingKey(primitives.macs().get(i), header, name), NONCE);
 				cipher.updateAAD(value, body, value.length - body);
 				cipher.doFinal(dataKey, 0, KEY_BYTES, value, wrappedKeyOffset(i));
 			}
-			return ByteString.copyFrom(value);
+			this.idle.add(primitives);
+			return UnsafeByteOperations.unsafeWrap(value);
 		}
 		catch (GeneralSecurityException ex) {
 			throw new IllegalStateException(ex);
@@ -87,28 +97,31 @@ final class EnvelopeCipher {
 
 	/** Returns {@code null} unless one of the secrets has encrypted it for this name. */
 	@Nullable ByteString decrypt(ByteString name, ByteString value) {
-		return decrypt(name, value.toByteArray(), this.masterKeys);
+		return decrypt(name, value.toByteArray(), this.masterKeys.size());
 	}
 
 	@Nullable ByteString decryptWithFirstSecret(ByteString name, ByteString value) {
-		return decrypt(name, value.toByteArray(), this.masterKeys.subList(0, 1));
+		return decrypt(name, value.toByteArray(), 1);
 	}
 
-	private static @Nullable ByteString decrypt(ByteString name, byte[] value, List<byte[]> masterKeys) {
+	private @Nullable ByteString decrypt(ByteString name, byte[] value, int secrets) {
 		int count = (value.length > HEADER_BYTES && value[0] == VERSION) ? value[1] : 0;
 		int body = wrappedKeyOffset(count);
 		if (count > ValueEncryption.SECRETS_MAX || value.length < body + TAG_BYTES) {
 			return null;
 		}
-		for (byte[] masterKey : masterKeys) {
+		for (int secret = 0; secret < secrets; secret++) {
 			for (int i = 0; i < count; i++) {
 				try {
-					Cipher cipher = Cipher.getInstance(GCM);
-					cipher.init(Cipher.DECRYPT_MODE, wrappingKey(masterKey, value, name), NONCE);
+					Primitives primitives = borrow();
+					Cipher cipher = primitives.cipher();
+					cipher.init(Cipher.DECRYPT_MODE, wrappingKey(primitives.macs().get(secret), value, name), NONCE);
 					cipher.updateAAD(value, body, value.length - body);
 					byte[] dataKey = cipher.doFinal(value, wrappedKeyOffset(i), WRAPPED_BYTES);
 					cipher.init(Cipher.DECRYPT_MODE, new SecretKeySpec(dataKey, "AES"), NONCE);
-					return ByteString.copyFrom(cipher.doFinal(value, body, value.length - body));
+					byte[] plaintext = cipher.doFinal(value, body, value.length - body);
+					this.idle.add(primitives);
+					return UnsafeByteOperations.unsafeWrap(plaintext);
 				}
 				catch (AEADBadTagException ex) {
 					// Another pair of a secret and a wrapped key may match.
@@ -126,8 +139,7 @@ final class EnvelopeCipher {
 	}
 
 	/** HKDF-Expand for one block. The JDK only has a class for it since Java 25. */
-	private static SecretKeySpec wrappingKey(byte[] masterKey, byte[] header, ByteString name) {
-		Mac mac = hmac(masterKey);
+	private static SecretKeySpec wrappingKey(Mac mac, byte[] header, ByteString name) {
 		mac.update(header, 0, HEADER_BYTES);
 		mac.update(name.toByteArray());
 		mac.update((byte) 1);
@@ -145,10 +157,15 @@ final class EnvelopeCipher {
 		}
 	}
 
-	private byte[] randomBytes(int count) {
-		byte[] bytes = new byte[count];
-		this.random.nextBytes(bytes);
-		return bytes;
+	/** They are only returned after a success, which leaves them in a defined state. */
+	private Primitives borrow() throws GeneralSecurityException {
+		Primitives used = this.idle.poll();
+		return (used != null) ? used
+				: new Primitives(Cipher.getInstance(GCM), this.masterKeys.stream().map(EnvelopeCipher::hmac).toList());
+	}
+
+	/** A cipher, and a MAC for each master key. They are costly to create. */
+	private record Primitives(Cipher cipher, List<Mac> macs) {
 	}
 
 }
