@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an asynchronous operation for a caller that blocks. The waiting thread processes
- * the response and observes the timeout, which saves a thread switch and a timer.
+ * Runs an asynchronous operation for a caller that blocks. With an embedded store, the
+ * waiting thread processes the response and observes the timeout, which saves a thread
+ * switch and a timer.
  * <p>
  * The thread only accepts a task while it is idle. At any other time, the task goes to
  * the usual executor. So an operation may block, and may outlast an interrupted caller.
@@ -66,11 +67,6 @@ public final class BlockingCall {
 		finally {
 			STARTING.set(outer);
 		}
-	}
-
-	/** Whether this thread will wait for a request that it sends now. */
-	public static boolean isStarting() {
-		return STARTING.get() != null;
 	}
 
 	/** Returns the executor for the response to a request that this thread sends now. */

@@ -40,7 +40,7 @@ final class AuthTokens {
 
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private CompletableFuture<String> request(CompletableFuture<String> requested) {
-		Futures.detached(this.login).whenComplete((token, failure) -> {
+		this.login.get().whenComplete((token, failure) -> {
 			if (failure == null) {
 				requested.complete(token);
 			}

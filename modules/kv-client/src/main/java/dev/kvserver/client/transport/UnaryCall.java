@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvNoMajorityException;
-import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.Backoff;
@@ -34,9 +33,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 
 	private static final Duration ELECTION_POLL = Duration.ofMillis(100);
 
-	private static final Executor THREADS = DaemonThreads.cachedPool("kv-client-call");
-
-	private static final CallOptions WAIT_FOR_READY = CallOptions.DEFAULT.withWaitForReady();
+	private static final Executor RETRY_THREADS = DaemonThreads.cachedPool("kv-client-retry");
 
 	/** The name of one endpoint can stand for all members. */
 	private static final int MEMBERS_MIN = 3;
@@ -94,9 +91,8 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 		if (this.future.isDone()) {
 			return;
 		}
-		CallOptions options = WAIT_FOR_READY.withDeadline(this.deadline);
 		ClientCall<Q, R> next = this.channel.newCall(this.method,
-				BlockingCall.isStarting() ? options.withExecutor(BlockingCall.executor(THREADS)) : options);
+				CallOptions.DEFAULT.withWaitForReady().withDeadline(this.deadline));
 		this.message = null;
 		this.call = next;
 		next.start(this, GrpcCalls.headers(this.token));
@@ -187,7 +183,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 		}
 		// Interceptors of the application must not run on the JDK's only thread for
 		// timeouts.
-		Executor later = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, THREADS);
+		Executor later = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, RETRY_THREADS);
 		Futures.onDone(CompletableFuture.runAsync(this.context.wrap(this::attempt), later), (sent, thrown) -> {
 			if (thrown != null) {
 				this.future.completeExceptionally(Futures.unwrap(thrown));

@@ -28,7 +28,7 @@ class BlockingCallTests {
 	@Test
 	void waitingThreadProcessesItsResponse() {
 		assertThat(BlockingCall.run(BlockingCallTests::request)).isSameAs(Thread.currentThread());
-		assertThat(BlockingCall.isStarting()).isFalse();
+		assertThat(BlockingCall.executor(USUAL)).isSameAs(USUAL);
 	}
 
 	@Test
