@@ -1,5 +1,6 @@
 # The driver adds addresses and directories. All else has its default.
 spring.main.banner-mode: off
+spring.main.register-shutdown-hook: false # the data is deleted anyway
 spring.application.name: comparison
 server.port: -1 # a web application, for Spring Session, that does not listen
 logging.threshold.console: off # the output is for the driver

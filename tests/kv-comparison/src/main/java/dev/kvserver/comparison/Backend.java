@@ -3,6 +3,8 @@ package dev.kvserver.comparison;
 import java.io.Serializable;
 import java.util.function.UnaryOperator;
 
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.BucketConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /** What the application needs besides Spring's caches and sessions. Thread-safe. */
@@ -21,7 +23,22 @@ interface Backend {
 	/** Changes an existing value atomically. */
 	void update(String key, Update update);
 
+	/** Increments a counter, and learns the result. */
 	void increment(String counter);
+
+	long count(String counter);
+
+	/** Increments without learning the result, if the product has a way to do that. */
+	default void add(String adder) {
+		increment(adder);
+	}
+
+	default long sum(String adder) {
+		return count(adder);
+	}
+
+	/** Returns a rate limit that all instances share. */
+	Bucket bucket(String key, BucketConfiguration configuration);
 
 	/** Whether the leader of the store is in this process. */
 	boolean isLeader();

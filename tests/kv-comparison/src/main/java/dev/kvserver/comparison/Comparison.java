@@ -1,183 +1,219 @@
 package dev.kvserver.comparison;
 
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Measures one {@link SetUp} after the other, and prints the tables that
- * docs/comparison.md explains. The optional arguments are a factor for the durations, and
- * a regular expression for the names of the set-ups.
+ * Measures the tables of docs/comparison.md, and appends the results to a CSV file. All
+ * set-ups of a table are up at the same time, and take turns in each row.
  */
 public final class Comparison {
 
-	private final SetUp setUp;
+	private static final long IDLE_NANOS = Duration.ofMillis(125).toNanos();
 
-	private final Processes processes;
+	private static final Duration INVALIDATION = Duration.ofSeconds(2);
 
-	private final List<Instance> instances;
+	private static final Duration BEFORE_KILL = Duration.ofSeconds(2);
 
-	private final double scale;
+	private static final Duration KILL = BEFORE_KILL.plusSeconds(8);
 
-	private final Table table;
+	private final Options options;
 
-	private Comparison(SetUp setUp, Processes processes, double scale, Table table) throws Exception {
-		this.setUp = setUp;
-		this.processes = processes;
-		this.instances = setUp.start(processes);
-		this.scale = scale;
-		this.table = table;
+	private final Duration runTime;
+
+	private final long end;
+
+	private final List<Column> columns = new ArrayList<>();
+
+	/** The cells that have no results yet, in the order of the rows. */
+	private final List<Cell> remaining = new ArrayList<>();
+
+	private final List<Column> invalidating = new ArrayList<>();
+
+	private final List<Column> killed = new ArrayList<>();
+
+	private Comparison(Options options) {
+		this.options = options;
+		this.runTime = options.time("run-seconds");
+		this.end = System.nanoTime() + options.time("table-seconds").toNanos();
 	}
 
-	public static void main(String[] args) {
-		double scale = (args.length > 0) ? Double.parseDouble(args[0]) : 1;
-		Table one = new Table();
-		Table three = new Table();
+	public static void main(String[] args) throws IOException {
+		Options options = new Options(args);
+		Path csv = Path.of(options.get("csv"));
+		if (!Files.exists(csv)) {
+			Files.writeString(csv, Column.CSV_HEADER);
+		}
 		boolean failed = false;
-		for (SetUp setUp : SetUp.values()) {
-			String name = setUp.name().toLowerCase(Locale.ROOT);
-			if (args.length > 1 && !name.matches(args[1])) {
-				continue;
+		for (List<SetUp> table : SetUp.tables()) {
+			Comparison comparison = new Comparison(options);
+			try {
+				comparison.start(table);
+				comparison.plan();
+				comparison.measure();
 			}
-			Path directory = Path.of("target", "runs", name);
-			long begin = System.nanoTime();
-			try (Processes processes = new Processes(directory)) {
-				new Comparison(setUp, processes, scale, setUp.isCluster() ? three : one).measure();
-				System.err.println(name + ": " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin) + " s");
-			}
-			catch (Exception ex) {
-				failed = true;
-				System.err.println(name + " has failed, see " + directory.toAbsolutePath() + ": " + ex);
+			finally {
+				for (Column column : comparison.columns) {
+					failed |= column.hasFailed();
+					column.processes().close();
+				}
 			}
 		}
-		new PrintStream(System.out, true, StandardCharsets.UTF_8).println(one + "\n" + three);
 		System.exit(failed ? 1 : 0);
 	}
 
-	private void measure() throws Exception {
-		run("prepare", 0);
-		if (this.setUp.isCluster()) {
-			row("Contended update", "update", 5, 2);
-			row("Hot counter", "count", 1, 2);
-			invalidation();
-			kill();
+	private void start(List<SetUp> table) throws IOException {
+		for (SetUp setUp : table) {
+			start(setUp, false);
+			if (setUp.isKvServer() && !this.options.get("base").isEmpty()) {
+				start(setUp, true);
+			}
+		}
+		for (Column column : this.columns) {
+			column.attempt("start", () -> column.run("start", Duration.ZERO));
+		}
+	}
+
+	private void start(SetUp setUp, boolean base) throws IOException {
+		String name = Options.nameOf(setUp) + (base ? "_base" : "");
+		if (!name.matches(this.options.get("set-ups"))) {
 			return;
 		}
-		row("Caffeine hit", "caffeine", 1, 0.5);
-		row("Near cache hit", "near", 1.5, 0.5);
-		row("Hit in the default cache", "plain", 1, 1);
-		sessions();
-		row("Session request that reads", "read", 1.5, 1.5);
-		row("Session request that changes", "change", 1, 1.5);
-		row("Contended update", "update", 1, 1.5);
-		row("Hot counter", "count", 0.5, 1);
-	}
-
-	/** Returns the number of operations. */
-	private long row(String title, String workload, double warmUpSeconds, double seconds) throws Exception {
-		if (warmUpSeconds > 0) {
-			run(workload, warmUpSeconds);
+		Column column = new Column(name, base, this.options);
+		this.columns.add(column);
+		column.start(setUp);
+		if (setUp.isCluster() && this.options.selects(name, "invalidation")) {
+			this.invalidating.add(column);
 		}
-		long cpuNanos = this.processes.cpuNanos();
-		List<long[]> results = run(workload, seconds);
-		cpuNanos = this.processes.cpuNanos() - cpuNanos;
-		long operations = results.stream().mapToLong((result) -> result[0]).sum();
-		double rate = results.stream().mapToDouble((result) -> result[0] * 1e9 / result[1]).sum();
-		long p99Nanos = results.stream().mapToLong((result) -> result[2]).max().orElseThrow();
-		long failures = results.stream().mapToLong((result) -> result[3]).sum();
-		put(title,
-				Table.count(Math.round(rate)) + "/s<br>p99 " + Table.time(p99Nanos) + "<br>CPU "
-						+ Table.time(cpuNanos / Math.max(1, operations))
-						+ ((failures > 0) ? "<br>" + failures + " failed" : ""));
-		return operations;
-	}
-
-	/** The warm-up leaves no session, so it can be equally long for all products. */
-	private void sessions() throws Exception {
-		run("visit", 7);
-		long before = memoryBytes();
-		long created = row("New session", "create", 0, 16);
-		put("Sessions", Table.count(created));
-		put("Memory per session", Table.count((memoryBytes() - before) / Math.max(1, created)) + " B");
-	}
-
-	private long memoryBytes() throws Exception {
-		long heap = 0;
-		for (Instance jvm : this.processes.jvms()) {
-			heap += ask(jvm, "heap")[0];
+		if (setUp.isCluster() && this.options.selects(name, "kill")) {
+			this.killed.add(column);
 		}
-		return heap + this.processes.residentBytes();
+	}
+
+	private void plan() throws IOException {
+		for (Row row : Row.values()) {
+			String name = Options.nameOf(row);
+			for (Column column : this.columns) {
+				column.attempt(name, () -> {
+					if (this.options.selects(column.name(), name) && (row.hasTotal() || column.instances().size() == 1)
+							&& column.instances().get(0).ask("supports " + row)[0] == 1) {
+						this.remaining.add(new Cell(column, row, this.runTime));
+					}
+				});
+			}
+		}
+	}
+
+	private void measure() throws IOException {
+		for (boolean first = true; !this.remaining.isEmpty(); first = false) {
+			Row row = this.remaining.get(0).row();
+			List<Cell> cells = this.remaining.stream().filter((cell) -> cell.row() == row).toList();
+			warmUp(cells, System.nanoTime() + warmUpNanos(cells, row.weight(first)));
+			for (int run = 0; run < Cell.RUNS; run++) {
+				for (int i = 0; i < cells.size(); i++) {
+					awaitIdle(System.nanoTime() + this.runTime.toNanos());
+					cells.get((run + i) % cells.size()).measure();
+				}
+			}
+			for (Cell cell : cells) {
+				cell.finish();
+			}
+			this.remaining.removeAll(cells);
+		}
+		for (Column column : this.invalidating) {
+			column.attempt("invalidation", () -> invalidation(column));
+		}
+		for (Column column : this.killed) {
+			column.attempt("kill", () -> kill(column));
+			column.processes().close();
+		}
+	}
+
+	/** A row's share of the time that the remaining runs and their pauses leave. */
+	private long warmUpNanos(List<Cell> cells, int weight) {
+		long reserved = (this.runTime.toNanos() + 2 * IDLE_NANOS) * Cell.RUNS * this.remaining.size()
+				+ 3 * INVALIDATION.toNanos() * this.invalidating.size()
+				+ KILL.plusSeconds(4).toNanos() * this.killed.size();
+		int own = weight * cells.size();
+		int later = this.remaining.stream().skip(cells.size()).mapToInt((cell) -> cell.row().weight(false)).sum();
+		return (this.end - System.nanoTime() - reserved) * own / (own + later);
+	}
+
+	/** Each round ends with a pause, in which the compilers of all JVMs catch up. */
+	private void warmUp(List<Cell> cells, long deadline) throws IOException {
+		List<Cell> cold = cells;
+		do {
+			for (Cell cell : cold) {
+				cell.warmUp();
+			}
+			awaitIdle(Math.min(deadline, System.nanoTime() + 5 * this.runTime.toNanos()));
+			for (Cell cell : cold) {
+				cell.checkWarmUp();
+			}
+			cold = cold.stream().filter(Cell::needsWarmUp).toList();
+		}
+		while (!cold.isEmpty() && deadline - System.nanoTime() > this.runTime.toNanos() * cold.size());
+	}
+
+	/** Waits until all set-ups together use less than a quarter of a core. */
+	private void awaitIdle(long deadline) {
+		boolean busy;
+		do {
+			long before = cpuNanos();
+			Load.pause(IDLE_NANOS);
+			busy = cpuNanos() - before > IDLE_NANOS / 4
+					|| this.columns.stream().anyMatch((column) -> column.processes().isRedisSaving());
+		}
+		while (busy && System.nanoTime() - deadline < 0);
+	}
+
+	private long cpuNanos() {
+		return this.columns.stream().mapToLong((column) -> column.processes().cpuNanos()).sum();
 	}
 
 	/** The first round is the warm-up. */
-	private void invalidation() throws Exception {
-		for (double seconds : List.of(1.0, 3.0)) {
-			Future<long[]> evictions = this.instances.get(0).send("evict", time(seconds));
-			long[] delays = await(this.instances.get(1).send("observe", time(seconds)));
-			await(evictions);
-			put("Delay of invalidation", Table.time(delays[0]) + "<br>p99 " + Table.time(delays[1]));
-		}
+	private void invalidation(Column column) throws Exception {
+		invalidate(column.instances());
+		awaitIdle(System.nanoTime() + INVALIDATION.toNanos());
+		long[] delays = invalidate(column.instances());
+		column.write("invalidation", "median_nanos", delays[0]);
+		column.write("invalidation", "p99_nanos", delays[1]);
+	}
+
+	private static long[] invalidate(List<Instance> instances) throws Exception {
+		Future<long[]> evictions = instances.get(0).send("evict", INVALIDATION);
+		long[] delays = Instance.await(instances.get(1).send("observe", INVALIDATION));
+		Instance.await(evictions);
+		return delays;
 	}
 
 	/** One survivor writes and evicts, and the other reads through its cache. */
-	private void kill() throws Exception {
+	private static void kill(Column column) throws Exception {
 		List<Instance> survivors = new ArrayList<>();
 		Process leader = null;
-		for (Instance instance : this.instances) {
-			if (leader == null && ask(instance, "leads")[0] == 1) {
+		for (Instance instance : column.instances()) {
+			if (leader == null && instance.ask("leads")[0] == 1) {
 				leader = instance.process();
 			}
 			else {
 				survivors.add(instance);
 			}
 		}
-		Duration before = time(2);
-		// A failover takes its time, whatever the scale.
-		Duration all = before.plusSeconds(8);
-		Future<long[]> writer = survivors.get(0).send("write-and-evict", all);
-		Future<long[]> reader = survivors.get(1).send("observe", all);
-		Load.pause(before.toNanos());
-		((leader != null) ? leader : this.processes.redisPrimary()).destroyForcibly();
-		long[] writes = await(writer);
-		put("Kill: lost writes", Table.count(writes[1]) + " of " + Table.count(writes[0]));
-		put("Kill: stale reads", Table.count(writes[2]));
-		put("Kill: time without writes", Table.time(writes[3]));
-		put("Kill: use of an evicted entry", Table.time(await(reader)[2]));
-	}
-
-	/** Runs a command on all instances at once. */
-	private List<long[]> run(String command, double seconds) throws Exception {
-		List<Future<long[]>> responses = new ArrayList<>();
-		for (Instance instance : this.instances) {
-			responses.add(instance.send(command, time(seconds)));
-		}
-		List<long[]> results = new ArrayList<>();
-		for (Future<long[]> response : responses) {
-			results.add(await(response));
-		}
-		return results;
-	}
-
-	static long[] ask(Instance instance, String command) throws Exception {
-		return await(instance.send(command, Duration.ZERO));
-	}
-
-	private static long[] await(Future<long[]> response) throws Exception {
-		return response.get(5, TimeUnit.MINUTES);
-	}
-
-	private Duration time(double seconds) {
-		return Duration.ofMillis(Math.round(seconds * this.scale * 1_000));
-	}
-
-	private void put(String row, String cell) {
-		this.table.put(row, this.setUp.title(), cell);
+		Future<long[]> writer = survivors.get(0).send("write-and-evict", KILL);
+		Future<long[]> reader = survivors.get(1).send("observe", KILL);
+		Load.pause(BEFORE_KILL.toNanos());
+		((leader != null) ? leader : column.processes().redisPrimary()).destroyForcibly();
+		long[] writes = Instance.await(writer);
+		column.write("kill", "writes", writes[0]);
+		column.write("kill", "lost_writes", writes[1]);
+		column.write("kill", "stale_reads", writes[2]);
+		column.write("kill", "outage_nanos", writes[3]);
+		column.write("kill", "evicted_nanos", Instance.await(reader)[2]);
 	}
 
 }

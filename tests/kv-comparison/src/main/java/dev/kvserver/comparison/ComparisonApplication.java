@@ -2,7 +2,6 @@ package dev.kvserver.comparison;
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -33,7 +32,7 @@ public final class ComparisonApplication {
 			ApplicationContext context = SpringApplication.run(ComparisonApplication.class, args);
 			BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 			for (String line = input.readLine(); line != null; line = input.readLine()) {
-				int space = line.indexOf(' ');
+				int space = line.lastIndexOf(' ');
 				List<Long> numbers = run(context, line.substring(0, space), Long.parseLong(line.substring(space + 1)));
 				System.out.println(RESPONSE + numbers.stream().map(String::valueOf).collect(Collectors.joining(" ")));
 			}
@@ -42,18 +41,22 @@ public final class ComparisonApplication {
 			ex.printStackTrace(System.err);
 		}
 		finally {
-			Runtime.getRuntime().halt(1);
+			System.exit(0);
 		}
 	}
 
 	private static List<Long> run(ApplicationContext context, String command, long nanos) throws Exception {
 		Consistency consistency = context.getBean(Consistency.class);
-		return switch (command) {
+		Workloads workloads = context.getBean(Workloads.class);
+		String[] words = command.split(" ", 2);
+		return switch (words[0]) {
 			case "leads" -> List.of(context.getBean(Backend.class).isLeader() ? 1L : 0L);
-			case "heap" -> {
-				ManagementFactory.getMemoryMXBean().gc();
-				yield List.of(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
-			}
+			case "start" -> workloads.start();
+			case "supports" -> List.of(workloads.supports(Row.valueOf(words[1])) ? 1L : 0L);
+			case "prepare" -> List.of(workloads.prepare(Row.valueOf(words[1])));
+			case "run" -> workloads.run(Row.valueOf(words[1]), nanos).numbers();
+			case "clean" -> List.of(workloads.clean());
+			case "total" -> List.of(workloads.total(Row.valueOf(words[1])));
 			case "evict" -> consistency.evict(nanos);
 			case "observe" -> consistency.observe(nanos);
 			case "write-and-evict" -> {
@@ -62,7 +65,7 @@ public final class ComparisonApplication {
 				evictions.get();
 				yield writes;
 			}
-			default -> context.getBean(Workloads.class).run(command, nanos).numbers();
+			default -> throw new IllegalArgumentException("Unknown command: " + command);
 		};
 	}
 

@@ -11,6 +11,8 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import com.hazelcast.spring.cache.HazelcastCacheManager;
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.BucketConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
@@ -89,6 +91,16 @@ class HazelcastBackend implements Backend {
 			entry.setValue((entry.getValue() != null) ? entry.getValue() + 1 : 1);
 			return entry.getValue();
 		});
+	}
+
+	@Override
+	public long count(String counter) {
+		return this.counters.getOrDefault(counter, 0L);
+	}
+
+	@Override
+	public Bucket bucket(String key, BucketConfiguration configuration) {
+		throw new UnsupportedOperationException("Rate limits are only compared with Redis");
 	}
 
 	/** The oldest member assigns the partitions. */

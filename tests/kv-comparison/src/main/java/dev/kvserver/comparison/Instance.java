@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The driver's side of a {@link ComparisonApplication}.
@@ -20,6 +21,14 @@ record Instance(Process process) {
 		input.write(command + " " + time.toNanos() + "\n");
 		input.flush();
 		return Load.start(this::receive);
+	}
+
+	long[] ask(String command) throws Exception {
+		return await(send(command, Duration.ZERO));
+	}
+
+	static long[] await(Future<long[]> response) throws Exception {
+		return response.get(2, TimeUnit.MINUTES);
 	}
 
 	private long[] receive() throws IOException {

@@ -6,6 +6,9 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvServerStatus;
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Profile;
@@ -24,10 +27,13 @@ class KvBackend implements Backend {
 
 	private final ObjectProvider<KvServer> server;
 
-	KvBackend(KvClient client, ObjectProvider<KvServer> server) {
+	private final ObjectProvider<ProxyManager<String>> buckets;
+
+	KvBackend(KvClient client, ObjectProvider<KvServer> server, ObjectProvider<ProxyManager<String>> buckets) {
 		this.values = KvValues.of(client, "values/", KvCodec.text());
 		this.counters = new KvCounters(client);
 		this.server = server;
+		this.buckets = buckets;
 	}
 
 	@Override
@@ -48,6 +54,26 @@ class KvBackend implements Backend {
 	@Override
 	public void increment(String counter) {
 		this.counters.counter(counter).incrementAndGet();
+	}
+
+	@Override
+	public long count(String counter) {
+		return this.counters.counter(counter).get();
+	}
+
+	@Override
+	public void add(String adder) {
+		this.counters.adder(adder).increment();
+	}
+
+	@Override
+	public long sum(String adder) {
+		return this.counters.adder(adder).sum();
+	}
+
+	@Override
+	public Bucket bucket(String key, BucketConfiguration configuration) {
+		return this.buckets.getObject().getProxy(key, () -> configuration);
 	}
 
 	@Override

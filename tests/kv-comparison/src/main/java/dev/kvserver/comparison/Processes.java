@@ -1,18 +1,19 @@
 package dev.kvserver.comparison;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -22,15 +23,21 @@ final class Processes implements AutoCloseable {
 	static final String HOST = "127.0.0.1";
 
 	/**
-	 * The heap is resident from the start, so that any growth is outside of it. Compiler
-	 * threads never end, so that their time is known. Hazelcast asks for the packages.
+	 * The heap is resident from the start. Compiler threads never end, so that their time
+	 * is known, and keep their queues during a pause. Hazelcast asks for the packages.
 	 */
 	private static final String JVM_OPTIONS = """
 			-Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:+UseG1GC -XX:-UseDynamicNumberOfCompilerThreads
+			-XX:TieredCompileTaskTimeout=600000 -XX:+UseTransparentHugePages
 			--add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED
 			--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED
 			--add-opens java.management/sun.management=ALL-UNNAMED
 			--add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED""";
+
+	/**
+	 * Below the ports of outgoing connections, which could take one before its server.
+	 */
+	private static final AtomicInteger NEXT_PORT = new AtomicInteger(7100);
 
 	private final Path directory;
 
@@ -38,13 +45,19 @@ final class Processes implements AutoCloseable {
 
 	private final List<Process> all = new CopyOnWriteArrayList<>();
 
-	private final List<Instance> jvms = new ArrayList<>();
+	private final List<Process> jvms = new ArrayList<>();
 
 	private final List<Process> redis = new ArrayList<>();
 
-	private final Set<Integer> ports = new HashSet<>();
+	private final List<Path> compilers = new ArrayList<>();
 
-	Processes(Path directory) throws IOException {
+	private final String classPath;
+
+	private final String jvmOptions;
+
+	Processes(Path directory, String classPath, String jvmOptions) throws IOException {
+		this.classPath = classPath;
+		this.jvmOptions = JVM_OPTIONS + " " + jvmOptions;
 		FileSystemUtils.deleteRecursively(directory);
 		this.directory = directory.toAbsolutePath();
 		this.data = Files.createDirectories(this.directory.resolve("data"));
@@ -52,12 +65,14 @@ final class Processes implements AutoCloseable {
 	}
 
 	int freePort() throws IOException {
-		try (ServerSocket socket = new ServerSocket(0)) {
-			if (this.ports.add(socket.getLocalPort())) {
+		while (true) {
+			try (ServerSocket socket = new ServerSocket(NEXT_PORT.getAndIncrement())) {
 				return socket.getLocalPort();
 			}
+			catch (BindException ex) {
+				// Another program has it.
+			}
 		}
-		return freePort();
 	}
 
 	Path newDirectory() throws IOException {
@@ -69,8 +84,8 @@ final class Processes implements AutoCloseable {
 		Path log = this.directory.resolve("application-" + this.all.size() + ".log");
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-		command.addAll(List.of(JVM_OPTIONS.split("\\s+")));
-		command.addAll(List.of("-cp", System.getProperty("java.class.path"), ComparisonApplication.class.getName(),
+		command.addAll(List.of(this.jvmOptions.split("\\s+")));
+		command.addAll(List.of("-cp", this.classPath, ComparisonApplication.class.getName(),
 				"--spring.profiles.active=" + profile, "--logging.file.name=" + log,
 				"--comparison.database=" + this.data.resolve("database").toUri()));
 		for (String property : properties) {
@@ -79,7 +94,7 @@ final class Processes implements AutoCloseable {
 		Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
 			.start();
 		this.all.add(process);
-		this.jvms.add(new Instance(process));
+		this.jvms.add(process);
 		return new Instance(process);
 	}
 
@@ -114,9 +129,9 @@ final class Processes implements AutoCloseable {
 		}
 	}
 
-	/** All JVMs, including an external KV Server. */
-	List<Instance> jvms() {
-		return this.jvms;
+	/** The number of JVMs, including an external KV Server. */
+	int jvmCount() {
+		return this.jvms.size();
 	}
 
 	/** The primary, which was started first. */
@@ -124,48 +139,53 @@ final class Processes implements AutoCloseable {
 		return this.redis.get(0);
 	}
 
-	/** The processor time of all processes so far, without that of JIT compilers. */
-	long cpuNanos() throws IOException {
-		long nanos = 0;
-		for (Process process : this.all) {
-			nanos += process.info().totalCpuDuration().orElseThrow().toNanos();
-			try (DirectoryStream<Path> threads = Files
-				.newDirectoryStream(Path.of("/proc/" + process.pid() + "/task"))) {
-				for (Path thread : threads) {
-					nanos -= compilerNanos(thread);
+	/** Whether a fork of Redis writes a snapshot. */
+	boolean isRedisSaving() {
+		return this.redis.stream().anyMatch((process) -> process.children().findAny().isPresent());
+	}
+
+	/** The processor time of all living processes so far. */
+	long cpuNanos() {
+		return this.all.stream()
+			.mapToLong((process) -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
+			.sum();
+	}
+
+	/** The part of the processor time that JIT compilers have used. */
+	long compilerNanos() throws IOException {
+		if (this.compilers.isEmpty()) {
+			for (Process jvm : this.jvms) {
+				try (Stream<Path> threads = Files.list(Path.of("/proc/" + jvm.pid() + "/task"))) {
+					threads.filter(Processes::isCompiler).forEach(this.compilers::add);
 				}
 			}
+		}
+		long nanos = 0;
+		for (Path thread : this.compilers) {
+			String times = Files.readString(thread.resolve("schedstat"));
+			nanos += Long.parseLong(times.substring(0, times.indexOf(' ')));
 		}
 		return nanos;
 	}
 
-	private static long compilerNanos(Path thread) throws IOException {
+	private static boolean isCompiler(Path thread) {
 		try {
-			if (!Files.readString(thread.resolve("comm")).contains(" CompilerThre")) {
-				return 0;
-			}
+			return Files.readString(thread.resolve("comm")).contains(" CompilerThre");
 		}
 		catch (IOException ex) {
-			return 0; // the thread has ended
+			return false; // the thread has ended
 		}
-		String times = Files.readString(thread.resolve("schedstat"));
-		return Long.parseLong(times.substring(0, times.indexOf(' ')));
 	}
 
-	/** The resident memory of all processes, without mapped files. */
-	long residentBytes() throws IOException {
-		long kilobytes = 0;
-		for (Process process : this.all) {
-			for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
-				kilobytes += line.startsWith("RssAnon:") ? Long.parseLong(line.replaceAll("\\D", "")) : 0;
-			}
-		}
-		return kilobytes << 10;
-	}
-
-	/** Kills the processes and deletes their data. The logs remain. */
+	/**
+	 * Ends the processes and deletes their data. A profiler has time to write its file.
+	 */
 	@Override
 	public void close() throws IOException {
+		this.jvms.forEach(Process::destroy);
+		for (Process jvm : this.jvms) {
+			jvm.onExit().completeOnTimeout(jvm, 5, TimeUnit.SECONDS).join();
+		}
 		for (Process process : this.all) {
 			List<ProcessHandle> forks = process.descendants().toList();
 			process.destroyForcibly().onExit().join();

@@ -1,10 +1,10 @@
 package dev.kvserver.comparison;
 
-import java.util.UUID;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.UUID;
 
 import static dev.kvserver.comparison.Processes.HOST;
 
@@ -12,14 +12,13 @@ import static dev.kvserver.comparison.Processes.HOST;
 enum SetUp {
 
 	/** One node, durable. */
-	KV("KV Server"), KV_EXTERNAL("KV Server, external"), REDIS_SYNCED("Redis, synced"),
+	KV, KV_EXTERNAL, REDIS_SYNCED,
 
 	/** One node, in memory. */
-	KV_MEMORY("KV Server, in memory"), REDIS("Redis, defaults"), HAZELCAST("Hazelcast"),
+	KV_MEMORY, REDIS, HAZELCAST,
 
 	/** Three instances of the application, and three nodes. */
-	THREE_KV("KV Server"), THREE_REDIS_SYNCED("Redis, WAITAOF"), THREE_REDIS("Redis, defaults"),
-	THREE_HAZELCAST("Hazelcast");
+	THREE_KV, THREE_REDIS_SYNCED, THREE_REDIS, THREE_HAZELCAST;
 
 	private static final String SYNCED = "appendonly yes\nappendfsync always\n";
 
@@ -27,14 +26,14 @@ enum SetUp {
 
 	private static final String SECRET = "kv.encryption.secret=" + UUID.randomUUID();
 
-	private final String title;
-
-	SetUp(String title) {
-		this.title = title;
+	/** The set-ups that are up at the same time. */
+	static List<List<SetUp>> tables() {
+		return List.of(List.of(THREE_KV, THREE_REDIS_SYNCED), List.of(KV, KV_EXTERNAL, REDIS_SYNCED),
+				List.of(KV_MEMORY, REDIS, HAZELCAST), List.of(THREE_REDIS, THREE_HAZELCAST));
 	}
 
-	String title() {
-		return this.title;
+	boolean isKvServer() {
+		return name().contains("KV");
 	}
 
 	boolean isCluster() {
@@ -48,8 +47,8 @@ enum SetUp {
 			case KV_MEMORY -> List.of(processes.application("kv", NO_PORT));
 			case KV_EXTERNAL -> {
 				String address = HOST + ":" + processes.freePort();
-				Comparison.ask(processes.application("kv", "kv.server.listen.addresses=" + address, SECRET,
-						dataDirectory(processes)), "leads");
+				processes.application("kv", "kv.server.listen.addresses=" + address, SECRET, dataDirectory(processes))
+					.ask("leads");
 				yield List.of(processes.application("kv", "kv.server.enabled=false", SECRET,
 						"kv.client.endpoints=http://" + address));
 			}
