@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -110,7 +111,10 @@ final class KeyWriter {
 		}
 
 		private Step read(Function<KvEntry, Step> next) {
-			return Step.after(this.client.withTimeout(this.client.store().range(Requests.range(this.key))),
+			RangeRequest request = Requests.range(this.key);
+			return Step.after(
+					KeyWriter.this.combined ? this.client.withTimeout(this.client.store().range(request))
+							: CompletableFuture.completedFuture(this.client.range(request)),
 					(response) -> next.apply(onRead(response)));
 		}
 
@@ -148,17 +152,17 @@ final class KeyWriter {
 			return write;
 		}
 
+		/** A single update blocks, so its request stays in the context of its caller. */
 		private CompletableFuture<TxnResponse> send(KvEntry stored, BufferedWrite write) {
 			Duration timeToLive = write.timeToLive();
-			if (timeToLive == null) {
-				return this.client.txnAsync(request(stored, write, 0));
-			}
 			if (KeyWriter.this.combined) {
-				return this.client.txnAsync(timeToLive, (granted) -> request(stored, write, granted));
+				return (timeToLive != null)
+						? this.client.txnAsync(timeToLive, (granted) -> request(stored, write, granted))
+						: this.client.txnAsync(request(stored, write, 0));
 			}
-			// The request stays in the caller's context, even if it waits for a lease.
 			return CompletableFuture.completedFuture(this.client.expiring()
-				.write((leases) -> this.client.txn(request(stored, write, leases.applyAsLong(timeToLive)))));
+				.write((leases) -> this.client
+					.txn(request(stored, write, (timeToLive != null) ? leases.applyAsLong(timeToLive) : 0))));
 		}
 
 		private TxnRequest request(KvEntry stored, BufferedWrite write, long granted) {
