@@ -42,7 +42,7 @@ final class KeyWriter {
 	KeyWriter(ClientContext client, ByteString key, boolean combined) {
 		this.key = key;
 		this.combined = combined;
-		this.reservation = new Reservation(client, key);
+		this.reservation = new Reservation(client, key, combined);
 	}
 
 	/**

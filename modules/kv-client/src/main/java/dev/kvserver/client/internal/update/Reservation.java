@@ -3,6 +3,7 @@ package dev.kvserver.client.internal.update;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,16 +24,17 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
  * <p>
  * An instance that keeps losing reserves a turn of several writes. It grants a lease
  * whose id is a hash of the key, which only one can do at a time. Each writer looks for
- * that lease every few writes, and then waits for a turn of its own. One that is passed
- * over reserves the next turn with a second lease. Unlike keys, leases need no permission
- * and appear in no range or watch, but they have to be polled.
+ * that lease every few writes, and waits while it exists. One that has waited long
+ * reserves the next turn with a second lease. Unlike keys, leases need no permission and
+ * appear in no range or watch, but they have to be polled.
  * <p>
  * All this only serves fairness, so each wait is limited, and a failed request ends it.
  * Not thread-safe.
  */
 final class Reservation {
 
-	private static final int CONFLICTS_BEFORE_RESERVING = 3;
+	/** A key counts as contended for so many writes after a conflict or a wait. */
+	private static final int CONTENDED_WRITES = 64;
 
 	private static final int WRITES_BETWEEN_CHECKS = 16;
 
@@ -40,7 +42,7 @@ final class Reservation {
 
 	private static final int POLLS_BEFORE_RESERVING_NEXT = 6;
 
-	private static final int WRITES_PER_POLL = 3;
+	private static final long BACKOFF_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
 	/** Of the leases, which are not renewed. Also the longest wait. */
 	private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
@@ -56,6 +58,8 @@ final class Reservation {
 
 	private final ByteString key;
 
+	private final Policy policy;
+
 	private final Marker turn = new Marker(0);
 
 	private final Marker nextTurn = new Marker(1);
@@ -69,9 +73,16 @@ final class Reservation {
 	/** Until the end of the turn, or without one, until the next check. */
 	private int writesLeft = WRITES_BETWEEN_CHECKS;
 
-	private long pollNanos = POLL_NANOS_MIN;
+	private int contendedWritesLeft;
 
-	Reservation(ClientContext client, ByteString key) {
+	/** Whether the last attempt has lost at a key that was already contended. */
+	private boolean lostAgain;
+
+	/** How long the last attempt took. */
+	private long roundTripNanos;
+
+	Reservation(ClientContext client, ByteString key, boolean combined) {
+		this.policy = combined ? Policy.COMBINED : Policy.SINGLE;
 		this.client = client;
 		this.key = key;
 	}
@@ -87,18 +98,33 @@ final class Reservation {
 				|| (this.turn.held && this.writesLeft <= 0)) {
 			end().run();
 		}
-		boolean losing = this.conflicts >= CONFLICTS_BEFORE_RESERVING;
+		boolean losing = isLosing();
+		if (this.lostAgain && !losing && !this.turn.held && this.policy.backoffRoundTrips() > 0) {
+			long mean = Math.min(this.policy.backoffRoundTrips() * this.roundTripNanos, BACKOFF_NANOS_MAX);
+			return Step.afterDelay(Math.min(mean / 2 + ThreadLocalRandom.current().nextLong(mean + 1), waitNanos),
+					() -> attempt.apply(true));
+		}
 		if (this.turn.held || (!losing && this.writesLeft > 0)) {
 			return attempt.apply(false);
 		}
-		this.writesLeft = WRITES_BETWEEN_CHECKS;
+		this.writesLeft = (this.contendedWritesLeft > 0) ? this.policy.writesBetweenChecks() : WRITES_BETWEEN_CHECKS;
 		Wait wait = new Wait(Math.min(waitNanos, TIME_TO_LIVE.toNanos()), () -> attempt.apply(true));
 		return losing ? wait.poll() : wait.unlessTaken(this.turn, () -> attempt.apply(false));
 	}
 
+	private boolean isLosing() {
+		return this.conflicts >= this.policy.conflictsBeforeReserving();
+	}
+
+	private long pollNanos() {
+		return Math.max(POLL_NANOS_MIN, Math.min(this.policy.pollRoundTrips() * this.roundTripNanos, POLL_NANOS_MAX));
+	}
+
 	void afterAttempt(boolean succeeded, long tookNanos) {
 		this.conflicts = succeeded ? 0 : this.conflicts + 1;
-		this.pollNanos = Math.max(POLL_NANOS_MIN, Math.min(WRITES_PER_POLL * tookNanos, POLL_NANOS_MAX));
+		this.roundTripNanos = tookNanos;
+		this.lostAgain = !succeeded && this.contendedWritesLeft > 0;
+		this.contendedWritesLeft = succeeded ? Math.max(0, this.contendedWritesLeft - 1) : CONTENDED_WRITES;
 		if (succeeded) {
 			this.writesLeft--;
 		}
@@ -143,6 +169,9 @@ final class Reservation {
 			if (this.nextTurn.isOlderThan(TIME_TO_LIVE.toNanos())) {
 				this.nextTurn.release().run();
 			}
+			if (!isLosing() && !this.nextTurn.held) {
+				return unlessTaken(this.turn, this.attempt);
+			}
 			return unlessTaken(this.turn, () -> unlessTaken(this.nextTurn, this::reserve));
 		}
 
@@ -167,12 +196,37 @@ final class Reservation {
 		}
 
 		private Step pollLater() {
+			Reservation.this.contendedWritesLeft = CONTENDED_WRITES;
 			if (!this.nextTurn.held && ++Reservation.this.polls % POLLS_BEFORE_RESERVING_NEXT == 0) {
 				return this.nextTurn.grant((state) -> poll());
 			}
 			return (System.nanoTime() - this.deadline >= 0) ? this.attempt.get()
-					: Step.afterDelay(Reservation.this.pollNanos, this::poll);
+					: Step.afterDelay(pollNanos(), this::poll);
 		}
+
+	}
+
+	/**
+	 * How a writer treats a contended key. A turn costs several requests, so it is the
+	 * last resort.
+	 *
+	 * @param conflictsBeforeReserving in a row
+	 * @param writesBetweenChecks for the reservation of another instance
+	 * @param pollRoundTrips the pause between polls
+	 * @param backoffRoundTrips the mean pause after a conflict
+	 */
+	private record Policy(int conflictsBeforeReserving, int writesBetweenChecks, int pollRoundTrips,
+			int backoffRoundTrips) {
+
+		/**
+		 * The winner needs a write for each waiting update, so the loser lets it finish.
+		 */
+		static final Policy SINGLE = new Policy(6, 8, 3, 8);
+
+		/**
+		 * The winner has served all its waiting updates, so the loser retries at once.
+		 */
+		static final Policy COMBINED = new Policy(4, 4, 1, 0);
 
 	}
 

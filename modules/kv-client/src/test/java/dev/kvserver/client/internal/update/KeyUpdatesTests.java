@@ -230,10 +230,10 @@ class KeyUpdatesTests {
 		assertThat(keys).containsOnly("a", "end");
 	}
 
-	/** Returns the reservation of an instance that has lost three times. */
+	/** Returns the reservation of an instance that has lost four times. */
 	private Reservation loser() {
-		Reservation reservation = new Reservation(ClientContext.of(this.client.store()), KEY);
-		IntStream.range(0, 3).forEach((i) -> reservation.afterAttempt(false, 0));
+		Reservation reservation = new Reservation(ClientContext.of(this.client.store()), KEY, true);
+		IntStream.range(0, 4).forEach((i) -> reservation.afterAttempt(false, 0));
 		return reservation;
 	}
 
