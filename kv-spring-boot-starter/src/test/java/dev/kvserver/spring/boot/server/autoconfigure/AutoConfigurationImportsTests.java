@@ -60,6 +60,8 @@ class AutoConfigurationImportsTests {
 		missing.removeIf((name) -> name.endsWith(".OAuth2ResourceServerAutoConfiguration"));
 		// Likewise the module kv-rate-limits.
 		missing.removeIf((name) -> name.endsWith(".GatewayAutoConfiguration"));
+		// Likewise the module kv-spring-session.
+		missing.removeIf((name) -> name.endsWith(".ErrorWebFluxAutoConfiguration"));
 		assertThat(missing).isEmpty();
 	}
 

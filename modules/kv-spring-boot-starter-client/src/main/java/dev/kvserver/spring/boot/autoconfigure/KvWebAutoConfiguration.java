@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.autoconfigure;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -26,6 +27,7 @@ public final class KvWebAutoConfiguration {
 	static class ServletConfiguration {
 
 		@Bean
+		@ConditionalOnMissingBean
 		UnavailableFilter kvUnavailableFilter() {
 			return new UnavailableFilter();
 		}
@@ -37,6 +39,7 @@ public final class KvWebAutoConfiguration {
 	static class ReactiveConfiguration {
 
 		@Bean
+		@ConditionalOnMissingBean
 		UnavailableExceptionHandler kvUnavailableExceptionHandler() {
 			return new UnavailableExceptionHandler();
 		}

@@ -1,4 +1,4 @@
-/** The check that instances share the store if their features depend on it. */
+/** Internal: the check that instances share the store if their features need that. */
 @NullMarked
 package dev.kvserver.spring.boot.internal.sharing;
 
