@@ -219,6 +219,7 @@ public final class KvValues<T> {
 	 * Decides what an update writes: nothing if the stored entry has the same value. Only
 	 * a value that is created gets the time to live.
 	 */
+	@SuppressWarnings("NullAway") // it ignores the nullness of type arguments
 	Change<@Nullable T> change(ByteString name, boolean exists, @Nullable KvEntry stored, @Nullable T after,
 			@Nullable Duration timeToLive) {
 		if (after == null) {

@@ -69,6 +69,7 @@ final class MajorityMonitor implements Agent {
 	}
 
 	/** Sends a call unless the majority is lost, and fails it if that happens later. */
+	@SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
 	<T> CompletableFuture<T> call(KvStore store, Message request, Function<KvStore, CompletableFuture<T>> send) {
 		if (this.standalone || isSerializable(request)) {
 			return send.apply(store);

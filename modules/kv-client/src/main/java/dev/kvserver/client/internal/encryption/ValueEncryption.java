@@ -1,8 +1,8 @@
 package dev.kvserver.client.internal.encryption;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchListener;
 
@@ -31,8 +32,6 @@ public final class ValueEncryption {
 
 	private static final int LOGGED_KEY_BYTES_MAX = 200;
 
-	private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
 	private static final Logger logger = LoggerFactory.getLogger(ValueEncryption.class);
 
 	private final ByteString namespace;
@@ -41,7 +40,7 @@ public final class ValueEncryption {
 
 	private final AtomicLong rejected = new AtomicLong();
 
-	private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
 	private volatile @Nullable EnvelopeCipher cipher;
 
@@ -125,9 +124,7 @@ public final class ValueEncryption {
 
 	private void reject(ByteString key) {
 		long count = this.rejected.incrementAndGet();
-		long now = System.nanoTime();
-		long next = this.nextWarningNanos.get();
-		if (now - next >= 0 && this.nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+		if (this.warnings.tryAcquire()) {
 			logger.warn(
 					"The value of '{}' cannot be decrypted and counts as absent ({} so far). It is forged, or its "
 							+ "writer has another 'kv.encryption.secret'",

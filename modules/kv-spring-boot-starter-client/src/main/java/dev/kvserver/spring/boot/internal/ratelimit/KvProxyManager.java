@@ -3,16 +3,17 @@ package dev.kvserver.spring.boot.internal.ratelimit;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.internal.update.KeyUpdates;
@@ -39,8 +40,6 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private static final Log logger = LogFactory.getLog(KvProxyManager.class);
 
-	private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
 	/** Keeps deadlines within the range of leases. */
 	private static final long REFILL_MILLIS_MAX = TimeUnit.DAYS.toMillis(50 * 365);
 
@@ -54,7 +53,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private final String secret;
 
-	private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
 	public KvProxyManager(KvClient client, KvRateLimitProperties properties) {
 		super(ClientSideConfig.getDefault());
@@ -164,9 +163,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 	}
 
 	private void warn(String message) {
-		long now = System.nanoTime();
-		long next = this.nextWarningNanos.get();
-		if (now - next >= 0 && this.nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+		if (this.warnings.tryAcquire()) {
 			logger.warn(message);
 		}
 	}

@@ -1,12 +1,13 @@
 package dev.kvserver.spring.boot.internal.ratelimit;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.transport.GrpcKvStore;
 
@@ -23,13 +24,16 @@ final class QuotaGuard {
 
 	private static final int WRITES_PERCENT = 90;
 
-	private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+	/** An older size is ignored, since the store may have been compacted. */
+	private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
 
 	private final ClientContext client;
 
-	private final AtomicLong nextPollNanos = new AtomicLong(System.nanoTime());
+	private final Throttle polls = new Throttle(Duration.ofSeconds(1));
 
 	private volatile long usedPercent;
+
+	private volatile long readNanos;
 
 	QuotaGuard(ClientContext client) {
 		this.client = client;
@@ -38,9 +42,7 @@ final class QuotaGuard {
 	/** Asks for the size if that is due. Does not block. */
 	void poll() {
 		GrpcKvStore server = this.client.settings().external();
-		long now = System.nanoTime();
-		long next = this.nextPollNanos.get();
-		if (server == null || now - next < 0 || !this.nextPollNanos.compareAndSet(next, now + POLL_NANOS)) {
+		if (server == null || !this.polls.tryAcquire()) {
 			return;
 		}
 		Futures.onDone(Futures.detached(server::status), (status, failure) -> {
@@ -50,13 +52,14 @@ final class QuotaGuard {
 			else {
 				this.usedPercent = (status.getDbSizeQuota() > 0)
 						? 100 * status.getDbSizeInUse() / status.getDbSizeQuota() : 0;
+				this.readNanos = System.nanoTime();
 			}
 		});
 	}
 
 	/** Throws if a bucket must not be written. */
 	void checkWrite(boolean newBucket) {
-		long used = this.usedPercent;
+		long used = (System.nanoTime() - this.readNanos < VALID_NANOS) ? this.usedPercent : 0;
 		if (used >= (newBucket ? NEW_BUCKETS_PERCENT : WRITES_PERCENT)) {
 			throw new NoRoomException("The store uses " + used + " % of its quota, and rate limits leave the rest "
 					+ "to other keys. Compact its history, or raise its quota");

@@ -1,13 +1,13 @@
 package dev.kvserver.spring.boot.internal.web;
 
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
 import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.call.Throttle;
 
 /** What servlet and reactive applications share for a response with 503. Thread-safe. */
 final class UnavailableRequests {
@@ -19,12 +19,10 @@ final class UnavailableRequests {
 
 	private static final Log logger = LogFactory.getLog(UnavailableRequests.class);
 
-	private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
 	/** The causes of an exception can form a cycle. */
 	private static final int CAUSES_MAX = 20;
 
-	private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
 	/** Returns whether an unavailable store has caused a failure, and logs it if so. */
 	boolean report(Throwable failure) {
@@ -40,9 +38,7 @@ final class UnavailableRequests {
 	}
 
 	private void log(Throwable cause) {
-		long now = System.nanoTime();
-		long next = this.nextLogNanos.get();
-		if (now - next >= 0 && this.nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
+		if (this.warnings.tryAcquire()) {
 			// Further lines are a stack trace of gRPC.
 			logger.warn("Web requests that need the store get 503. "
 					+ String.valueOf(cause.getMessage()).lines().findFirst().orElse(""));
