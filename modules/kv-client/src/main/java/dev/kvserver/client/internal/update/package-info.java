@@ -1,4 +1,4 @@
-/** Atomic updates of one key, on which values, counters and rate limits are built. */
+/** Internal: atomic updates of one key, for values, counters and rate limits. */
 @NullMarked
 package dev.kvserver.client.internal.update;
 
