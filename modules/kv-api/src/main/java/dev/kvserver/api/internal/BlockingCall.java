@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The thread only accepts a task while it is idle. At any other time, the task goes to
  * the usual executor. So an operation may block, and may outlast an interrupted caller.
  * Requests that other callers share must be {@link Futures#detached detached}, or their
- * dependent stages would run on this thread.
+ * dependent stages would run on this thread. Code of the application must run
+ * {@link #outside}, since only {@link Futures#await} keeps the timeout while it blocks.
  */
 public final class BlockingCall {
 
@@ -44,7 +45,12 @@ public final class BlockingCall {
 		try {
 			CompletableFuture<T> result = startFor(call, operation);
 			if (!result.isDone()) {
-				call.runTasksUntil(result);
+				beforeWait();
+				// An outer call cannot observe the timeouts of what the tasks send.
+				outside(() -> {
+					call.runTasksUntil(result);
+					return true;
+				});
 			}
 			return Futures.await(result);
 		}
@@ -88,6 +94,14 @@ public final class BlockingCall {
 		}
 		else {
 			var unused = future.orTimeout(nanos, TimeUnit.NANOSECONDS);
+		}
+	}
+
+	/** Sets the timer of an operation that blocks, since its thread cannot observe it. */
+	static void beforeWait() {
+		BlockingCall call = STARTING.get();
+		if (call != null) {
+			call.startTimer();
 		}
 	}
 

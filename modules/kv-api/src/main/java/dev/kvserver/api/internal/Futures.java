@@ -22,6 +22,9 @@ public final class Futures {
 
 	/** Blocks until a future with a timeout is done. */
 	public static <T> T await(CompletableFuture<T> future) {
+		if (!future.isDone()) {
+			BlockingCall.beforeWait();
+		}
 		try {
 			return future.get();
 		}

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.KvException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.session.FlushMode;
@@ -244,7 +245,7 @@ public final class KvSession implements Session {
 
 	private ByteString encode(String name, Object value) {
 		try {
-			return this.store.settings().codec().encode(value);
+			return BlockingCall.outside(() -> this.store.settings().codec().encode(value));
 		}
 		catch (RuntimeException ex) {
 			throw new IllegalArgumentException(

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +17,8 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
@@ -48,6 +51,11 @@ final class SessionStore {
 
 	/** A larger session would not fit into a request twice, with the default limit. */
 	private static final int ANNOUNCED_BYTES_MAX = 750 * 1024;
+
+	/**
+	 * The previous write ends on the thread of another request, with its trace and user.
+	 */
+	private static final Executor QUEUED_WRITES = DaemonThreads.cachedPool("kv-session-write");
 
 	private final ClientContext client;
 
@@ -117,7 +125,7 @@ final class SessionStore {
 	/** Returns {@code null} if the value cannot be decoded. */
 	@Nullable Object decodeAttribute(String name, ByteString value) {
 		try {
-			return this.settings.codec().decode(value);
+			return BlockingCall.outside(() -> this.settings.codec().decode(value));
 		}
 		catch (RuntimeException | LinkageError ex) {
 			warn("The session attribute '" + name + "' cannot be read and counts as absent: " + ex.getMessage());
@@ -273,8 +281,10 @@ final class SessionStore {
 	private <T> CompletableFuture<T> inTurn(String id, Supplier<CompletableFuture<T>> write) {
 		CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 		CompletableFuture<?> previous = this.writes.put(id, ended);
-		CompletableFuture<?> turn = (previous != null) ? previous : CompletableFuture.completedFuture(null);
-		return turn.thenCompose((ignored) -> write.get()).whenComplete((result, failure) -> {
+		CompletableFuture<T> written = (previous != null)
+				? previous.thenComposeAsync((ignored) -> write.get(), QUEUED_WRITES)
+				: CompletableFuture.completedFuture(true).thenCompose((ignored) -> write.get());
+		return written.whenComplete((result, failure) -> {
 			this.writes.remove(id, ended);
 			ended.complete(null);
 		});
@@ -283,8 +293,7 @@ final class SessionStore {
 	private SessionRecord indexed(SessionRecord session) {
 		Set<String> hashes = new HashSet<>();
 		KvSession view = new KvSession(this, session);
-		this.settings.indexes()
-			.resolveIndexesFor(view)
+		BlockingCall.outside(() -> this.settings.indexes().resolveIndexesFor(view))
 			.forEach((name, value) -> hashes.add(SessionKeys.indexHash(name, value)));
 		if (view.hasMissedAttribute()) {
 			// Keep the indexes, since other instances may still decode the login.

@@ -226,6 +226,31 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
+	void queuedWriteDoesNotRunOnTheThreadOfThePreviousOne() {
+		BlockingQueue<String> threads = new LinkedBlockingQueue<>();
+		SessionSettings usual = store().settings();
+		SessionSettings recording = new SessionSettings(usual.prefix(), TIMEOUT, usual.saveMode(), usual.codec(),
+				usual.ids(), (session) -> {
+					threads.add(Thread.currentThread().getName());
+					return Map.of();
+				}, false);
+		KvSessionRepository repository = new KvSessionRepository(new SessionStore(client(), recording),
+				FlushMode.ON_SAVE);
+		String id = saved(Map.of()).getId();
+		KvSession first = requireNonNull(repository.findById(id));
+		KvSession second = requireNonNull(repository.findById(id));
+		first.setAttribute("a", 1);
+		second.setAttribute("b", 2);
+		HeldCall held = this.server.kv().delay(KvMethod.TXN);
+		CompletableFuture<?> both = CompletableFuture.allOf(first.save(), second.save());
+		held.awaitArrival();
+		held.release();
+		both.join();
+		assertThat(threads).startsWith(Thread.currentThread().getName(), "kv-session-write");
+		assertThat(attributes(find(first))).isEqualTo(Map.of("a", 1, "b", 2));
+	}
+
+	@Test
 	void revokedLeaseIsReplaced() {
 		saved(Map.of());
 		this.server.kv().reset();

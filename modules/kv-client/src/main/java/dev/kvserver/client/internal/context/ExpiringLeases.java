@@ -137,7 +137,7 @@ public final class ExpiringLeases {
 				.toBuilder()
 				.setID(DeadlineLeases.id(deadline, ThreadLocalRandom.current().nextInt(DeadlineLeases.NUMBERS)))
 				.build();
-			Futures.onDone(this.timeouts.withTimeout(Futures.detached(() -> this.store.leaseGrant(request))),
+			Futures.onDone(Futures.detached(() -> this.timeouts.withTimeout(this.store.leaseGrant(request))),
 					(response, failure) -> {
 						if (failure == null) {
 							result.complete(request.getID());

@@ -49,6 +49,20 @@ class BlockingCallTests {
 	}
 
 	@Test
+	void requestThatTheOperationWaitsForTimesOut() {
+		assertThatExceptionOfType(KvTimeoutException.class)
+			.isThrownBy(() -> BlockingCall.run(() -> CompletableFuture.completedFuture(Futures.await(unanswered()))));
+	}
+
+	@Test
+	void secondRequestOfANestedCallTimesOut() {
+		assertThatExceptionOfType(KvTimeoutException.class).isThrownBy(() -> BlockingCall.run(() -> {
+			String nested = BlockingCall.run(() -> request().thenCompose((first) -> unanswered()));
+			return CompletableFuture.completedFuture(nested);
+		}));
+	}
+
+	@Test
 	void timeoutOutlastsAnInterruptedCaller() {
 		AtomicReference<CompletableFuture<String>> sent = new AtomicReference<>();
 		Thread.currentThread().interrupt();
