@@ -29,6 +29,8 @@ public final class KvAdder {
 
 	private static final int CELLS = 64;
 
+	private static final String CELL_INFIX = "/cell-";
+
 	private final ClientContext client;
 
 	private final String prefix;
@@ -38,7 +40,14 @@ public final class KvAdder {
 
 	KvAdder(ClientContext client, String key) {
 		this.client = client;
-		this.prefix = key + "/cell-";
+		this.prefix = key + CELL_INFIX;
+	}
+
+	/** Whether a name ends like the key of a cell. */
+	static boolean isCell(String name) {
+		int number = name.length() - 2;
+		return name.startsWith(CELL_INFIX, number - CELL_INFIX.length()) && Character.isDigit(name.charAt(number))
+				&& Character.isDigit(name.charAt(number + 1));
 	}
 
 	/** Adds 1, like {@link #add}. */
@@ -78,7 +87,7 @@ public final class KvAdder {
 		return this.client.range(cells)
 			.getKvsList()
 			.stream()
-			.filter((pair) -> pair.getKey().size() == first.size())
+			.filter((pair) -> pair.getKey().size() == first.size() && isCell(pair.getKey().toStringUtf8()))
 			.mapToLong((pair) -> KvCounter.parse(KvEntry.of(pair)))
 			.sum();
 	}

@@ -46,8 +46,14 @@ public final class KvCounters {
 	 * Returns a counter without sending a request.
 	 * @param name the key after the prefix, not empty
 	 * @return the counter
+	 * @throws IllegalArgumentException if the name ends with {@code /cell-} and two
+	 * digits, like the keys of adders
 	 */
 	public KvCounter counter(String name) {
+		if (KvAdder.isCell(name)) {
+			throw new IllegalArgumentException(
+					"name: '" + name + "' (expected: not ending with /cell- and two digits, which adders use)");
+		}
 		this.client.features().use("counters");
 		return new KvCounter(this.client, this.prefix + Keys.checkName(name));
 	}

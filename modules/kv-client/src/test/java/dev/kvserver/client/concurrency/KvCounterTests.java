@@ -122,6 +122,8 @@ class KvCounterTests {
 		KvCounters counters = new KvCounters(this.client);
 		List.of("ab", "a/b", "a/cell-01").forEach((name) -> counters.adder(name).increment());
 		assertThat(this.far.incrementAndGet()).isOne();
+		assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> counters.counter("a/cell-01"));
+		assertThat(counters.counter("a/cell-1x").incrementAndGet()).isOne();
 		assertThat(counters.adder("a").sum()).isEqualTo(200);
 		counters.adder("a").add(Long.MAX_VALUE);
 		assertThat(counters.adder("a").sum()).isEqualTo(Long.MIN_VALUE + 199);

@@ -67,8 +67,8 @@ public final class KeyUpdates {
 		try {
 			RUNNING.set(true);
 			// An update passes a function that is slow, or that might be waiting for it.
-			hasTurn = queue.turn.tryAcquire(nested ? 0 : TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()),
-					TimeUnit.NANOSECONDS);
+			long waitNanos = Math.min(update.timeoutNanos, TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()));
+			hasTurn = queue.turn.tryAcquire(nested ? 0 : waitNanos, TimeUnit.NANOSECONDS);
 			writer = hasTurn ? queue.writer : new KeyWriter(this.client, key, false);
 			KeyWriter chosen = writer;
 			Step.run(() -> chosen.write(this.client, new ArrayList<>(List.of(update)), List::of));

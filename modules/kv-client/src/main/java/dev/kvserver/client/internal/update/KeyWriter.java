@@ -125,6 +125,7 @@ final class KeyWriter {
 
 		private Step attempt(KvEntry stored) {
 			this.batch.removeIf((update) -> update.future.isDone());
+			long begun = System.nanoTime();
 			BufferedWrite write = apply(stored);
 			if (write == null) {
 				// Without a comparison, only a read shows that the outcomes are right.
@@ -132,7 +133,8 @@ final class KeyWriter {
 			}
 			long sent = System.nanoTime();
 			return Step.after(send(stored, write), (response) -> {
-				KeyWriter.this.reservation.afterAttempt(response.getSucceeded(), System.nanoTime() - sent);
+				KeyWriter.this.reservation.afterAttempt(response.getSucceeded(), sent - begun,
+						System.nanoTime() - sent);
 				return response.getSucceeded() ? end(written(stored, write, response.getHeader().getRevision()))
 						: onConflict(response);
 			});
@@ -199,6 +201,7 @@ final class KeyWriter {
 		}
 
 		private Step end(KvEntry stored) {
+			KeyWriter.this.reservation.forgetConflicts();
 			KeyWriter.this.known = stored;
 			return Step.END;
 		}

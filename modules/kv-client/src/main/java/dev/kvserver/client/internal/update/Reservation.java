@@ -44,8 +44,16 @@ final class Reservation {
 
 	private static final long BACKOFF_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
-	/** Of the leases, which are not renewed. Also the longest wait. */
-	private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
+	/** The leases are not renewed. */
+	private static final long LEASE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+
+	private static final long LEASE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+
+	/** The first attempt of a turn loses to those who have not seen the lease yet. */
+	private static final int ATTEMPTS_PER_LEASE = 3;
+
+	/** A function that takes so long has no time for many conflicts. */
+	private static final long SLOW_FUNCTION_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	/** A slow instance ends its turn with the first write after this time. */
 	private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -64,7 +72,7 @@ final class Reservation {
 
 	private final Marker nextTurn = new Marker(1);
 
-	/** Since the last successful write. */
+	/** In a row. */
 	private int conflicts;
 
 	/** Since the last turn. */
@@ -78,8 +86,11 @@ final class Reservation {
 	/** Whether the last attempt has lost at a key that was already contended. */
 	private boolean lostAgain;
 
-	/** How long the last attempt took. */
+	/** How long the request of the last attempt took. */
 	private long roundTripNanos;
+
+	/** How long the functions of the last attempt took. */
+	private long functionNanos;
 
 	Reservation(ClientContext client, ByteString key, boolean combined) {
 		this.policy = combined ? Policy.COMBINED : Policy.SINGLE;
@@ -94,7 +105,7 @@ final class Reservation {
 	 * @return the first step
 	 */
 	Step beforeAttempt(long waitNanos, Function<Boolean, Step> attempt) {
-		if (this.turn.isOlderThan((this.conflicts > 0) ? TIME_TO_LIVE.toNanos() : TURN_NANOS)
+		if (this.turn.isOlderThan((this.conflicts > 0) ? this.turn.leaseNanos : TURN_NANOS)
 				|| (this.turn.held && this.writesLeft <= 0)) {
 			end().run();
 		}
@@ -108,26 +119,34 @@ final class Reservation {
 			return attempt.apply(false);
 		}
 		this.writesLeft = (this.contendedWritesLeft > 0) ? this.policy.writesBetweenChecks() : WRITES_BETWEEN_CHECKS;
-		Wait wait = new Wait(Math.min(waitNanos, TIME_TO_LIVE.toNanos()), () -> attempt.apply(true));
+		Wait wait = new Wait(waitNanos, () -> attempt.apply(true));
 		return losing ? wait.poll() : wait.unlessTaken(this.turn, () -> attempt.apply(false));
 	}
 
 	private boolean isLosing() {
-		return this.conflicts >= this.policy.conflictsBeforeReserving();
+		return this.conflicts >= ((this.functionNanos < SLOW_FUNCTION_NANOS) ? this.policy.conflictsBeforeReserving()
+				: 2);
 	}
 
 	private long pollNanos() {
 		return Math.max(POLL_NANOS_MIN, Math.min(this.policy.pollRoundTrips() * this.roundTripNanos, POLL_NANOS_MAX));
 	}
 
-	void afterAttempt(boolean succeeded, long tookNanos) {
+	void afterAttempt(boolean succeeded, long functionNanos, long roundTripNanos) {
 		this.conflicts = succeeded ? 0 : this.conflicts + 1;
-		this.roundTripNanos = tookNanos;
+		this.roundTripNanos = roundTripNanos;
+		this.functionNanos = functionNanos;
 		this.lostAgain = !succeeded && this.contendedWritesLeft > 0;
 		this.contendedWritesLeft = succeeded ? Math.max(0, this.contendedWritesLeft - 1) : CONTENDED_WRITES;
 		if (succeeded) {
 			this.writesLeft--;
 		}
+	}
+
+	/** Keeps the next attempt from pausing or reserving for earlier conflicts. */
+	void forgetConflicts() {
+		this.conflicts = 0;
+		this.lostAgain = false;
 	}
 
 	/** Gives up what is reserved. The result sends the requests. */
@@ -156,17 +175,19 @@ final class Reservation {
 
 		private final Marker nextTurn = Reservation.this.nextTurn;
 
-		private final long deadline;
+		private final long beginNanos = System.nanoTime();
+
+		private final long limitNanos;
 
 		private final Supplier<Step> attempt;
 
 		Wait(long limitNanos, Supplier<Step> attempt) {
-			this.deadline = System.nanoTime() + limitNanos;
+			this.limitNanos = limitNanos;
 			this.attempt = attempt;
 		}
 
 		Step poll() {
-			if (this.nextTurn.isOlderThan(TIME_TO_LIVE.toNanos())) {
+			if (this.nextTurn.isExpired()) {
 				this.nextTurn.release().run();
 			}
 			if (!isLosing() && !this.nextTurn.held) {
@@ -179,8 +200,14 @@ final class Reservation {
 			return marker.held ? next.get() : Step.after(marker.lookUp(), (state) -> switch (state) {
 				case FREE -> next.get();
 				case TAKEN -> pollLater();
-				case UNKNOWN -> this.attempt.get();
+				case UNKNOWN -> giveUp();
 			});
+		}
+
+		/** In an outage, each further request for a lease would add its timeout. */
+		private Step giveUp() {
+			forgetConflicts();
+			return this.attempt.get();
 		}
 
 		private Step reserve() {
@@ -191,16 +218,17 @@ final class Reservation {
 				this.nextTurn.release().run();
 				Reservation.this.polls = 0;
 				Reservation.this.writesLeft = WRITES_PER_TURN;
-				return this.attempt.get();
+				return (state == State.UNKNOWN) ? giveUp() : this.attempt.get();
 			});
 		}
 
 		private Step pollLater() {
 			Reservation.this.contendedWritesLeft = CONTENDED_WRITES;
 			if (!this.nextTurn.held && ++Reservation.this.polls % POLLS_BEFORE_RESERVING_NEXT == 0) {
-				return this.nextTurn.grant((state) -> poll());
+				return this.nextTurn.grant((state) -> (state == State.UNKNOWN) ? giveUp() : poll());
 			}
-			return (System.nanoTime() - this.deadline >= 0) ? this.attempt.get()
+			long limit = Math.min(this.limitNanos, this.turn.leaseNanos);
+			return (System.nanoTime() - this.beginNanos >= limit) ? this.attempt.get()
 					: Step.afterDelay(pollNanos(), this::poll);
 		}
 
@@ -248,6 +276,9 @@ final class Reservation {
 
 		private long grantedNanos;
 
+		/** The granted time to live that was seen last, whoever holds the lease. */
+		private volatile long leaseNanos = LEASE_NANOS_MIN;
+
 		Marker(int number) {
 			this.number = number;
 		}
@@ -266,15 +297,27 @@ final class Reservation {
 			return this.held && System.nanoTime() - this.grantedNanos > nanos;
 		}
 
+		boolean isExpired() {
+			return isOlderThan(this.leaseNanos);
+		}
+
+		private State onLease(long seconds, State state) {
+			this.leaseNanos = TimeUnit.SECONDS.toNanos(seconds);
+			return state;
+		}
+
 		CompletableFuture<State> lookUp() {
-			return send((store) -> store.leaseTimeToLive(id()))
-				.thenApply((lease) -> (lease.getGrantedTTL() > 0) ? State.TAKEN : State.FREE)
+			return send((store) -> store.leaseTimeToLive(id())).thenApply(
+					(lease) -> (lease.getGrantedTTL() > 0) ? onLease(lease.getGrantedTTL(), State.TAKEN) : State.FREE)
 				.exceptionally((failure) -> State.UNKNOWN);
 		}
 
 		Step grant(Function<State, Step> next) {
-			LeaseGrantRequest request = Requests.leaseGrant(TIME_TO_LIVE).toBuilder().setID(id()).build();
-			CompletableFuture<State> found = send((store) -> store.leaseGrant(request)).thenApply((lease) -> State.FREE)
+			long needed = Math.min(ATTEMPTS_PER_LEASE * Reservation.this.functionNanos, LEASE_NANOS_MAX);
+			Duration timeToLive = Duration.ofNanos(Math.max(LEASE_NANOS_MIN, needed));
+			LeaseGrantRequest request = Requests.leaseGrant(timeToLive).toBuilder().setID(id()).build();
+			CompletableFuture<State> found = send((store) -> store.leaseGrant(request))
+				.thenApply((lease) -> onLease(lease.getTTL(), State.FREE))
 				.exceptionally(
 						(failure) -> Futures.failedWith(failure, EtcdError.LEASE_EXISTS) ? State.TAKEN : State.UNKNOWN);
 			return Step.after(found, (state) -> {
@@ -286,7 +329,8 @@ final class Reservation {
 
 		@SuppressWarnings("FutureReturnValueIgnored") // the lease also expires by itself
 		Runnable release() {
-			long granted = this.held ? id() : 0;
+			// After the expiry, the id may belong to another instance.
+			long granted = (this.held && !isExpired()) ? id() : 0;
 			this.held = false;
 			return () -> {
 				if (granted != 0) {

@@ -233,7 +233,7 @@ class KeyUpdatesTests {
 	/** Returns the reservation of an instance that has lost four times. */
 	private Reservation loser() {
 		Reservation reservation = new Reservation(ClientContext.of(this.client.store()), KEY, true);
-		IntStream.range(0, 4).forEach((i) -> reservation.afterAttempt(false, 0));
+		IntStream.range(0, 4).forEach((i) -> reservation.afterAttempt(false, 0, 0));
 		return reservation;
 	}
 
@@ -266,6 +266,63 @@ class KeyUpdatesTests {
 		assertThat(requireNonNull(this.other.get("a")).version()).isEqualTo(20);
 	}
 
+	@Test
+	void conflictsEndWithAnUpdateThatWritesNothing() {
+		AtomicInteger calls = new AtomicInteger();
+		this.values.update("a", (value) -> {
+			if (calls.incrementAndGet() > 6) {
+				return value;
+			}
+			this.other.put("a", "other");
+			return "lost";
+		});
+		assertThat(this.store.requests).contains("LeaseGrant");
+		// The first call after a turn looks for the turn of another instance.
+		this.values.update("a", (value) -> value);
+		this.store.requests.clear();
+		this.values.update("a", (value) -> value);
+		assertThat(this.store.requests).containsExactly("Range");
+	}
+
+	@Test
+	void updateWaitsForItsPredecessorAtMostForItsOwnTimeout() {
+		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
+		KeyUpdates queued = KeyUpdates.of(ClientContext.of(patient.store()));
+		queued.run(KEY, LONG, (none) -> {
+			Future<Boolean> second = this.instances
+				.start(() -> queued.run(KEY, Duration.ofMillis(1), (any) -> Change.none(true)));
+			assertThat(second).succeedsWithin(LONG);
+			return Change.none(true);
+		});
+	}
+
+	@Test
+	void slowFunctionReservesEarlyAndForSeveralAttempts() {
+		Reservation slow = new Reservation(ClientContext.of(this.client.store()), KEY, false);
+		IntStream.range(0, 2).forEach((i) -> slow.afterAttempt(false, Duration.ofSeconds(3).toNanos(), 0));
+		assertThat(poll(slow)).contains("LeaseGrant");
+		assertThat(this.store.requestedSeconds).isEqualTo(9);
+	}
+
+	@Test
+	void expiredTurnIsNotRevoked() {
+		this.store.rewriteGrant = (lease) -> lease.toBuilder().setTTL(-1).build();
+		Reservation expired = loser();
+		assertThat(poll(expired)).contains("LeaseGrant");
+		expired.end().run();
+		assertThat(this.store.requests).doesNotContain("LeaseRevoke");
+	}
+
+	@Test
+	void failedReservationIsNotRepeatedByTheNextUpdate() {
+		this.store.rewriteGrant = (lease) -> {
+			throw new IllegalStateException();
+		};
+		Reservation reservation = loser();
+		assertThat(poll(reservation)).contains("LeaseGrant");
+		assertThat(poll(reservation)).isEmpty();
+	}
+
 	private static final class RecordingStore extends ForwardingStore {
 
 		private final Queue<String> requests = new ConcurrentLinkedQueue<>();
@@ -275,7 +332,11 @@ class KeyUpdatesTests {
 
 		private volatile UnaryOperator<TxnRequest> rewrite = UnaryOperator.identity();
 
+		private volatile UnaryOperator<LeaseGrantResponse> rewriteGrant = UnaryOperator.identity();
+
 		private volatile boolean leasesNeverExpire;
+
+		private volatile long requestedSeconds;
 
 		RecordingStore(KvStore store) {
 			super(store);
@@ -289,7 +350,9 @@ class KeyUpdatesTests {
 
 		@Override
 		public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-			return super.leaseGrant(this.leasesNeverExpire ? request.toBuilder().setTTL(3_600).build() : request);
+			this.requestedSeconds = request.getTTL();
+			return super.leaseGrant(this.leasesNeverExpire ? request.toBuilder().setTTL(3_600).build() : request)
+				.thenApply(this.rewriteGrant);
 		}
 
 		@Override
