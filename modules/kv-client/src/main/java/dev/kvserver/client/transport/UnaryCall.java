@@ -22,6 +22,7 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 
 /**
@@ -157,7 +158,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 
 	/** gRPC reports some lost connections as UNKNOWN. */
 	private boolean isRepeatableRead(Status status) {
-		return this.request instanceof RangeRequest
+		return (this.request instanceof RangeRequest || this.request instanceof LeaseTimeToLiveRequest)
 				&& (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.UNKNOWN);
 	}
 

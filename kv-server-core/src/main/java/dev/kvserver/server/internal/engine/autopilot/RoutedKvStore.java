@@ -14,6 +14,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.internal.engine.Engine;
@@ -43,7 +44,9 @@ final class RoutedKvStore extends ForwardingKvStore {
 	@Override
 	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
-		return new Call<>(send, request instanceof RangeRequest || request instanceof LeaseKeepAliveRequest).start();
+		return new Call<>(send, request instanceof RangeRequest || request instanceof LeaseKeepAliveRequest
+				|| request instanceof LeaseTimeToLiveRequest)
+			.start();
 	}
 
 	@Override

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.engine.Engine;
@@ -80,7 +81,7 @@ final class MajorityMonitor implements Agent {
 			return CompletableFuture.failedFuture(new KvNoMajorityException(evidence, false));
 		}
 		CompletableFuture<T> call = send.apply(store);
-		this.calls.put(call, !(request instanceof RangeRequest));
+		this.calls.put(call, !(request instanceof RangeRequest || request instanceof LeaseTimeToLiveRequest));
 		Futures.onDone(call, (response, failure) -> this.calls.remove(call));
 		return call;
 	}

@@ -28,6 +28,9 @@ public enum KvMethod {
 	LEASE_REVOKE(LeaseGrpc.getLeaseRevokeMethod()),
 	/** Renews leases; over gRPC the whole stream. */
 	LEASE_KEEP_ALIVE(LeaseGrpc.getLeaseKeepAliveMethod()),
+	/** Reads the time to live of a lease. */
+	LEASE_TIME_TO_LIVE(LeaseGrpc.getLeaseTimeToLiveMethod()),
+
 	/** Opens a watch; over gRPC the whole stream. */
 	WATCH(WatchGrpc.getWatchMethod()),
 	/** Logs in; only over gRPC. */
