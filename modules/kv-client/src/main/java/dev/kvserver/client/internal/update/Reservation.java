@@ -187,7 +187,7 @@ final class Reservation {
 		}
 
 		Step poll() {
-			if (this.nextTurn.isExpired()) {
+			if (this.nextTurn.isOlderThan(this.nextTurn.leaseNanos)) {
 				this.nextTurn.release().run();
 			}
 			if (!isLosing() && !this.nextTurn.held) {
@@ -276,6 +276,9 @@ final class Reservation {
 
 		private long grantedNanos;
 
+		/** By the timer of the client, since leases follow the clock of a test. */
+		private long expiryNanos;
+
 		/** The granted time to live that was seen last, whoever holds the lease. */
 		private volatile long leaseNanos = LEASE_NANOS_MIN;
 
@@ -297,8 +300,8 @@ final class Reservation {
 			return this.held && System.nanoTime() - this.grantedNanos > nanos;
 		}
 
-		boolean isExpired() {
-			return isOlderThan(this.leaseNanos);
+		private boolean isExpired() {
+			return Reservation.this.client.timer().nanoTime() - this.expiryNanos > 0;
 		}
 
 		private State onLease(long seconds, State state) {
@@ -323,6 +326,7 @@ final class Reservation {
 			return Step.after(found, (state) -> {
 				this.held = state == State.FREE;
 				this.grantedNanos = System.nanoTime();
+				this.expiryNanos = Reservation.this.client.timer().nanoTime() + this.leaseNanos;
 				return next.apply(state);
 			});
 		}

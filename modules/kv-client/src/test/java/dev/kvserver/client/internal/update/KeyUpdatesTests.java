@@ -306,9 +306,9 @@ class KeyUpdatesTests {
 
 	@Test
 	void expiredTurnIsNotRevoked() {
-		this.store.rewriteGrant = (lease) -> lease.toBuilder().setTTL(-1).build();
 		Reservation expired = loser();
 		assertThat(poll(expired)).contains("LeaseGrant");
+		((VirtualTimer) ClientContext.of(this.client.store()).timer()).advance(LONG);
 		expired.end().run();
 		assertThat(this.store.requests).doesNotContain("LeaseRevoke");
 	}
