@@ -74,6 +74,8 @@ class SameDefaultsTests {
 
 			context.getBean(KvCounters.class).counter("ids").idGenerator(10).next();
 			assertThat(new KvCounters(client).counter("ids").idGenerator(10).next()).isEqualTo(11);
+			context.getBean(KvCounters.class).adder("views").increment();
+			assertThat(new KvCounters(client).adder("views").sum()).isOne();
 
 			KvQueue<ByteString> queue = context.getBean(KvQueues.class).queue("mails", KvCodec.bytes());
 			queue.add(ByteString.fromHex("ff"));

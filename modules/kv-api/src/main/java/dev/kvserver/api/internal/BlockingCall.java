@@ -25,6 +25,7 @@ public final class BlockingCall {
 	/** The call whose operation the thread is starting. */
 	private static final ThreadLocal<@Nullable BlockingCall> STARTING = new ThreadLocal<>();
 
+	@SuppressWarnings("UnnecessaryLambda") // a value that wakes the thread
 	private static final Runnable NO_TASK = () -> {
 	};
 

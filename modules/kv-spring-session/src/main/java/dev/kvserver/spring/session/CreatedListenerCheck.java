@@ -61,7 +61,7 @@ final class CreatedListenerCheck implements ApplicationListener<ContextRefreshed
 			addRegistered(refreshed, type, names);
 			addDeclared(refreshed.getBeanFactory(), type, names);
 		}
-		names.removeIf((name) -> name.startsWith("org.springframework."));
+		names.removeIf((name) -> name.matches("org\\.springframework\\.(boot|security|session|web)\\..*"));
 		if (!names.isEmpty()) {
 			logger.warn(
 					"These listeners are not called for new sessions: {}. Set 'kv.session.created-events' to true, "

@@ -270,12 +270,6 @@ class KvLeaderOnlyTests {
 						"Property kv.lock.time-to-live with " + "value 'PT0S' is invalid: It must be above 0."));
 	}
 
-	private static Jobs leading(ApplicationContext context, String role) throws InterruptedException {
-		Jobs jobs = context.getBean(Jobs.class);
-		assertThat(next(jobs.events().granted()).role()).isEqualTo(role);
-		return jobs;
-	}
-
 	/** The events that listeners have received. */
 	record Events(BlockingQueue<KvLeadershipGrantedEvent> granted, BlockingQueue<KvLeadershipRevokedEvent> revoked) {
 
