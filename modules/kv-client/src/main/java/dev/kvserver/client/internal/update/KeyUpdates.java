@@ -62,16 +62,13 @@ public final class KeyUpdates {
 				System::nanoTime);
 		boolean nested = RUNNING.get() != null;
 		KeyQueue queue = this.queues.enter(this.client, new Name(key, false));
-		KeyWriter writer = null;
-		boolean hasTurn = false;
 		try {
 			RUNNING.set(true);
 			// An update passes a function that is slow, or that might be waiting for it.
 			long waitNanos = Math.min(update.timeoutNanos, TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()));
-			hasTurn = queue.turn.tryAcquire(nested ? 0 : waitNanos, TimeUnit.NANOSECONDS);
-			writer = hasTurn ? queue.writer : new KeyWriter(this.client, key, false);
-			KeyWriter chosen = writer;
-			Step.run(() -> chosen.write(this.client, new ArrayList<>(List.of(update)), List::of));
+			while (!update.hasOutcome()) {
+				write(queue, update, nested ? 0 : waitNanos);
+			}
 			return update.outcome();
 		}
 		catch (InterruptedException ex) {
@@ -82,10 +79,20 @@ public final class KeyUpdates {
 				RUNNING.remove();
 			}
 			this.queues.leave(queue);
-			if (hasTurn) {
-				queue.turn.release();
+		}
+	}
+
+	private void write(KeyQueue queue, Update<?> update, long waitNanos) throws InterruptedException {
+		WriterPermit permit = WriterPermit.tryAcquire(queue.turn, waitNanos);
+		KeyWriter writer = (permit != null) ? queue.writer : new KeyWriter(this.client, queue.name.key(), false);
+		try {
+			Step.run(() -> writer.write(this.client, new ArrayList<>(List.of(update)), List::of, permit));
+		}
+		finally {
+			if (permit != null) {
+				permit.release();
 			}
-			else if (writer != null) {
+			else {
 				writer.suspend().run();
 			}
 		}
@@ -114,21 +121,23 @@ public final class KeyUpdates {
 		List<Update<?>> batch = queue.takeWaiting();
 		Thread starter = Thread.currentThread();
 		AtomicBoolean started = new AtomicBoolean();
-		Step.runAsync(() -> queue.writer.write(this.client.background(), batch, queue::takeWaiting), (failure) -> {
-			// The next write starts first, since dependent stages may wait for it.
-			queue.turn.release();
-			if (queue.waiting.isEmpty() || !queue.turn.tryAcquire()) {
-				this.queues.leave(queue);
-			}
-			else if (started.get() || !starter.equals(Thread.currentThread())) {
-				writeWaiting(queue);
-			}
-			else {
-				// A store that responds at once could keep this thread forever.
-				Step.EXECUTOR.execute(() -> writeWaiting(queue));
-			}
-			batch.forEach((update) -> update.complete(failure));
-		});
+		Step.runAsync(() -> queue.writer.write(this.client.background(), batch, queue::takeWaiting, null),
+				(failure) -> {
+					// The next write starts first, since dependent stages may wait for
+					// it.
+					queue.turn.release();
+					if (queue.waiting.isEmpty() || !queue.turn.tryAcquire()) {
+						this.queues.leave(queue);
+					}
+					else if (started.get() || !starter.equals(Thread.currentThread())) {
+						writeWaiting(queue);
+					}
+					else {
+						// A store that responds at once could keep this thread forever.
+						Step.EXECUTOR.execute(() -> writeWaiting(queue));
+					}
+					batch.forEach((update) -> update.complete(failure));
+				});
 		started.set(true);
 	}
 

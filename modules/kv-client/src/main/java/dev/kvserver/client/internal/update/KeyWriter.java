@@ -11,8 +11,10 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -21,6 +23,11 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 /**
  * Compares and sets one key, and remembers its value for the next write. Not thread-safe:
  * one write follows the other.
+ * <p>
+ * At a contended key, the waiting updates are pipelined. Each hands the writer over when
+ * its request is sent, and the next one compares the value that this would write. So it
+ * is correct whether or not its predecessor succeeds. The last one keeps the writer until
+ * its response, which stands for the whole pipeline.
  */
 final class KeyWriter {
 
@@ -29,6 +36,14 @@ final class KeyWriter {
 	 * waiting updates if it is small enough to be compared as well.
 	 */
 	private static final int COMPARED_BYTES_MAX = 512;
+
+	/** A pipelined value is sent twice, since the next write compares it. */
+	private static final int PIPELINED_BYTES_MAX = 8_192;
+
+	private static final int PIPELINED_WRITES_MAX = 32;
+
+	/** The revision of a value whose write has no response yet. */
+	private static final long UNCONFIRMED = -1;
 
 	private final ByteString key;
 
@@ -39,6 +54,9 @@ final class KeyWriter {
 	/** Has version 0 if the key did not exist; {@code null} if it must be read. */
 	private @Nullable KvEntry known;
 
+	/** The writes of the current pipeline. */
+	private int pipelined;
+
 	KeyWriter(ClientContext client, ByteString key, boolean combined) {
 		this.key = key;
 		this.combined = combined;
@@ -46,14 +64,17 @@ final class KeyWriter {
 	}
 
 	/**
-	 * Applies updates in one write. At the end, each one in the batch has its outcome.
+	 * Applies updates in one write. At the end, each one in the batch has its outcome,
+	 * unless it has lost after a hand-over.
 	 * @param client sends the requests
 	 * @param batch the updates; those that are cancelled or time out are removed
 	 * @param arrivals further updates, which are added before each attempt
+	 * @param handOver passes the writer to a waiting update; {@code null} to keep it
 	 * @return the first step
 	 */
-	Step write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals) {
-		return new Write(client, batch, arrivals).begin();
+	Step write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals,
+			@Nullable WriterPermit handOver) {
+		return new Write(client, batch, arrivals, handOver).begin();
 	}
 
 	/** Called when no update waits. The result must be run, outside of any lock. */
@@ -80,16 +101,20 @@ final class KeyWriter {
 
 		private final Supplier<List<Update<?>>> arrivals;
 
+		private final @Nullable WriterPermit handOver;
+
 		/** Whether the known value was requested after all updates had begun. */
 		private boolean current;
 
 		/** The lease that the key has after the last attempt. */
 		private long lease;
 
-		Write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals) {
+		Write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals,
+				@Nullable WriterPermit handOver) {
 			this.client = client;
 			this.batch = batch;
 			this.arrivals = arrivals;
+			this.handOver = handOver;
 		}
 
 		Step begin() {
@@ -102,6 +127,10 @@ final class KeyWriter {
 			// If a step fails, the next write reads the key.
 			KvEntry remembered = KeyWriter.this.known;
 			KeyWriter.this.known = null;
+			if (remembered != null && remembered.modRevision() == UNCONFIRMED) {
+				return attempt(remembered);
+			}
+			KeyWriter.this.pipelined = 0;
 			return KeyWriter.this.reservation.beforeAttempt(this.batch.get(0).timeoutNanos / 2, (waited) -> {
 				if (this.batch.addAll(this.arrivals.get())) {
 					this.current = false;
@@ -132,12 +161,38 @@ final class KeyWriter {
 				return this.current ? end(stored) : read((found) -> found.equals(stored) ? end(found) : attempt(found));
 			}
 			long sent = System.nanoTime();
+			if (this.handOver != null && this.handOver.isAwaited() && canPipeline(write, sent - begun)) {
+				return pipeline(stored, write, this.handOver);
+			}
 			return Step.after(send(stored, write), (response) -> {
 				KeyWriter.this.reservation.afterAttempt(response.getSucceeded(), sent - begun,
 						System.nanoTime() - sent);
 				return response.getSucceeded() ? end(written(stored, write, response.getHeader().getRevision()))
 						: onConflict(response);
 			});
+		}
+
+		private boolean canPipeline(BufferedWrite write, long functionNanos) {
+			ByteString value = write.value();
+			return write.keepsLease() && value != null && value.size() <= PIPELINED_BYTES_MAX
+					&& KeyWriter.this.pipelined < PIPELINED_WRITES_MAX
+					&& KeyWriter.this.reservation.allowsPipelining(this.batch.get(0).conflicts(), functionNanos);
+		}
+
+		/** Another thread has the writer when this returns. */
+		private Step pipeline(KvEntry stored, BufferedWrite write, WriterPermit permit) {
+			TxnRequest request = request(stored, write, 0).toBuilder().clearFailure().build();
+			TxnResponse response = BlockingCall.run(() -> {
+				CompletableFuture<TxnResponse> sent = this.client.txnAsync(request);
+				KeyWriter.this.known = written(stored, write, UNCONFIRMED);
+				KeyWriter.this.pipelined++;
+				permit.release();
+				return sent;
+			});
+			if (!response.getSucceeded()) {
+				this.batch.get(0).discardOutcome(this.key);
+			}
+			return Step.END;
 		}
 
 		/** Calls the functions, and returns the write with all their changes, if any. */
@@ -169,8 +224,17 @@ final class KeyWriter {
 
 		private TxnRequest request(KvEntry stored, BufferedWrite write, long granted) {
 			this.lease = write.keepsLease() ? stored.lease() : granted;
-			TxnRequest.Builder txn = TxnRequest.newBuilder()
-				.addCompare(Requests.modifiedAt(this.key, stored.modRevision()));
+			TxnRequest.Builder txn = TxnRequest.newBuilder();
+			if (stored.modRevision() == UNCONFIRMED) {
+				txn.addCompare(Requests.hasValue(this.key, stored.value()))
+					.addCompare(Compare.newBuilder()
+						.setKey(this.key)
+						.setTarget(Compare.CompareTarget.LEASE)
+						.setLease(stored.lease()));
+			}
+			else {
+				txn.addCompare(Requests.modifiedAt(this.key, stored.modRevision()));
+			}
 			if (KeyWriter.this.combined && stored.version() > 0 && stored.value().size() <= COMPARED_BYTES_MAX) {
 				txn.addCompare(Requests.hasValue(this.key, stored.value()));
 			}

@@ -93,7 +93,9 @@ final class Reservation {
 	private long functionNanos;
 
 	Reservation(ClientContext client, ByteString key, boolean combined) {
-		this.policy = combined ? Policy.COMBINED : Policy.SINGLE;
+		// External servers may reorder concurrent requests, which would defeat a
+		// pipeline.
+		this.policy = (combined || client.settings().external() == null) ? Policy.TOGETHER : Policy.SERIAL;
 		this.client = client;
 		this.key = key;
 	}
@@ -121,6 +123,15 @@ final class Reservation {
 		this.writesLeft = (this.contendedWritesLeft > 0) ? this.policy.writesBetweenChecks() : WRITES_BETWEEN_CHECKS;
 		Wait wait = new Wait(waitNanos, () -> attempt.apply(true));
 		return losing ? wait.poll() : wait.unlessTaken(this.turn, () -> attempt.apply(false));
+	}
+
+	/**
+	 * Whether an update may let the next one start before its own response. One that is
+	 * slow or has often lost must not, since it may need a turn for itself.
+	 */
+	boolean allowsPipelining(int ownConflicts, long ownFunctionNanos) {
+		return this.policy.equals(Policy.TOGETHER) && this.contendedWritesLeft > 0
+				&& ownConflicts < 3 * this.policy.conflictsBeforeReserving() && ownFunctionNanos < SLOW_FUNCTION_NANOS;
 	}
 
 	private boolean isLosing() {
@@ -247,14 +258,15 @@ final class Reservation {
 			int backoffRoundTrips) {
 
 		/**
-		 * The winner needs a write for each waiting update, so the loser lets it finish.
+		 * The winner needs a round trip for each waiting update, so the loser lets it
+		 * finish.
 		 */
-		static final Policy SINGLE = new Policy(6, 8, 3, 8);
+		static final Policy SERIAL = new Policy(6, 8, 3, 8);
 
 		/**
 		 * The winner has served all its waiting updates, so the loser retries at once.
 		 */
-		static final Policy COMBINED = new Policy(4, 4, 1, 0);
+		static final Policy TOGETHER = new Policy(4, 4, 1, 0);
 
 	}
 

@@ -71,6 +71,21 @@ final class Update<R extends @Nullable Object> {
 		return true;
 	}
 
+	/** Counts a conflict, after which the update has no outcome unless it has failed. */
+	void discardOutcome(ByteString key) {
+		if (!failsAfterConflict(key)) {
+			this.change = null;
+		}
+	}
+
+	boolean hasOutcome() {
+		return this.change != null || this.failure != null;
+	}
+
+	int conflicts() {
+		return this.conflicts;
+	}
+
 	/** Returns the result, or throws what the function has thrown. */
 	@SuppressWarnings("unchecked") // a function in Kotlin can throw checked exceptions
 	<E extends Throwable> R outcome() throws E {

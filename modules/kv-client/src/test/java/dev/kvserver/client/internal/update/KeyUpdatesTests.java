@@ -3,6 +3,7 @@ package dev.kvserver.client.internal.update;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,6 +24,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.ForwardingStore;
@@ -105,6 +108,70 @@ class KeyUpdatesTests {
 		assertThat(get(afterAWrite(List.of((value) -> value + "2", (value) -> value + "3")).get(1))).isEqualTo("123");
 		assertThat(this.store.requests).containsExactly("Range", "Txn", "Txn", "Txn");
 		assertThat(requireNonNull(this.other.get("a")).version()).isEqualTo(3);
+	}
+
+	/**
+	 * Appends "1" at a contended key while a second update waits. Its response is held
+	 * back until that one has its result, which is returned.
+	 */
+	private String pipeline(String appended, boolean losing) throws Exception {
+		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
+		KeyUpdates queued = KeyUpdates.of(ClientContext.of(patient.store()));
+		CompletableFuture<String> result = new CompletableFuture<>();
+		Thread second = new Thread(() -> result.complete(queued.run(KEY, Duration.ofDays(1), (entry) -> {
+			String value = requireNonNull(entry).text() + appended;
+			return appended.isEmpty() ? Change.none(value) : Change.replace(Keys.of(value), value);
+		})));
+		second.setDaemon(true);
+		this.store.nextTxns.add((send) -> {
+			this.other.put("a", "0");
+			second.start();
+			await().until(() -> second.getState() == Thread.State.TIMED_WAITING);
+			return send.get();
+		});
+		this.store.nextTxns.add((send) -> {
+			if (losing) {
+				this.other.put("a", "other");
+			}
+			TxnResponse response = Futures.await(send.get());
+			return result.thenApply((any) -> response);
+		});
+		get(this.instances.start(() -> queued.run(KEY, LONG,
+				(entry) -> Change.replace(Keys.of(((entry != null) ? entry.text() : "") + "1"), true))));
+		return get(result);
+	}
+
+	@Test
+	void updatesOfAContendedKeyArePipelinedWithARevisionEach() throws Exception {
+		assertThat(pipeline("2", false)).isEqualTo("012");
+		assertThat(this.store.requests).containsExactly("Range", "Txn", "Txn", "Txn");
+		assertThat(requireNonNull(this.other.get("a")).version()).isEqualTo(3);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "2", "" })
+	void valueOfALosingPredecessorIsNeitherStoredNorReturned(String appended) throws Exception {
+		assertThat(pipeline(appended, true)).isEqualTo("other" + appended);
+		assertThat(requireNonNull(this.other.get("a")).text()).isEqualTo("other" + appended + "1");
+	}
+
+	@Test
+	void pipelinesOfSeveralInstancesApplyEachUpdateOnce() throws Exception {
+		List<Future<List<String>>> threads = new ArrayList<>();
+		for (int instance = 0; instance < 3; instance++) {
+			KvValues<String> own = KvValues.of(this.instances.client(this.instances.store), "", KvCodec.text());
+			Supplier<String> increment = () -> requireNonNull(
+					own.update("a", (value) -> Integer.toString((value != null) ? Integer.parseInt(value) + 1 : 1)));
+			for (int i = 0; i < 4; i++) {
+				threads.add(this.instances.start(() -> Stream.generate(increment).limit(25).toList()));
+			}
+		}
+		List<String> results = new ArrayList<>();
+		for (Future<List<String>> thread : threads) {
+			results.addAll(get(thread));
+		}
+		assertThat(results).doesNotHaveDuplicates();
+		assertThat(this.values.get("a")).isEqualTo("300");
 	}
 
 	@Test
@@ -323,12 +390,21 @@ class KeyUpdatesTests {
 		assertThat(poll(reservation)).isEmpty();
 	}
 
+	private interface TxnWrapper {
+
+		CompletableFuture<TxnResponse> apply(Supplier<CompletableFuture<TxnResponse>> send);
+
+	}
+
 	private static final class RecordingStore extends ForwardingStore {
 
 		private final Queue<String> requests = new ConcurrentLinkedQueue<>();
 
 		/** Since the last transaction. */
 		private final AtomicInteger polls = new AtomicInteger();
+
+		/** Each wraps one transaction. */
+		private final Queue<TxnWrapper> nextTxns = new ConcurrentLinkedQueue<>();
 
 		private volatile UnaryOperator<TxnRequest> rewrite = UnaryOperator.identity();
 
@@ -345,7 +421,8 @@ class KeyUpdatesTests {
 		@Override
 		public CompletableFuture<TxnResponse> txn(TxnRequest request) {
 			this.polls.set(0);
-			return super.txn(this.rewrite.apply(request));
+			TxnWrapper wrapper = Objects.requireNonNullElse(this.nextTxns.poll(), Supplier::get);
+			return wrapper.apply(() -> super.txn(this.rewrite.apply(request)));
 		}
 
 		@Override
