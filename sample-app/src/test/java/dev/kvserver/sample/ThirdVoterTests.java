@@ -94,10 +94,12 @@ class ThirdVoterTests {
 		// A file is no directory for backups.
 		startVoter("first", "--backup-location=" + location("other"), "--auth-token=" + jwt("other"));
 
-		eventually(this::letVoterLead);
-		eventually(() -> assertThat(warnings().toString()).contains("[app-1, app-2] and [voter] differ in",
-				"--backup-location", "--auto-compaction-retention", "--auth-token)",
-				"The backups of voter have a problem"));
+		// The voter only leads for a moment, so both are repeated.
+		eventually(() -> {
+			letVoterLead();
+			assertThat(warnings().toString()).contains("[app-1, app-2] and [voter] differ in", "--backup-location",
+					"--auto-compaction-retention", "--auth-token)", "The backups of voter have a problem");
+		});
 		// Only a replica can archive this, so the voter has to give up the leadership.
 		eventually(() -> server().store().put("key", ByteString.EMPTY, Duration.ofSeconds(30)));
 		long revision = server().status().revision();

@@ -181,7 +181,8 @@ public final class KvValues<T> {
 	 * Changes a value atomically, as {@link KvStm#atomically} does. It expires when it
 	 * would have before. If its bytes stay the same, nothing is written. Otherwise, each
 	 * update is a revision of its own. The updates of a key take turns, within a client
-	 * and between clients. The function runs on the calling thread.
+	 * and between clients. The function runs on the calling thread. At a contended key,
+	 * it can get a value whose write then loses; its result is discarded in that case.
 	 * @param key the key
 	 * @param function gets the value or {@code null}, and returns the new one, or
 	 * {@code null} to delete it. It is called again if another client has changed the

@@ -43,7 +43,7 @@ class RateLimitTests {
 		.addLimit((limit) -> limit.capacity(LIMIT).refillIntervally(LIMIT, Duration.ofDays(1)))
 		.build();
 
-	private static final long QUOTA_BYTES = 8L << 20;
+	private static final long QUOTA_BYTES = 32L << 20;
 
 	/** Slow enough that the writes of a wait hardly add to the history. */
 	private static final Duration POLL = Duration.ofMillis(100);
