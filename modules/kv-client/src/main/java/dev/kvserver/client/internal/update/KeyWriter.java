@@ -40,8 +40,6 @@ final class KeyWriter {
 	/** A pipelined value is sent twice, since the next write compares it. */
 	private static final int PIPELINED_BYTES_MAX = 8_192;
 
-	private static final int PIPELINED_WRITES_MAX = 32;
-
 	/** The revision of a value whose write has no response yet. */
 	private static final long UNCONFIRMED = -1;
 
@@ -54,8 +52,8 @@ final class KeyWriter {
 	/** Has version 0 if the key did not exist; {@code null} if it must be read. */
 	private @Nullable KvEntry known;
 
-	/** The writes of the current pipeline. */
-	private int pipelined;
+	/** The first write of the current pipeline, which only grows until its response. */
+	private @Nullable CompletableFuture<?> firstPipelined;
 
 	KeyWriter(ClientContext client, ByteString key, boolean combined) {
 		this.key = key;
@@ -130,7 +128,7 @@ final class KeyWriter {
 			if (remembered != null && remembered.modRevision() == UNCONFIRMED) {
 				return attempt(remembered);
 			}
-			KeyWriter.this.pipelined = 0;
+			KeyWriter.this.firstPipelined = null;
 			return KeyWriter.this.reservation.beforeAttempt(this.batch.get(0).timeoutNanos / 2, (waited) -> {
 				if (this.batch.addAll(this.arrivals.get())) {
 					this.current = false;
@@ -174,8 +172,9 @@ final class KeyWriter {
 
 		private boolean canPipeline(BufferedWrite write, long functionNanos) {
 			ByteString value = write.value();
+			CompletableFuture<?> first = KeyWriter.this.firstPipelined;
 			return write.keepsLease() && value != null && value.size() <= PIPELINED_BYTES_MAX
-					&& KeyWriter.this.pipelined < PIPELINED_WRITES_MAX
+					&& (first == null || !first.isDone())
 					&& KeyWriter.this.reservation.allowsPipelining(this.batch.get(0).conflicts(), functionNanos);
 		}
 
@@ -185,7 +184,9 @@ final class KeyWriter {
 			TxnResponse response = BlockingCall.run(() -> {
 				CompletableFuture<TxnResponse> sent = this.client.txnAsync(request);
 				KeyWriter.this.known = written(stored, write, UNCONFIRMED);
-				KeyWriter.this.pipelined++;
+				if (KeyWriter.this.firstPipelined == null) {
+					KeyWriter.this.firstPipelined = sent;
+				}
 				permit.release();
 				return sent;
 			});

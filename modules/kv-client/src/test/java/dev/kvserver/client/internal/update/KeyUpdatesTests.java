@@ -159,7 +159,8 @@ class KeyUpdatesTests {
 	void pipelinesOfSeveralInstancesApplyEachUpdateOnce() throws Exception {
 		List<Future<List<String>>> threads = new ArrayList<>();
 		for (int instance = 0; instance < 3; instance++) {
-			KvValues<String> own = KvValues.of(this.instances.client(this.instances.store), "", KvCodec.text());
+			KvValues<String> own = KvValues.of(this.instances.client(new RecordingStore(this.instances.store)), "",
+					KvCodec.text());
 			Supplier<String> increment = () -> requireNonNull(
 					own.update("a", (value) -> Integer.toString((value != null) ? Integer.parseInt(value) + 1 : 1)));
 			for (int i = 0; i < 4; i++) {
