@@ -18,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
 import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.proto.etcdserverpb.MemberPromoteRequest;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
+import dev.kvserver.proto.etcdserverpb.MemberRemoveResponse;
 import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -86,8 +87,7 @@ class MembershipTests {
 			awaitKey(member);
 		}
 		long first = this.cluster.get(0).status().memberId();
-		assertThat(call(1, (stub) -> stub.memberRemove(MemberRemoveRequest.newBuilder().setID(first).build()))
-			.getMembersList()).hasSize(2);
+		assertThat(remove(1, first).getMembersList()).hasSize(2);
 		await("the end of the removed member").until(() -> !this.cluster.get(0).health().up());
 		this.cluster.stop(0);
 		assertThatThrownBy(() -> this.cluster.start(0))
@@ -106,7 +106,7 @@ class MembershipTests {
 		awaitVoters(2);
 		int leader = this.cluster.leader();
 		long removed = this.cluster.get(leader).status().memberId();
-		call(1 - leader, (stub) -> stub.memberRemove(MemberRemoveRequest.newBuilder().setID(removed).build()));
+		remove(1 - leader, removed);
 		this.cluster.stop(leader);
 		put(1 - leader);
 		assertThat(members(1 - leader)).hasSize(1);
@@ -128,7 +128,7 @@ class MembershipTests {
 			.findFirst()
 			.orElseThrow()
 			.getID();
-		call(0, (stub) -> stub.memberRemove(MemberRemoveRequest.newBuilder().setID(lost).build()));
+		remove(0, lost);
 		add(1, false);
 		this.cluster.start(1, (peers) -> peers.existing(true));
 		awaitVoters(3);
@@ -361,7 +361,7 @@ class MembershipTests {
 		this.cluster.start(1, (peers) -> peers.existing(true));
 		awaitVoters(2);
 		long first = this.cluster.get(0).status().memberId();
-		call(1, (stub) -> stub.memberRemove(MemberRemoveRequest.newBuilder().setID(first).build()));
+		remove(1, first);
 		long second = this.cluster.get(1).status().memberId();
 		// The first one leads until it has no vote.
 		await("another leader").until(() -> this.cluster.get(1).status().leaderId() == second);
@@ -380,6 +380,17 @@ class MembershipTests {
 		await(count + " voters").until(() -> members(0).stream()
 			.filter((member) -> !member.getIsLearner() && !member.getName().isEmpty())
 			.count() == count);
+	}
+
+	/**
+	 * As in etcd, the cluster is unhealthy for a moment after a member has joined: it is
+	 * listed before its vote counts.
+	 */
+	private MemberRemoveResponse remove(int through, long id) {
+		MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
+		return await("a healthy cluster")
+			.ignoreExceptionsMatching((ex) -> String.valueOf(ex.getMessage()).contains("unhealthy cluster"))
+			.until(() -> call(through, (stub) -> stub.memberRemove(request)), (response) -> true);
 	}
 
 	private void promote(long id) {
