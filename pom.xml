@@ -65,7 +65,7 @@
 	<properties>
 		<java.version>17</java.version>
 		<maven.deploy.skip>false</maven.deploy.skip>
-		<!-- The usual build only runs tests without a tag. See docs/CONTRIBUTING.md -->
+		<!-- The usual build only runs tests without a tag. See docs/contribute/CONTRIBUTING.md -->
 		<groups>none()</groups>
 		<maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 		<!-- The class archive of the command takes half a minute. -->
@@ -354,7 +354,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Javadoc and bills of materials. "deploy" writes into a folder, see docs/CONTRIBUTING.md. -->
+			<!-- Javadoc and bills of materials. "deploy" writes into a folder, see docs/contribute/CONTRIBUTING.md. -->
 			<id>release</id>
 			<properties>
 				<altDeploymentRepository>folder::file:${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>

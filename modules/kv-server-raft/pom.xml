@@ -24,7 +24,7 @@
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 			<version>${jraft.version}</version>
-			<!-- It becomes a part of the jar, see docs/sofajraft.md. -->
+			<!-- It becomes a part of the jar, see docs/contribute/sofajraft.md. -->
 			<optional>true</optional>
 			<exclusions>
 				<!-- Its transport, which deserializes Java objects from the network. The module has its own. -->

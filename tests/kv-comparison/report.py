@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the tables and the plot of docs/comparison.md from a CSV file of "run". Needs matplotlib."""
+"""Writes the tables and the plot of docs/reference/comparison.md from a CSV file of "run". Needs matplotlib."""
 import csv
 import re
 import sys
@@ -139,7 +139,7 @@ def draw(results, file):
 
 def main():
     results = read(Path(sys.argv[1]))
-    page = DOCS / 'comparison.md'
+    page = DOCS / 'reference/comparison.md'
     text = page.read_text(encoding='utf-8')
     for part in summary, losses, details:
         text = re.sub(f'(?s)(?<=<!-- report.py: {part.__name__} -->).*?(?=<!-- end -->)',

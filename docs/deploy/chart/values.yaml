@@ -1,4 +1,4 @@
-# See docs/kubernetes.md
+# See docs/operate/kubernetes.md
 
 # Required. The image that you have built from the Dockerfile of the distribution, with its tag.
 image: ""
@@ -78,14 +78,14 @@ tolerations: []
 
 storage:
   # With false, the data is in an emptyDir. That requires backup.location, and sets backup.restore to if-empty.
-  # docs/deployment.md states the price.
+  # docs/operate/deployment.md states the price.
   persistent: true
   # Six times the quota leaves room for the temporary files of backups. A pod that exceeds it in an emptyDir is evicted.
   # The size and the class of persistent volumes cannot be changed after the installation.
   size: 12Gi
   className: ""
 
-# The heap is at most half of the memory limit. 1Gi is enough for about 500,000 keys, see docs/tuning.md.
+# The heap is at most half of the memory limit. 1Gi is enough for about 500,000 keys, see docs/operate/tuning.md.
 resources:
   requests:
     cpu: 500m

@@ -1,4 +1,4 @@
-# Three members that run themselves. Build the image "etcd" as docs/command.md says. Then, in this directory:
+# Three members that run themselves. Build the image "etcd" as docs/operate/command.md says. Then, in this directory:
 #   openssl rand -base64 32 >secret && docker compose -f cluster.yaml up --wait
 # After the majority was lost, name the member that continues, and then run the command again without the variable:
 #   ETCD_FORCE_NEW_CLUSTER=etcd-0 docker compose -f cluster.yaml up --wait

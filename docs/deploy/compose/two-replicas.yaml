@@ -1,5 +1,5 @@
-# Two replicas of an application with kv-server-raft, and the command as the third voter. See docs/deployment.md
-# Build the image "etcd" as docs/command.md says, and replace that of the application. The latter needs bash for the
+# Two replicas of an application with kv-server-raft, and the command as the third voter. See docs/operate/deployment.md
+# Build the image "etcd" as docs/operate/command.md says, and replace that of the application. The latter needs bash for the
 # health check, and a directory /var/lib/kv that its user owns. Then, in this directory:
 #   openssl rand -base64 32 >secret && docker compose -f two-replicas.yaml up --wait
 # Compose would replace all containers at once, so update one after the other:

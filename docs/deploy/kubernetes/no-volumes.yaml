@@ -1,10 +1,10 @@
 # Three or more replicas of an application with kv-server-raft and kv-backup-s3, without persistent volumes.
-# docs/deployment.md states the price. Replace the image and the location, and create the bucket and the secrets first:
+# docs/operate/deployment.md states the price. Replace the image and the location, and create the bucket and the secrets first:
 #   kubectl create secret generic app-kv --from-literal=secret="$(openssl rand -base64 32)"
 #   kubectl create secret generic app-backup --from-literal=KV_BACKUP_ENCRYPTIONKEYS="$(openssl rand -base64 32)" \
 #     --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 # Keep a copy of both outside of Kubernetes. The backups cannot be read without them.
-# The image needs sh, for the recovery from a lost majority in docs/kubernetes.md.
+# The image needs sh, for the recovery from a lost majority in docs/operate/kubernetes.md.
 apiVersion: v1
 kind: Service
 metadata:

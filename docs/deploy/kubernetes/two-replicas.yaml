@@ -1,5 +1,5 @@
-# Two replicas of an application with kv-server-raft, and the command as the third voter. See docs/deployment.md
-# Replace both images; docs/command.md builds the voter's, for which etcd's own image does not work.
+# Two replicas of an application with kv-server-raft, and the command as the third voter. See docs/operate/deployment.md
+# Replace both images; docs/operate/command.md builds the voter's, for which etcd's own image does not work.
 # Create the secret first:
 #   kubectl create secret generic app-kv --from-literal=secret="$(openssl rand -base64 32)"
 apiVersion: v1
@@ -199,7 +199,7 @@ spec:
       - name: voter
         image: my-registry/etcd:1
         command: [etcd]
-        args: # repeat the settings of the application that docs/autopilot.md lists, such as its backups
+        args: # repeat the settings of the application that docs/operate/autopilot.md lists, such as its backups
         - --autopilot
         - --voter
         - --name=$(POD)

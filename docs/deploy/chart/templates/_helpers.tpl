@@ -55,7 +55,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if and $running (eq .Values.storage.persistent (empty (dig "spec" "volumeClaimTemplates" list $running))) }}
 {{- fail (printf `storage.persistent cannot be changed in place. When all pods are ready and there are backups, run
   kubectl --namespace %s delete statefulset %s --cascade=orphan
-and repeat the upgrade. Then see "Without volumes" in docs/kubernetes.md` .Release.Namespace .Release.Name) }}
+and repeat the upgrade. Then see "Without volumes" in docs/operate/kubernetes.md` .Release.Namespace .Release.Name) }}
 {{- end }}
 {{- if eq .Values.clients.serviceType "LoadBalancer" }}
 {{- if not .Values.clients.certificates }}

@@ -42,7 +42,7 @@ sample:
     enabled: true                     # 'false' leaves the store empty: no leader election, no registration
 
 # The embedded server. Everything is optional: without this section, the server listens on localhost:2379 and
-# keeps its data in memory. docs/properties.md lists all properties.
+# keeps its data in memory. docs/reference/properties.md lists all properties.
 kv:
   server:
     # mode: standalone                # if there is only one instance. With 'auto', those on a machine share a server
@@ -91,7 +91,7 @@ kv:
     lifecycle:
       shutdown-grace: 5s              # maximum time to wait for active calls at shutdown
 
-  # A cluster of several instances, see docs/cluster.md:
+  # A cluster of several instances, see docs/operate/cluster.md:
   # cluster:
   #   name: a
   #   members: a=http://a:2380,b=http://b:2380,c=http://c:2380
@@ -99,7 +99,7 @@ kv:
 
   # Sessions are encrypted. A single server generates the secret, and a cluster uses its own. Otherwise, set one:
   # encryption:
-  #   secret: ${SESSION_SECRET}       # the same for all instances, see docs/encryption.md
+  #   secret: ${SESSION_SECRET}       # the same for all instances, see docs/develop/encryption.md
 
   # The store can set log levels and the application's own properties. /actuator/kv lists what is refused.
   # config:

@@ -137,7 +137,7 @@ class MemoryPlanTests {
 	}
 
 	private static String guide() throws IOException {
-		return Files.readString(Path.of("..", "docs", "tuning.md"));
+		return Files.readString(Path.of("..", "docs", "operate", "tuning.md"));
 	}
 
 	private static String row(String name, Stream<String> cells) {

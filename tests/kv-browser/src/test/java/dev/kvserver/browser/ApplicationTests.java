@@ -197,7 +197,8 @@ class ApplicationTests {
 	}
 
 	/**
-	 * Has the interceptor of docs/grpc.md, and also accepts each name as its password.
+	 * Has the interceptor of docs/develop/grpc.md, and also accepts each name as its
+	 * password.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration

@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Measures the console with a million keys, and at 10,000 changes a second. It logs its
- * figures. Not part of the build; see docs/CONTRIBUTING.md.
+ * figures. Not part of the build; see docs/contribute/CONTRIBUTING.md.
  */
 class ConsoleBenchmark {
 

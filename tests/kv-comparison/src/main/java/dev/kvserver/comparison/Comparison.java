@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.Future;
 
 /**
- * Measures the tables of docs/comparison.md, and appends the results to a CSV file. All
- * set-ups of a table are up at the same time, and take turns in each row.
+ * Measures the tables of docs/reference/comparison.md, and appends the results to a CSV
+ * file. All set-ups of a table are up at the same time, and take turns in each row.
  */
 public final class Comparison {
 

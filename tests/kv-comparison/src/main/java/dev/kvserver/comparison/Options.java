@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 import static java.util.Objects.requireNonNull;
 
-/** The arguments of the driver, which docs/comparison.md explains. */
+/** The arguments of the driver, which docs/reference/comparison.md explains. */
 final class Options {
 
 	private final Map<String, String> values = new HashMap<>(Map.of("set-ups", ".*", "rows", ".*", "skip", "", "base",

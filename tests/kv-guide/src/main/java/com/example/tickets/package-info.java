@@ -1,4 +1,4 @@
 /**
- * The application of docs/guide.md, and the example of the README.
+ * The application of docs/start/guide.md, and the example of the README.
  */
 package com.example.tickets;

@@ -30,7 +30,7 @@ class PagesTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "docs/guide.md", "README.md" })
+	@ValueSource(strings = { "docs/start/guide.md", "README.md" })
 	void codeIsThatOfThisModule(String page) throws IOException {
 		List<MatchResult> blocks = find(page, "(?s)```java\n(.*?class (\\w+) .*?)```");
 		assertThat(blocks).hasSameSizeAs(find(page, "```java")).isNotEmpty();
@@ -43,7 +43,7 @@ class PagesTests {
 	@Test
 	void requestsOfTheGuideHaveItsResponses(@Autowired WebApplicationContext context) throws IOException {
 		MockMvcTester web = MockMvcTester.from(context);
-		List<MatchResult> requests = find("docs/guide.md", "\\$ curl (-X POST )?localhost:8080(\\S+)\n(.*)");
+		List<MatchResult> requests = find("docs/start/guide.md", "\\$ curl (-X POST )?localhost:8080(\\S+)\n(.*)");
 		assertThat(requests).isNotEmpty();
 		for (MatchResult request : requests) {
 			assertThat(((request.group(1) != null) ? web.post() : web.get()).uri(request.group(2))).bodyText()

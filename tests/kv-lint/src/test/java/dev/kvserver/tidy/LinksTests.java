@@ -27,7 +27,7 @@ class LinksTests {
 			.stream()
 			.filter((file) -> file.path().endsWith(".md"))
 			.toList();
-		assertThat(documents).extracting(SourceFile::path).contains("README.md", "docs/server.md");
+		assertThat(documents).extracting(SourceFile::path).contains("README.md", "docs/operate/server.md");
 		assertThat(brokenLinks(documents)).isEmpty();
 	}
 

@@ -68,7 +68,7 @@ class GuardTests {
 
 	@Test
 	void theDocumentationShowsThisGuard() throws IOException {
-		String page = Files.readString(Path.of("../../docs/grpc.md"));
+		String page = Files.readString(Path.of("../../docs/develop/grpc.md"));
 		int start = page.indexOf("KvGuard teams");
 		assertThat(Path.of("src/test/java/dev/kvserver/security/GuardTests.java")).content()
 			.containsIgnoringWhitespaces(page.substring(start, page.indexOf("```", start)));

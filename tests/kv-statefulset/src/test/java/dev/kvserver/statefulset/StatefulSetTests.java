@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applications with one template run as the pods of a simulated StatefulSet, under a load
- * whose history is checked. docs/CONTRIBUTING.md describes the system properties.
+ * whose history is checked. docs/contribute/CONTRIBUTING.md describes the system
+ * properties.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.CONCURRENT)

@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 
 import static java.util.Objects.requireNonNull;
 
-/** Compares real keys with the tables of {@code docs/key-layout.md}. */
+/** Compares real keys with the tables of {@code docs/reference/key-layout.md}. */
 public final class KeyLayoutPage {
 
-	private static final String PAGE = "docs/key-layout.md";
+	private static final String PAGE = "docs/reference/key-layout.md";
 
 	private KeyLayoutPage() {
 	}

@@ -10,8 +10,8 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * The private fields of a Raft node that the workarounds for faults of SOFAJRaft need,
- * see docs/sofajraft.md. No other class uses reflection. All fields are resolved before
- * the node starts, and can be used when it has started.
+ * see docs/contribute/sofajraft.md. No other class uses reflection. All fields are
+ * resolved before the node starts, and can be used when it has started.
  */
 final class JRaftFields {
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts and stops the Raft node of SOFAJRaft, and appends entries to its log. Has the
- * workarounds that need private fields or error texts, see docs/sofajraft.md.
+ * workarounds that need private fields or error texts, see docs/contribute/sofajraft.md.
  */
 final class JRaftNode {
 

@@ -25,7 +25,7 @@ class JRaftFieldsTests {
 			.withMessageContaining("'String conf'");
 	}
 
-	/** An update has to follow docs/sofajraft.md. */
+	/** An update has to follow docs/contribute/sofajraft.md. */
 	@Test
 	void workaroundsWereCheckedForTheVersionOfTheLibrary() throws IOException {
 		Properties library = new Properties();

@@ -141,7 +141,7 @@ class KvCacheAutoConfigurationTests {
 
 	@Test
 	void pageListsAllProperties() throws IOException {
-		String page = Files.readString(Path.of("..", "..", "docs", "caches.md"));
+		String page = Files.readString(Path.of("..", "..", "docs", "develop", "caches.md"));
 		assertThat(BeanUtils.getPropertyDescriptors(KvCacheProperties.class))
 			.filteredOn((property) -> property.getWriteMethod() != null)
 			.allSatisfy((property) -> assertThat(page)

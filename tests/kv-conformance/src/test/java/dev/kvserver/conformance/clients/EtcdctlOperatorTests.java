@@ -159,7 +159,9 @@ class EtcdctlOperatorTests extends EtcdctlCases {
 		assertThat(transcript).contains("is held\n", "lock/SESSION", "is held in turn");
 	}
 
-	/** The example in docs/coordination.md. The test also makes it lose the lock. */
+	/**
+	 * The example in docs/develop/coordination.md. The test also makes it lose the lock.
+	 */
 	@ParameterizedTest
 	@MethodSource("binaries")
 	void writesUnderALockAreFenced(EtcdBinary binary) {

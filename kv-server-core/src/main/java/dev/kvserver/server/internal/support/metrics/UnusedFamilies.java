@@ -8,7 +8,7 @@ import static dev.kvserver.server.report.MetricType.GAUGE;
 /**
  * Metrics of etcd for features that a server without bbolt or without version 2 of the
  * API does not have. For a single member of etcd, they are also 0 or have no samples; the
- * exceptions are in {@code docs/metrics.md}.
+ * exceptions are in {@code docs/reference/metrics.md}.
  */
 final class UnusedFamilies {
 

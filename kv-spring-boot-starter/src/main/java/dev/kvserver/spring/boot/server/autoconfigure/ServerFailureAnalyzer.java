@@ -103,7 +103,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 		if (String.valueOf(cause.getMessage()).contains(BackupOptionsMapper.RESTORE)) {
 			return new FailureAnalysis(cause.getMessage() + ".",
 					"Check 'kv.backup.location', its credentials and 'kv.backup.encryption-keys', and start again. "
-							+ "If the newest backup is damaged, restore an earlier one by hand (docs/backup.md). "
+							+ "If the newest backup is damaged, restore an earlier one (docs/operate/backup.md). "
 							+ "To start without the data, set another 'kv.backup.location'.",
 					cause);
 		}

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Generates docs/properties.md from the configuration metadata when the system property
- * {@code docs.update} is set, and checks otherwise that the page is current.
+ * Generates docs/reference/properties.md from the configuration metadata when the system
+ * property {@code docs.update} is set, and checks otherwise that the page is current.
  */
 class PropertiesPageTests {
 
-	private static final Path PAGE = Path.of("..", "docs", "properties.md");
+	private static final Path PAGE = Path.of("..", "docs", "reference", "properties.md");
 
 	private static final String HEAD = """
 			# Configuration properties
@@ -28,7 +28,7 @@ class PropertiesPageTests {
 			variables (`KV_SERVER_STORE_DATA_DIR=data`), as for any Spring Boot application. An unknown property
 			in one of the `kv` groups below fails the start with the nearest known name; an unknown environment
 			variable is logged as a warning. The groups `kv.server`, `kv.cluster`, `kv.backup` and `kv.console`
-			are not part of the [client starter](application.md#only-the-client).
+			are not part of the [client starter](../develop/application.md#only-the-client).
 
 			Write durations and sizes with their unit: `10s`, `5m`, `64KB`. Without one, a duration is in seconds,
 			or in milliseconds or days where its default value is, and a size is in bytes.
@@ -45,7 +45,7 @@ class PropertiesPageTests {
 
 	@Test
 	void propertiesInTheMigrationGuideExist() throws IOException {
-		String guide = Files.readString(PAGE.resolveSibling("migration.md"));
+		String guide = Files.readString(PAGE.resolveSibling("../operate/migration.md"));
 		assertThat(Pattern.compile("`(kv\\.[a-z.-]*[a-z])[`=]").matcher(guide).results().map((name) -> name.group(1)))
 			.isNotEmpty()
 			.isSubsetOf(MetadataJson.properties().keySet());

@@ -60,8 +60,8 @@ class AuthDeclarationMapperTests {
 
 	@Test
 	void exampleOfTheDocumentationIsInForceAtTheFirstCall() throws IOException {
-		String example = Files.readString(Path.of("..", "docs", "security.md")).split("### Declared users", -1)[1]
-			.split("```(yaml)?", -1)[1];
+		String example = Files.readString(Path.of("..", "docs", "operate", "security.md"))
+			.split("### Declared users", -1)[1].split("```(yaml)?", -1)[1];
 		this.runner.withInitializer(source(yaml(example)))
 			.withPropertyValues("KV_ROOT_PASSWORD=" + SECRET, "kv.server.listen.addresses=127.0.0.1:0",
 					"kv.server.in-process.enabled=true", "kv.server.in-process.name=declared")

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the behavior of SOFAJRaft through its requests and their responses, see
- * docs/sofajraft.md. Thread-safe; does not use the lock of the Raft node.
+ * docs/contribute/sofajraft.md. Thread-safe; does not use the lock of the Raft node.
  */
 public final class JRaftFilter {
 

@@ -1,7 +1,7 @@
 /**
  * Replacements for classes of SOFAJRaft that would affect the application, or do not work
  * under another name. The build makes SOFAJRaft call them when it relocates the library
- * into the jar, see docs/sofajraft.md.
+ * into the jar, see docs/contribute/sofajraft.md.
  * <p>
  * Internal: may change in every release.
  */

@@ -10,7 +10,8 @@ import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.TOTA
 
 /**
  * The meters, and the metrics of {@code /metrics} that they are read from. A test fails
- * for a metric that is neither here nor among the exceptions in {@code docs/meters.md}.
+ * for a metric that is neither here nor among the exceptions in
+ * {@code docs/reference/meters.md}.
  */
 enum KvMeter {
 

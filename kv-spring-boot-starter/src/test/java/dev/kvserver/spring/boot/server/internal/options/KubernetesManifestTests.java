@@ -123,7 +123,7 @@ class KubernetesManifestTests {
 		Path snapshot = Files.createFile(this.volume.resolve("backup.db"));
 		Map<String, String> tasks = Map.of("KV_CLUSTER_SIZE", "5", "KV_CLUSTER_FORCENEWCLUSTER", "app-1",
 				"KV_SERVER_STORE_RESTOREFROM", snapshot.toString());
-		assertThat(Path.of("..", "docs", "kubernetes.md")).content().contains(tasks.keySet());
+		assertThat(Path.of("..", "docs", "operate", "kubernetes.md")).content().contains(tasks.keySet());
 		KvServerOptions options = options(POD, variables("StatefulSet", tasks));
 		assertThat(requireNonNull(options.cluster().peers()).initialMembers()).hasSize(5);
 		assertThat(requireNonNull(options.cluster().autopilot()).forcedMember()).isEqualTo("app-1");

@@ -1,4 +1,4 @@
-/* The work queues, caches and sessions of applications. Their keys are described in docs/key-layout.md. */
+/* The work queues, caches and sessions of applications. Their keys are described in docs/reference/key-layout.md. */
 import { call } from '../core/api.js';
 import { fromText } from '../core/bytes.js';
 import { session } from '../core/session.js';

@@ -40,7 +40,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		.compile("(?i)(\\w+://)?(localhost|127(\\.\\d+){3}|0\\.0\\.0\\.0|\\[[0:]+1?])([:/].*)?");
 
 	private static final String CHOICES = """
-			Choose one (see docs/deployment.md):
+			Choose one (see docs/operate/deployment.md):
 			1. A cluster: add 'dev.kvserver:kv-server-raft' and set 'kv.cluster.secret'. Run a StatefulSet with \
 			a volume at /var/lib/kv, or set 'kv.cluster.members', 'kv.cluster.name' and 'kv.server.store.data-dir'. \
 			A pod that has the data of a single server also needs 'kv.cluster.size'.
