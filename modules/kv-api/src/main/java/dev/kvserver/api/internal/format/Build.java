@@ -1,0 +1,60 @@
+package dev.kvserver.api.internal.format;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A release of KV Server, and the format levels that it reads and writes. One release
+ * raises {@code maxLevel}, and only the next one raises {@code defaultLevel}, so that the
+ * previous release can always run on what this one has written.
+ *
+ * @param version the Maven version, which is only for people to read
+ * @param minLevel the lowest level that it reads and writes
+ * @param defaultLevel the highest level that it activates
+ * @param maxLevel the highest level that it reads and writes
+ */
+public record Build(String version, int minLevel, int defaultLevel, int maxLevel) {
+
+	/** The level of the first release. */
+	public static final int FIRST_LEVEL = 1;
+
+	/** The build that is running. */
+	public static final Build CURRENT = new Build(readVersion(), 1, 1, 1);
+
+	public boolean supports(int level) {
+		return level >= this.minLevel && level <= this.maxLevel;
+	}
+
+	/**
+	 * Refuses data of a level that this build does not support.
+	 * @param what the start of a sentence, such as "The backup a.db"
+	 * @param level the level of the data
+	 * @param writer the version that wrote the data, empty if it is not known
+	 * @throws UnsupportedFormatException if the level is not supported
+	 */
+	public void requireSupport(String what, int level, String writer) {
+		if (!supports(level)) {
+			throw new UnsupportedFormatException(what, level, writer, this);
+		}
+	}
+
+	@Override
+	public String toString() {
+		String levels = (this.minLevel == this.maxLevel) ? "level " + this.maxLevel
+				: "levels " + this.minLevel + " to " + this.maxLevel;
+		return "KV Server " + this.version + " (format " + levels + ")";
+	}
+
+	// A resource, because an application that merges JARs replaces the manifest.
+	private static String readVersion() {
+		try (InputStream in = Build.class.getResourceAsStream("version.txt")) {
+			return (in != null) ? new String(in.readAllBytes(), StandardCharsets.UTF_8).strip() : "unknown";
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+}

@@ -1,0 +1,5 @@
+/** Internal: which formats a release reads and writes, and how it refuses the others. */
+@NullMarked
+package dev.kvserver.api.internal.format;
+
+import org.jspecify.annotations.NullMarked;
