@@ -199,7 +199,7 @@ spec:
       - name: voter
         image: my-registry/etcd:1
         command: [etcd]
-        args: # repeat the settings of the application that docs/operate/autopilot.md lists, such as its backups
+        args: # repeat the settings of the application that docs/operate/deployment.md lists, such as its backups
         - --autopilot
         - --voter
         - --name=$(POD)

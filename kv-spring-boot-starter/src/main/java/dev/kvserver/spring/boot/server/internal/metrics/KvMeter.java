@@ -11,7 +11,7 @@ import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.TOTA
 /**
  * The meters, and the metrics of {@code /metrics} that they are read from. A test fails
  * for a metric that is neither here nor among the exceptions in
- * {@code docs/reference/meters.md}.
+ * {@code docs/reference/metrics.md}.
  */
 enum KvMeter {
 

@@ -56,7 +56,7 @@ class KvAdminWebEndpointTests {
 
 	@Test
 	void theDocumentedPropertiesOpenIt() throws IOException {
-		String[] properties = Files.readAllLines(Path.of("../docs/operate/operations.md"))
+		String[] properties = Files.readAllLines(Path.of("../docs/operate/server.md"))
 			.stream()
 			.filter((line) -> line.startsWith("management."))
 			.toArray(String[]::new);

@@ -34,12 +34,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Compares the metrics of a server with the meters and the exceptions in
- * docs/reference/meters.md. Generates the last table of that page when the system
+ * docs/reference/metrics.md. Generates the last table of that page when the system
  * property {@code docs.update} is set.
  */
 class MetersPageTests {
 
-	private static final Path PAGE = Path.of("..", "docs", "reference", "meters.md");
+	private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
 
 	private static final String EXCEPTIONS = "## Metrics without a meter of their own\n";
 
