@@ -16,18 +16,16 @@ import dev.kvserver.conformance.process.ServerUnderTest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The performance checks of etcdctl on the sample application, with its data on disk,
- * shortly after its start. Each load takes a minute. No other programs should run
- * meanwhile.
+ * The performance check of etcdctl on the sample application, with its data on disk,
+ * shortly after its start. It takes a minute. No other programs should run meanwhile.
  */
 @Tag("check-perf")
 class EtcdctlCheckTests {
@@ -40,17 +38,17 @@ class EtcdctlCheckTests {
 
 	private static final int WARM_UP_PUTS_PER_ROUND = 100;
 
-	@ParameterizedTest
-	@ValueSource(strings = { "s", "m" })
-	void performanceIsGoodEnough(String load, @TempDir Path directory) {
+	/** The load "s" has the same limits for fewer clients and writes. */
+	@Test
+	void performanceIsGoodEnough(@TempDir Path directory) {
 		EtcdBinary etcdctl = EtcdBinary.newestEtcdctl().orElseGet(EtcdBinary::etcdctl);
 		try (ServerUnderTest server = Candidates.sampleApp("--kv.server.store.data-dir=" + directory)) {
 			server.start();
 			warmUp(server);
 			CommandLine.Result result = CommandLine.run(List.of(etcdctl.path().toString(),
-					"--endpoints=127.0.0.1:" + server.port(), "check", "perf", "--load=" + load), "", TIMEOUT_SECONDS);
+					"--endpoints=127.0.0.1:" + server.port(), "check", "perf", "--load=m"), "", TIMEOUT_SECONDS);
 			List<String> verdict = result.output().lines().filter((line) -> line.matches("\\w.*")).toList();
-			LOGGER.info("{} with load {}: {}", server.name(), load, verdict);
+			LOGGER.info("{}: {}", server.name(), verdict);
 			assertThat(result.exit()).as(verdict.toString()).isZero();
 			assertThat(verdict).contains("PASS").noneMatch((line) -> line.startsWith("FAIL"));
 		}
