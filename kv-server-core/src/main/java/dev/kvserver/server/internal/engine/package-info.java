@@ -3,6 +3,32 @@
  * is everything between the ports and the disk. The packages below this one start, serve
  * and supervise it.
  * <p>
+ * Each part has its own counters ({@code MvccStore.metrics()},
+ * {@code LogLoop.metrics()}), which {@code EngineMetrics} combines. Counting takes
+ * neither a lock nor memory. The starter's meters read the same counters; {@code KvMeter}
+ * lists them, and a test fails if a metric is missing there.
+ * <p>
+ * A member turns its {@code AuthDeclaration} into the requests that a client would send,
+ * and proposes one at a time ({@code DeclarationSteps}, {@code DeclaredAuth}). The state
+ * machine knows nothing about declarations. Each step only depends on the current state,
+ * so a crash or another member's step needs no special care. A single server takes all
+ * steps while its engine is opened, and a member of a cluster before its
+ * {@code StartGate} opens. A server without a declaration changes nothing until it serves
+ * clients. The import of configuration opens such a one, since the files of profiles are
+ * read later.
+ * <p>
+ * Each member notes a hash of its declaration, and only changes users while most of these
+ * hashes match its own.
+ * <p>
+ * {@code OfflineSnapshot} saves data that no server uses. It copies the files
+ * ({@code OfflineFiles}), and applies the log to their state without an engine, so it
+ * also works for a member that was removed.
+ * <p>
+ * A recovery is an entry of the log ({@code RecoveryRequest}). It raises the revision,
+ * compacts, and lists the histories whose loss was accepted. From then on the cluster
+ * contains those, so their members and timelines need no special case. A file that was
+ * restored from backups has the same list.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

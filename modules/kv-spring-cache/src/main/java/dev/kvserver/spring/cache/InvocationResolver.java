@@ -17,6 +17,9 @@ import org.springframework.core.ReactiveAdapterRegistry;
 /**
  * Gives each operation of an annotated method its own view of a {@link CoherentCache}.
  * Spring resolves the caches anew for each call. Other caches are left as they are.
+ * <p>
+ * Spring calls {@code put} both for loaded and for changed values, and only the latter
+ * are announced. The view can tell them apart, since it knows the operation and its miss.
  */
 final class InvocationResolver implements CacheResolver {
 

@@ -1,6 +1,8 @@
 /**
  * The store for callers in the same JVM, without gRPC.
  * <p>
+ * Start reading at {@code EmbeddedKvStore}.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

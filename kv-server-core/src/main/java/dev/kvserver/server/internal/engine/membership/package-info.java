@@ -2,6 +2,11 @@
  * What a server does as a member: forming or joining a cluster, and the periodic tasks of
  * its leader.
  * <p>
+ * Start reading at {@code ClusterBootstrap} and {@code LeaderAgent}.
+ * <p>
+ * Entries that a leader proposes itself, such as the revocation of an expired lease, are
+ * only accepted in the term in which they were proposed ({@code LeaderTerm}).
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

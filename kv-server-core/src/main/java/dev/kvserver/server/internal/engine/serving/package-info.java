@@ -2,6 +2,28 @@
  * Offers an engine to clients: its gRPC services, their interceptors, and the HTTP
  * endpoints of the client port.
  * <p>
+ * Start reading at {@code ClientPort} and {@code Services}.
+ * <p>
+ * The core takes a list of interceptors, and knows nothing of their origin.
+ * {@code Services.interceptors} puts them before its own, on {@code ExtensionThreads} if
+ * any may block. The client port, the gateway, the in-process port and
+ * {@code KvGrpcServices} all use that method. Built-in interceptors learn the user of a
+ * call from its {@code CallerIdentity}, since they run before {@code AuthInterceptor}. If
+ * an interceptor closes a call, {@code ClosedCallInterceptor} tells its service that it
+ * was cancelled.
+ * <p>
+ * A replica's client port stays open without an engine ({@code ReplicaBackend}), since
+ * the probes of all pods are the same. Calls of clients pass the application's
+ * interceptors there. {@code Forwarder} then sends them to a member with a
+ * {@code ReportedCaller}, whose permissions that member checks.
+ * <p>
+ * An eviction does not free what another thread still has. So {@code ExtensionThreads}
+ * and {@code ForwardedCall} count an ended call in the budget for requests until they let
+ * go of it ({@code CallMemory}), and large messages of all methods wait for that budget
+ * before they are decompressed. A call that ends while it waits for its start is dropped.
+ * A replica only forwards new calls as fast as the member learns of cancelled ones
+ * ({@code CancellationLimiter}).
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

@@ -1,6 +1,16 @@
 /**
  * Opens the data of an engine, restores it from a snapshot, and replays its log.
  * <p>
+ * Start reading at {@code DataOpener} and {@code ConsensusOpener}.
+ * <p>
+ * Each engine passes {@code StartAdmission}, a pure function of its history and the
+ * location, before its {@code StartGate} opens. {@code StartCheck} runs it after the
+ * member has caught up, since the files of a follower can lack committed writes.
+ * <p>
+ * A snapshot of the leader ends the engine with a {@code NewerSnapshotException}. The
+ * next engine verifies all checksums ({@code ReceivedState}), and opens the new database
+ * ({@code SavedDatabase}).
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

@@ -1,6 +1,17 @@
 /**
  * The Cluster service, and the calls of other members to the leader.
  * <p>
+ * Start reading at {@code ClusterService} and {@code LeaderCalls}.
+ * <p>
+ * Applying an entry must have the same result on every member. Checks that depend on the
+ * current state of the cluster, such as whether enough members are running for a
+ * membership change, are done by the leader before the entry is proposed
+ * ({@code LeaderCall}).
+ * <p>
+ * An entry that cannot be applied would stop all members. So the leader validates the
+ * proposals of other members before it logs them, without the state or the options
+ * ({@code ProposalChecks}).
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

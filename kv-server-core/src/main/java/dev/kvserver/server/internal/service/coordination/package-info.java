@@ -2,6 +2,8 @@
  * Elections and locks, implemented with transactions, leases and watches (etcd-contract
  * section 2.14).
  * <p>
+ * Start reading at {@code ElectionService} and {@code LockService}.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

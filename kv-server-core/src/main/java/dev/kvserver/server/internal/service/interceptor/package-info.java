@@ -1,6 +1,8 @@
 /**
  * Interceptors that delay, limit and log calls, or pass them to other threads.
  * <p>
+ * Start reading at {@code LeaderInterceptor} and {@code RateLimit}.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

@@ -1,6 +1,8 @@
 /**
  * The Lease service.
  * <p>
+ * Start reading at {@code LeaseService} and {@code KeepAliveStream}.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

@@ -1,6 +1,8 @@
 /**
  * The Maintenance service: status, alarms, hashes, snapshots and downgrades.
  * <p>
+ * Start reading at {@code MaintenanceService}.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

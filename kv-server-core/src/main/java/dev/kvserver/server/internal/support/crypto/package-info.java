@@ -1,6 +1,8 @@
 /**
  * Reads and checks keys, certificates and the names of cipher suites.
  * <p>
+ * Start reading at {@code PemKeys} and {@code KeyChecks}.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

@@ -2,6 +2,21 @@
  * The JSON gateway, which serves etcd's methods over HTTP/1 (etcd-contract section 4.2).
  * It calls the services directly, with the same interceptors and checks as for gRPC.
  * <p>
+ * Start reading at {@code GatewayRoutes}, {@code GatewayCall} and {@code ApiRoutes}.
+ * <p>
+ * {@code JsonSplitter} splits a stream into JSON messages, and {@code JsonRequest} reads
+ * them with protobuf's {@code JsonFormat} after rejecting what only etcd rejects.
+ * <p>
+ * A {@code KvWebUi}, such as the console, gets a second gateway below its path, with only
+ * its methods ({@code PageApiRoutes}). It is built at the first request. Its chain is the
+ * same, with the UI's interceptors after those of the application, so the audit log has
+ * their refusals. {@code AccessCheck} is stricter for everything below that path
+ * ({@code WebPages}).
+ * <p>
+ * A {@code KvHttpApi}, such as the v2 API, gets {@code ServiceCalls}: calls of the
+ * gateway with messages in place of JSON. {@code ApiCalls} counts their values until the
+ * response was read.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

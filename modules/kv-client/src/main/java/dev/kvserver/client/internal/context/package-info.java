@@ -1,4 +1,25 @@
-/** Internal: the implementation of the client, with its watches and leases. */
+/**
+ * Internal: the implementation of the client, with its watches and leases.
+ * <p>
+ * Recipes and Spring modules use {@code ClientContext}.
+ * <p>
+ * A watch ({@code ResumingWatch}) knows the next revision to deliver and continues there
+ * when its stream ends. With initial values, or if it continues an earlier read, it also
+ * remembers the existing keys ({@code DeliveredKeys}), to detect after a reconnect
+ * whether the server has the same history, and which keys were deleted meanwhile. If the
+ * listener is slow, the client stops reading from the stream. Each watch has its own
+ * serial executor. If the application's executor rejects a task, it is submitted again
+ * ({@code ListenerExecutor}). {@code KvMirror} is a copy of the watched keys. If a
+ * listener accepts partial revisions, the watch counts the delivered events of the
+ * current one, and skips them after a reconnect. For other listeners it joins the
+ * fragments, whose events share the keys of {@code DeliveredKeys}.
+ * <p>
+ * The client knows no library for tracing, since the command uses it, too. With a
+ * {@code KvTracer}, which the starter implements with observations
+ * ({@code ObservationTracer}), its {@code ClientStore} adds spans. Work that the client
+ * does by itself uses {@code ClientContext.background()}, which starts no traces. A
+ * {@code Contender} uses a view whose requests belong to its own span.
+ */
 @NullMarked
 package dev.kvserver.client.internal.context;
 

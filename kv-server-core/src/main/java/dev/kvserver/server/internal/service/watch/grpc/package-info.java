@@ -1,6 +1,8 @@
 /**
  * The Watch service, which connects gRPC calls to the watch loop.
  * <p>
+ * Start reading at {@code WatchService}.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked
