@@ -1,0 +1,93 @@
+"""Adapts pages that are written for a browser of the repository to MkDocs.
+
+The navigation is read from the index. Files and directories that a page links to become pages below "repository", so
+the site needs no address of the sources. Nothing else is published.
+"""
+import os
+import re
+from pathlib import Path
+
+from mkdocs.structure.files import File, InclusionLevel
+from mkdocs.utils import get_relative_url
+from pathspec import GitIgnoreSpec
+
+HERE = Path(__file__).resolve().parent
+DOCS = HERE.parent
+ROOT = DOCS.parent
+IGNORED = GitIgnoreSpec.from_lines([".git", *(ROOT / ".gitignore").read_text().splitlines()])
+ASSETS = [HERE / "style.css", ROOT / "target/site/tools/mermaid.min.js"]
+IMAGES = {".png", ".svg"}
+SAMPLE_OR_LINK = re.compile(r"(?ms)^ *```.*?^ *```|(?<=\]\()(?P<path>[^):#\s]+)(?=[#)])")
+
+
+def on_config(config):
+    """Each heading of the index is a section, and the link that begins an item of its list is a page."""
+    config.nav = [{"Home": "README.md"}]
+    for section in read(DOCS / "README.md").split("\n## ")[1:]:
+        links = re.findall(r"(?m)^- \[(.+?)\]\((.+?)\)", section)
+        pages = [{title: site_path((DOCS / link).resolve())} for title, link in links]
+        config.nav.append({section.splitlines()[0]: pages})
+
+
+def on_files(files, config):
+    pages = [DOCS / file.src_uri for file in files.documentation_pages()]
+    for file in [file for file in files if file.src_dir == config.docs_dir]:
+        files.remove(file)
+    for asset in ASSETS:
+        files.append(File.generated(config, f"assets/{asset.name}", abs_src_path=str(asset)))
+    # The list grows while its links are followed.
+    published = list(pages)
+    for path in published:
+        content = path.read_bytes() if path.suffix in IMAGES else follow_links(path, published)
+        inclusion = InclusionLevel.INCLUDED if path in pages else InclusionLevel.NOT_IN_NAV
+        files.append(File.generated(config, site_path(path), content=content, inclusion=inclusion))
+
+
+def on_page_content(html, page, **_):
+    """The theme would load Mermaid from another host if the page did not have it."""
+    if 'class="mermaid"' in html:
+        html += f'<script src="{get_relative_url("assets/mermaid.min.js", page.url)}"></script>'
+    return html
+
+
+def follow_links(path, published):
+    """Returns the page of a path with the links of the site, and adds their targets. MkDocs reports broken ones."""
+
+    def replace(match):
+        target = match["path"] and (path.parent / match["path"]).resolve()
+        if not target or not in_repository(target):
+            return match[0]
+        if target not in published:
+            published.append(target)
+        return os.path.relpath(site_path(target), Path(site_path(path)).parent)
+
+    return SAMPLE_OR_LINK.sub(replace, markdown(path))
+
+
+def markdown(path):
+    if path.suffix == ".md":
+        return read(path)
+    if path.is_dir():
+        children = sorted(child.name for child in path.iterdir() if in_repository(child))
+        body = "\n".join(f"- [`{name}`]({path.name}/{name})" for name in children)
+    else:
+        body = f"````{path.suffix[1:].replace('yml', 'yaml')}\n{read(path)}\n````"
+    return f"---\nsearch:\n  exclude: true\n---\n# {path.name}\n\n`{path.relative_to(ROOT)}`\n\n{body}\n"
+
+
+def site_path(path):
+    as_it_is = path.suffix in {".md", *IMAGES}
+    if as_it_is and path.is_relative_to(DOCS):
+        return str(path.relative_to(DOCS))
+    # Many web servers hide names that begin with a dot.
+    return f"repository/{path.relative_to(ROOT)}".replace("/.", "/") + ("" if as_it_is else ".md")
+
+
+def in_repository(path):
+    if not path.exists() or not path.is_relative_to(ROOT):
+        return False
+    return not IGNORED.match_file(str(path.relative_to(ROOT)) + ("/" if path.is_dir() else ""))
+
+
+def read(path):
+    return path.read_text(encoding="utf-8")
