@@ -10,7 +10,7 @@ size: 3
 # The number of pods, at least the size. Further pods pass their calls to the members.
 replicas: 3
 
-# After the majority was lost: the name of the pod that continues.
+# After the majority was lost: the name of the pod that continues. See docs/operate/recovery.md
 forceNewCluster: ""
 
 # Where two histories have met: the writes to give up, as the log names them.

@@ -4,7 +4,7 @@
 #   kubectl create secret generic app-backup --from-literal=KV_BACKUP_ENCRYPTIONKEYS="$(openssl rand -base64 32)" \
 #     --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 # Keep a copy of both outside of Kubernetes. The backups cannot be read without them.
-# The image needs sh, for the recovery from a lost majority in docs/operate/kubernetes.md.
+# The image needs sh, for the recovery from a lost majority in docs/operate/recovery.md.
 apiVersion: v1
 kind: Service
 metadata:

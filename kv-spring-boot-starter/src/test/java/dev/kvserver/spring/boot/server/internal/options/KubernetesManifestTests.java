@@ -123,7 +123,9 @@ class KubernetesManifestTests {
 		Path snapshot = Files.createFile(this.volume.resolve("backup.db"));
 		Map<String, String> tasks = Map.of("KV_CLUSTER_SIZE", "5", "KV_CLUSTER_FORCENEWCLUSTER", "app-1",
 				"KV_SERVER_STORE_RESTOREFROM", snapshot.toString());
-		assertThat(Path.of("..", "docs", "operate", "kubernetes.md")).content().contains(tasks.keySet());
+		Path pages = Path.of("..", "docs", "operate");
+		assertThat(Files.readString(pages.resolve("kubernetes.md")) + Files.readString(pages.resolve("recovery.md")))
+			.contains(tasks.keySet());
 		KvServerOptions options = options(POD, variables("StatefulSet", tasks));
 		assertThat(requireNonNull(options.cluster().peers()).initialMembers()).hasSize(5);
 		assertThat(requireNonNull(options.cluster().autopilot()).forcedMember()).isEqualTo("app-1");
