@@ -66,13 +66,14 @@ class ProtoContractTests {
 
 	@Test
 	void ourExtensionsOfTheLogEntryLieAboveTheNumbersOfEtcd() {
+		assertThat(InternalRaftRequest.DECLARATION_NOTE_FIELD_NUMBER).isEqualTo(20000);
 		assertThat(InternalRaftRequest.LEASE_EXPIRE_FIELD_NUMBER).isEqualTo(20001);
 		assertThat(InternalRaftRequest.MEMBER_UPDATE_FIELD_NUMBER).isEqualTo(20002);
 		assertThat(InternalRaftRequest.MEMBER_ADD_FIELD_NUMBER).isEqualTo(20003);
 		assertThat(InternalRaftRequest.MEMBER_REMOVE_FIELD_NUMBER).isEqualTo(20004);
 		assertThat(InternalRaftRequest.RECOVERY_FIELD_NUMBER).isEqualTo(20005);
 		assertThat(InternalRaftRequest.getDescriptor().getFields()).filteredOn((field) -> field.getNumber() > 9900)
-			.hasSize(5);
+			.hasSize(6);
 	}
 
 	/** One line per method: name, request, response, routes. */

@@ -27,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.AuthDeclaration;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
@@ -56,6 +59,21 @@ class ArchiveTests extends BackupFixture {
 		assertThat(restored(RestorePoint.at(revision))).isEqualTo(before);
 		assertThat(before.leases()).containsOnly(7L);
 		assertThat(before.users()).containsOnly("alice");
+	}
+
+	@Test
+	void aUserThatWasDeclaredAfterTheSnapshotIsRestoredAsDeclared() {
+		AuthDeclaration root = AuthDeclaration.ENABLED.withUser("root", DeclaredUser.NO_PASSWORD);
+		AuthOptions auth = AuthOptions.DEFAULTS.withBcryptCost(4);
+		startVerified("data").close();
+		archive(start(server("data", this.options)
+			.auth(auth.withDeclaration(root.withUser("app", DeclaredUser.NO_PASSWORD)))), "a", "1");
+		Path file = newFile();
+		backups().restore(RestorePoint.LATEST, file, true);
+		// Authentication is only disabled if a declaration is known to have enabled it.
+		KvServer restored = start(server(null, null).restore(new RestoreOptions(file, 0, "test"))
+			.auth(auth.withDeclaration(AuthDeclaration.DISABLED)));
+		assertThat(StoreContent.of(restored).users()).containsOnly("root", "app");
 	}
 
 	@Test

@@ -22,6 +22,9 @@ import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.AuthDeclaration;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.jspecify.annotations.Nullable;
@@ -208,6 +211,36 @@ class SnapshotToolsTests {
 			tools.restore(file, etcd.dataDirectory());
 			etcd.start();
 			assertThatUsersMayWhatTheyMight(etcd.port(), tools);
+		}
+	}
+
+	/** Only users that are known as declared ones are deleted with their declaration. */
+	@Test
+	void declaredUsersStayDeclaredOnTheirWayThroughEtcd() {
+		SnapshotTools tools = SnapshotTools.newest();
+		Path file = this.directory.resolve("ours.db");
+		Path back = this.directory.resolve("back.db");
+		AuthDeclaration root = AuthDeclaration.ENABLED.withUser("root",
+				DeclaredUser.NO_PASSWORD.withPassword("secret"));
+		AuthOptions auth = AuthOptions.DEFAULTS.withBcryptCost(4);
+		try (KvServer ours = LocalServer.start(KvServerOptions.builder()
+			.auth(auth.withDeclaration(root.withUser("declared", DeclaredUser.NO_PASSWORD))))) {
+			tools.etcdctl(ours.port(), "--user=root:secret", "snapshot", "save", file.toString());
+		}
+		try (EtcdProcess etcd = new EtcdProcess(EtcdBinary.reference())) {
+			tools.restore(file, etcd.dataDirectory());
+			etcd.start();
+			tools.etcdctl(etcd.port(), "--user=root:secret", "user", "add", "manual:pass");
+			tools.etcdctl(etcd.port(), "--user=root:secret", "defrag");
+			assertThat(tools.etcdctl(etcd.port(), "--user=root:secret", "user", "list").output()).contains("declared");
+			tools.etcdctl(etcd.port(), "--user=root:secret", "snapshot", "save", back.toString());
+		}
+		try (KvServer ours = LocalServer.start(KvServerOptions.builder()
+			.auth(auth.withDeclaration(root))
+			.dataDirectory(this.directory.resolve("ours"))
+			.restore(RestoreOptions.of(back)))) {
+			assertThat(tools.etcdctl(ours.port(), "--user=root:secret", "user", "list").output())
+				.isEqualTo("manual\nroot\n");
 		}
 	}
 

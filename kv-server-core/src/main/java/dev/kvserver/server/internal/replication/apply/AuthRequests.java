@@ -17,6 +17,7 @@ import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleResponse;
 import dev.kvserver.proto.etcdserverpb.AuthUserRevokeRoleRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserRevokeRoleResponse;
 import dev.kvserver.proto.etcdserverpb.AuthenticateResponse;
+import dev.kvserver.proto.etcdserverpb.EmptyResponse;
 import dev.kvserver.proto.etcdserverpb.InternalAuthenticateRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.store.auth.AuthStore;
@@ -44,6 +45,10 @@ record AuthRequests(MvccStore store, AuthStore auth, LongSupplier index) {
 		if (request.hasAuthDisable()) {
 			this.auth.disable(batch);
 			return withHeader(AuthDisableResponse.newBuilder());
+		}
+		if (request.hasDeclarationNote()) {
+			this.auth.note(request.getDeclarationNote(), batch);
+			return EmptyResponse.newBuilder();
 		}
 		Message.Builder ofUser = applyToUser(request, batch);
 		return (ofUser != null) ? ofUser : applyToRole(request, batch);

@@ -38,7 +38,8 @@ public final class ProposalChecks {
 			require(!request.hasMemberAdd() || request.getMemberAdd().getID() != 0, "adds a member without an id");
 			return;
 		}
-		require(RequestKind.of(request) != RequestKind.MEMBERS || request.hasRecovery(), "has no known request");
+		require(RequestKind.of(request) != RequestKind.MEMBERS || request.hasRecovery() || request.hasDeclarationNote(),
+				"has no known request");
 		request.getRecovery().getReplacedList().forEach(EpochHistory::decode);
 		// The member that received the request has already limited its operations.
 		new RequestChecks(Integer.MAX_VALUE).check(request);

@@ -4,11 +4,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
+import dev.kvserver.proto.etcdserverpb.DeclarationNote;
+import dev.kvserver.proto.etcdserverpb.DeclarationNotes;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
@@ -24,6 +28,9 @@ final class AuthBuckets {
 
 	private static final byte[] REVISION = "authRevision".getBytes(StandardCharsets.UTF_8);
 
+	/** Not a key of etcd, which ignores it and keeps it in its database and snapshots. */
+	private static final byte[] NOTES = "kvserverDeclarations".getBytes(StandardCharsets.UTF_8);
+
 	private AuthBuckets() {
 	}
 
@@ -32,8 +39,20 @@ final class AuthBuckets {
 		List<User> users = read(storage, Bucket.AUTH_USERS, User.parser(), "authUsers bucket: an entry is not a user");
 		byte[] revision = storage.get(Bucket.AUTH, REVISION);
 		byte[] enabled = storage.get(Bucket.AUTH, ENABLED);
-		return AuthState.of(enabled != null && enabled.length == 1 && enabled[0] == 1,
-				(revision != null) ? ByteBuffer.wrap(revision).getLong() : AuthState.EMPTY.revision(), users, roles);
+		return AuthState
+			.of(enabled != null && enabled.length == 1 && enabled[0] == 1,
+					(revision != null) ? ByteBuffer.wrap(revision).getLong() : AuthState.EMPTY.revision(), users, roles)
+			.withNotes(readNotes(storage));
+	}
+
+	private static List<DeclarationNote> readNotes(Storage storage) {
+		byte[] stored = storage.get(Bucket.AUTH, NOTES);
+		try {
+			return (stored != null) ? DeclarationNotes.parseFrom(stored).getNotesList() : List.of();
+		}
+		catch (InvalidProtocolBufferException ex) {
+			throw new StorageException("auth bucket: the notes about declared users are invalid", ex);
+		}
 	}
 
 	private static <T> List<T> read(Storage storage, Bucket bucket, Parser<T> parser, String problem) {
@@ -47,6 +66,12 @@ final class AuthBuckets {
 			throw new StorageException(problem, ex);
 		}
 		return values;
+	}
+
+	static void putNotes(WriteBatch batch, Map<String, ByteString> notes) {
+		DeclarationNotes.Builder stored = DeclarationNotes.newBuilder();
+		notes.forEach((name, value) -> stored.addNotes(DeclarationNote.newBuilder().setName(name).setValue(value)));
+		batch.put(Bucket.AUTH, NOTES, stored.build().toByteArray());
 	}
 
 	static void putEnabled(WriteBatch batch, boolean enabled) {

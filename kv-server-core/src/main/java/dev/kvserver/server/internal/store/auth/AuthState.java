@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
+import dev.kvserver.proto.etcdserverpb.DeclarationNote;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +38,7 @@ public final class AuthState {
 	/** The user and the role with all permissions. */
 	static final String ROOT = "root";
 
-	static final AuthState EMPTY = new AuthState(false, 1, Map.of(), Map.of());
+	static final AuthState EMPTY = new AuthState(false, 1, Map.of(), Map.of(), Map.of());
 
 	private final boolean enabled;
 
@@ -46,12 +48,15 @@ public final class AuthState {
 
 	private final Map<String, ResolvedRole> roles;
 
-	private AuthState(boolean enabled, long revision, Map<String, ResolvedUser> users,
-			Map<String, ResolvedRole> roles) {
+	private final Map<String, ByteString> notes;
+
+	private AuthState(boolean enabled, long revision, Map<String, ResolvedUser> users, Map<String, ResolvedRole> roles,
+			Map<String, ByteString> notes) {
 		this.enabled = enabled;
 		this.revision = revision;
 		this.users = users;
 		this.roles = roles;
+		this.notes = notes;
 	}
 
 	/** A user and the permissions of each of its roles. */
@@ -273,28 +278,47 @@ public final class AuthState {
 	static AuthState of(boolean enabled, long revision, List<User> users, List<Role> roles) {
 		Map<String, ResolvedRole> byName = new HashMap<>();
 		roles.forEach((role) -> byName.put(role.getName().toStringUtf8(), resolve(role)));
-		return new AuthState(enabled, revision, Map.of(), byName).withUsers(users);
+		return new AuthState(enabled, revision, Map.of(), byName, Map.of()).withUsers(users);
+	}
+
+	/** The values of {@link DeclarationMetadata}, sorted by name. */
+	Map<String, ByteString> notes() {
+		return this.notes;
+	}
+
+	/** Sets notes, and removes those without a value. */
+	AuthState withNotes(List<DeclarationNote> changed) {
+		Map<String, ByteString> nextNotes = new TreeMap<>(this.notes);
+		for (DeclarationNote note : changed) {
+			if (note.hasValue()) {
+				nextNotes.put(note.getName(), note.getValue());
+			}
+			else {
+				nextNotes.remove(note.getName());
+			}
+		}
+		return new AuthState(this.enabled, this.revision, this.users, this.roles, nextNotes);
 	}
 
 	AuthState withEnabled(boolean nextEnabled) {
-		return new AuthState(nextEnabled, this.revision, this.users, this.roles);
+		return new AuthState(nextEnabled, this.revision, this.users, this.roles, this.notes);
 	}
 
 	AuthState withRevision(long nextRevision) {
-		return new AuthState(this.enabled, nextRevision, this.users, this.roles);
+		return new AuthState(this.enabled, nextRevision, this.users, this.roles, this.notes);
 	}
 
 	/** Adds users, or replaces those with the same name. */
 	AuthState withUsers(List<User> changed) {
 		Map<String, ResolvedUser> nextUsers = new HashMap<>(this.users);
 		changed.forEach((user) -> nextUsers.put(user.getName().toStringUtf8(), resolve(user, this.roles)));
-		return new AuthState(this.enabled, this.revision, nextUsers, this.roles);
+		return new AuthState(this.enabled, this.revision, nextUsers, this.roles, this.notes);
 	}
 
 	AuthState withoutUser(String name) {
 		Map<String, ResolvedUser> nextUsers = new HashMap<>(this.users);
 		nextUsers.remove(name);
-		return new AuthState(this.enabled, this.revision, nextUsers, this.roles);
+		return new AuthState(this.enabled, this.revision, nextUsers, this.roles, this.notes);
 	}
 
 	AuthState withRole(Role role) {
@@ -314,7 +338,7 @@ public final class AuthState {
 		Map<String, ResolvedUser> nextUsers = new HashMap<>(this.users);
 		nextUsers.replaceAll(
 				(name, user) -> user.user.getRolesList().contains(changed) ? resolve(user.user, nextRoles) : user);
-		return new AuthState(this.enabled, this.revision, nextUsers, nextRoles);
+		return new AuthState(this.enabled, this.revision, nextUsers, nextRoles, this.notes);
 	}
 
 	private static ResolvedUser resolve(User user, Map<String, ResolvedRole> roles) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.authpb.Role;
@@ -15,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.kvserver.proto.etcdserverpb.DeclarationNote;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
@@ -468,6 +470,13 @@ public final class AuthStore {
 			throw EtcdError.PERMISSION_NOT_GRANTED.exception();
 		}
 		putRole(role.toBuilder().clearKeyPermission().addAllKeyPermission(permissions).build(), batch);
+	}
+
+	/** Sets or removes a note of {@link DeclarationMetadata}. Apply thread. */
+	public void note(DeclarationNote note, WriteBatch batch) {
+		AuthState next = this.current.withNotes(List.of(note));
+		AuthBuckets.putNotes(batch, next.notes());
+		change(next, batch);
 	}
 
 	private User existingUser(String name) {

@@ -2,26 +2,16 @@ package dev.kvserver.server.internal.store.auth;
 
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
-import dev.kvserver.proto.authpb.Permission;
-import dev.kvserver.proto.authpb.Role;
-import dev.kvserver.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
-import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
+import dev.kvserver.proto.etcdserverpb.DeclarationNote;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 
 /**
  * What the members have noted about their declarations: a fingerprint of the declaration
  * of each member, the users and roles that belong to a declaration, and whether one has
  * enabled auth. Immutable.
- * <p>
- * Each note is a permission of the role {@code root}, with its value in a field that etcd
- * does not have. Permissions of that role have no effect, and clients do not see them. A
- * bucket or a log entry of their own would stop members that do not know it, and would be
- * lost in etcd's snapshots. This way, every member and etcd itself store the same bytes.
  */
 public final class DeclarationMetadata {
 
@@ -33,11 +23,7 @@ public final class DeclarationMetadata {
 
 	private static final String MEMBER = "member/";
 
-	private static final String PREFIX = "\0declared/";
-
-	private static final int VALUE_FIELD = 20_001;
-
-	private final Map<String, ByteString> notes = new TreeMap<>();
+	private final Map<String, ByteString> notes;
 
 	/** The names of the notes of the current members. */
 	private final List<String> members;
@@ -48,14 +34,7 @@ public final class DeclarationMetadata {
 	 * @param memberIds the ids of the current members
 	 */
 	public DeclarationMetadata(AuthState state, List<Long> memberIds) {
-		Role root = state.role(AuthState.ROOT);
-		for (Permission permission : (root != null) ? root.getKeyPermissionList() : List.<Permission>of()) {
-			String key = permission.getKey().toStringUtf8();
-			List<ByteString> values = permission.getUnknownFields().getField(VALUE_FIELD).getLengthDelimitedList();
-			if (key.startsWith(PREFIX) && permission.getRangeEnd().isEmpty() && !values.isEmpty()) {
-				this.notes.put(key.substring(PREFIX.length()), values.get(0));
-			}
-		}
+		this.notes = state.notes();
 		this.members = memberIds.stream().map(DeclarationMetadata::member).toList();
 	}
 
@@ -120,21 +99,13 @@ public final class DeclarationMetadata {
 
 	/** Creates the request that adds a note, or replaces its value. */
 	static InternalRaftRequest.Builder put(String note, ByteString value) {
-		UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder().addLengthDelimited(value).build();
-		Permission.Builder permission = Permission.newBuilder()
-			.setKey(ByteString.copyFromUtf8(PREFIX + note))
-			.setUnknownFields(UnknownFieldSet.newBuilder().addField(VALUE_FIELD, field).build());
 		return InternalRaftRequest.newBuilder()
-			.setAuthRoleGrantPermission(
-					AuthRoleGrantPermissionRequest.newBuilder().setName(AuthState.ROOT).setPerm(permission));
+			.setDeclarationNote(DeclarationNote.newBuilder().setName(note).setValue(value));
 	}
 
 	/** Creates the request that removes a note. */
 	static InternalRaftRequest.Builder remove(String note) {
-		return InternalRaftRequest.newBuilder()
-			.setAuthRoleRevokePermission(AuthRoleRevokePermissionRequest.newBuilder()
-				.setRole(AuthState.ROOT)
-				.setKey(ByteString.copyFromUtf8(PREFIX + note)));
+		return InternalRaftRequest.newBuilder().setDeclarationNote(DeclarationNote.newBuilder().setName(note));
 	}
 
 }

@@ -68,9 +68,6 @@ final class DeclarationPlan {
 	}
 
 	void putNote(String note, ByteString value) {
-		if (this.state.role(ROOT) == null) {
-			add("", request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(ROOT)));
-		}
 		add("", DeclarationMetadata.put(note, value));
 	}
 
@@ -84,6 +81,9 @@ final class DeclarationPlan {
 	void enable() {
 		if (!this.notes.has(DeclarationMetadata.ENABLED)) {
 			putNote(DeclarationMetadata.ENABLED, ByteString.EMPTY);
+		}
+		if (this.state.role(ROOT) == null) {
+			add("", request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(ROOT)));
 		}
 		if (this.state.user(ROOT) == null) {
 			addUser(ROOT, DeclaredUser.NO_PASSWORD);

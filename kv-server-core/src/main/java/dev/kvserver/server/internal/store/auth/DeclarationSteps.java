@@ -20,8 +20,8 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Finds the next request that brings users and roles closer to what a member declares.
- * The requests are those that a client would send. They only depend on the current state,
- * so any member can continue where another one has stopped.
+ * Except for notes, the requests are those that a client would send. They only depend on
+ * the current state, so any member can continue where another one has stopped.
  * <p>
  * If each member enforced its own declaration, a rolling update would switch back and
  * forth. So each member notes a fingerprint of its declaration, and only changes users

@@ -12,9 +12,11 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
+
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.proto.etcdserverpb.DeclarationNotes;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.leasepb.Lease;
 import dev.kvserver.proto.mvccpb.KeyValue;
@@ -182,6 +184,7 @@ final class DatabaseCheck {
 		return switch (name) {
 			case "authEnabled" -> value.length == 1;
 			case "authRevision" -> value.length == Long.BYTES;
+			case "kvserverDeclarations" -> isMessage(DeclarationNotes.parser(), value);
 			default -> true;
 		};
 	}

@@ -14,7 +14,9 @@ public enum Bucket {
 	LEASE,
 	/** Encoded {@code AlarmMember} to an empty value. */
 	ALARM,
-	/** Whether authentication is on, and the auth revision. */
+	/**
+	 * Whether authentication is on, the auth revision, and notes about declared users.
+	 */
 	AUTH,
 	/** User name to encoded {@code authpb.User}. */
 	AUTH_USERS,

@@ -110,6 +110,9 @@ class DeclarationStepsTests {
 			this.store.revokeRole(request.getAuthUserRevokeRole().getName(), request.getAuthUserRevokeRole().getRole(),
 					this.batch);
 		}
+		else if (request.hasDeclarationNote()) {
+			this.store.note(request.getDeclarationNote(), this.batch);
+		}
 		else if (request.hasAuthRoleAdd()) {
 			this.store.addRole(request.getAuthRoleAdd().getName(), this.batch);
 		}
