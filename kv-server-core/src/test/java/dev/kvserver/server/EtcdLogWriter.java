@@ -40,7 +40,8 @@ final class EtcdLogWriter {
 			.setHeader(RequestHeader.newBuilder().setID(index))
 			.setPut(PutRequest.newBuilder()
 				.setKey(ByteString.copyFromUtf8(key))
-				.setValue(ByteString.copyFromUtf8(value)))
+				.setValue(ByteString.copyFromUtf8(value))
+				.setUnknownFields(UnknownFieldsInFilesTests.UNKNOWN))
 			.build()
 			.toByteString();
 		write(ENTRY,

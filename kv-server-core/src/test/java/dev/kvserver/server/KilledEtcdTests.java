@@ -79,6 +79,7 @@ class KilledEtcdTests {
 				assertThat(server.store().get("b", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("2"));
 				assertThat(server.store().get("c", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("3"));
 				assertThat(server.status().revision()).isEqualTo(4);
+				UnknownFieldsInFilesTests.assertNoneInLog(this.directory.resolve("data"));
 				assertThat(server.status().members()).hasSize(1);
 			}
 		}
@@ -95,7 +96,7 @@ class KilledEtcdTests {
 		try (KvServer server = open("torn", this.database)) {
 			assertThat(server.status().revision()).isEqualTo(3);
 		}
-		whole[100] ^= 1;
+		whole[200] ^= 1;
 		Path file = write(0, 0, whole);
 		assertThatExceptionOfType(RestoreException.class).isThrownBy(() -> open("data", this.database))
 			.withMessageContaining(file.toString())

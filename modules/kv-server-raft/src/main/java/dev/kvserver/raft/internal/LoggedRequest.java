@@ -12,7 +12,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.LogEntry;
-import dev.kvserver.server.internal.replication.log.NestingLimit;
+import dev.kvserver.server.internal.support.proto.NestingLimit;
 
 /**
  * The format of an entry: a random number that the proposing member has chosen at its

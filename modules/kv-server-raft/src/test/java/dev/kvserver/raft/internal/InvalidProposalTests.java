@@ -54,9 +54,9 @@ class InvalidProposalTests {
 			"auth_status {}", "auth_user_list {}", "downgrade_version_test {}", "put {}", "delete_range {}",
 			"txn { success {} }", "txn { success { request_put {} } }",
 			"txn { success { request_put { key: 'a' } } success { request_put { key: 'a' } } }", "lease_grant {}",
-			"alarm { action: ACTIVATE alarm: 7 }", "cluster_version_set {}", "cluster_version_set { ver: 'x' }",
-			"downgrade_info_set { enabled: true }", "member_add { peerURLs: 'http://a:1' }",
-			"put { key: 'a' } member_remove { ID: 1 }");
+			"txn { compare { key: 'a' result: 9 } }", "alarm { action: ACTIVATE alarm: 7 }", "cluster_version_set {}",
+			"cluster_version_set { ver: 'x' }", "downgrade_info_set { enabled: true }",
+			"member_add { peerURLs: 'http://a:1' }", "put { key: 'a' } member_remove { ID: 1 }");
 
 	private final Set<Long> refused = ConcurrentHashMap.newKeySet();
 

@@ -140,7 +140,10 @@ public final class PendingProposals implements Agent, Proposer {
 			return;
 		}
 		long id = this.lastId.incrementAndGet();
-		InternalRaftRequest named = request.toBuilder().setHeader(request.getHeader().toBuilder().setID(id)).build();
+		InternalRaftRequest named = proposal.request()
+			.toBuilder()
+			.setHeader(request.getHeader().toBuilder().setID(id))
+			.build();
 		proposal.pending();
 		this.pending.put(id, new Pending(proposal, named, this.clock.nanoTime()));
 		this.sender.send(id, named, term);

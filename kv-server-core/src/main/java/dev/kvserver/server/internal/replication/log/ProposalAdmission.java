@@ -1,22 +1,36 @@
 package dev.kvserver.server.internal.replication.log;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
+import dev.kvserver.server.internal.support.proto.NestingLimit;
+import dev.kvserver.server.internal.support.proto.UnknownFields;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects requests that must not be logged, with etcd's errors and counters. */
+/**
+ * Decides what is logged: removes unknown fields, and rejects requests with etcd's errors
+ * and counters.
+ */
 record ProposalAdmission(LogLimits limits, ProposalMetrics metrics) {
 
 	/** Creates a proposal. If the request is rejected, fails it and returns null. */
 	@Nullable Proposal admit(InternalRaftRequest request, Completion completion) {
-		if (!NestingLimit.fits(request)) {
+		if (request.hasTxn() && !NestingLimit.fits(request.getTxn())) {
 			completion.failed(EtcdError.NESTED_TOO_DEEP.exception());
 			return null;
 		}
-		Proposal proposal = new Proposal(request, completion, this.metrics);
+		Proposal proposal;
+		try {
+			proposal = new Proposal(UnknownFields.withoutInEntry(request), completion, this.metrics);
+		}
+		catch (EtcdException ex) {
+			completion.failed(ex);
+			return null;
+		}
 		// The limit only applies to clients, not to batches of expired leases.
-		if (proposal.sizeBytes() > this.limits.requestBytesMax() && !request.hasLeaseExpire()) {
+		// As in etcd, unknown fields count.
+		if (request.getSerializedSize() > this.limits.requestBytesMax() && !request.hasLeaseExpire()) {
 			proposal.tooLarge(EtcdError.REQUEST_TOO_LARGE.exception());
 			return null;
 		}

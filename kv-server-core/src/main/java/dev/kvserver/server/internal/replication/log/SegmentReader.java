@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 import com.google.protobuf.CodedInputStream;
+import dev.kvserver.server.internal.support.proto.NestingLimit;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
 import org.jspecify.annotations.Nullable;

@@ -6,9 +6,10 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
-import dev.kvserver.server.internal.replication.log.NestingLimit;
 import dev.kvserver.server.internal.replication.log.RequestKind;
 import dev.kvserver.server.internal.service.kv.RequestChecks;
+import dev.kvserver.server.internal.support.proto.NestingLimit;
+import dev.kvserver.server.internal.support.proto.UnknownFields;
 
 /**
  * Validates what another member proposes, before the leader logs it. Applying an entry
@@ -16,7 +17,8 @@ import dev.kvserver.server.internal.service.kv.RequestChecks;
  * stop every member, again after each restart.
  * <p>
  * No check depends on the state or on the options, so a proposal of a correct member
- * always passes. Unknown fields are allowed, since a later version may add some.
+ * always passes. It has no unknown fields, since all members know those of the active
+ * format level.
  */
 public final class ProposalChecks {
 
@@ -30,7 +32,8 @@ public final class ProposalChecks {
 	 * @throws dev.kvserver.api.EtcdException if a service would have rejected it
 	 */
 	public static void check(InternalRaftRequest request) {
-		require(NestingLimit.fits(request), "is nested too deeply");
+		require(NestingLimit.fits(request.getTxn()), "is nested too deeply");
+		require(UnknownFields.withoutInEntry(request).equals(request), "has unknown fields");
 		if (request.hasMemberAdd() || request.hasMemberRemove() || request.hasMemberUpdate()) {
 			// With two requests, Raft would change its voters but the store would not.
 			require(request.getAllFields().keySet().stream().filter(ProposalChecks::isRequest).count() == 1,

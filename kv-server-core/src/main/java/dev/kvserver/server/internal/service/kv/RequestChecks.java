@@ -10,7 +10,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.replication.log.NestingLimit;
+import dev.kvserver.server.internal.support.proto.NestingLimit;
 
 /**
  * Validates requests without any state (etcd-contract sections 2.3 to 2.7). Each check

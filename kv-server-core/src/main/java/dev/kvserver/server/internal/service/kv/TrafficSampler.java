@@ -10,7 +10,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ForwardingCompletion;
-import dev.kvserver.server.internal.replication.log.NestingLimit;
+import dev.kvserver.server.internal.support.proto.NestingLimit;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 
 /**

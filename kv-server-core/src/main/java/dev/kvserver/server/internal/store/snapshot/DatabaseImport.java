@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.proto.authpb.Role;
+import dev.kvserver.proto.authpb.User;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.replicapb.EpochState;
 import dev.kvserver.server.backup.EpochHistory;
@@ -34,6 +36,7 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.StoredEpochs;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
+import dev.kvserver.server.internal.support.proto.UnknownFields;
 
 /**
  * Imports etcd's database into an empty store. The file is either a snapshot that was
@@ -226,7 +229,7 @@ public final class DatabaseImport implements AutoCloseable {
 				.keySet()
 				.stream()
 				.allMatch((field) -> READ_FIELDS.contains(field.getName()));
-			return (ofMembers || read) ? null : request;
+			return (ofMembers || read) ? null : UnknownFields.without(request);
 		}
 		catch (InvalidProtocolBufferException ex) {
 			return null;
@@ -349,12 +352,26 @@ public final class DatabaseImport implements AutoCloseable {
 		}
 		Bucket stored = (bucket == DatabaseBucket.META && isCompaction(key)) ? Bucket.META : bucket.copyOf();
 		if (stored != null) {
-			batch.put(stored, key, value);
+			batch.put(stored, key, withoutUnknownFields(bucket, value));
 			this.content.putInt(key.length).putBytes(key).putInt(value.length).putBytes(value);
 		}
 		this.batchBytes += key.length + (long) value.length;
 		this.written++;
 		logProgress();
+	}
+
+	/** Etcd stores the options of users and the permissions as clients have sent them. */
+	private byte[] withoutUnknownFields(DatabaseBucket bucket, byte[] value) {
+		try {
+			return switch (bucket) {
+				case AUTH_USERS -> UnknownFields.without(User.parseFrom(value)).toByteArray();
+				case AUTH_ROLES -> UnknownFields.without(Role.parseFrom(value)).toByteArray();
+				default -> value;
+			};
+		}
+		catch (InvalidProtocolBufferException ex) {
+			throw new RestoreException("Cannot restore: %s has changed since it was checked".formatted(this.path), ex);
+		}
 	}
 
 	private static boolean isCompaction(byte[] key) {

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.EmptyResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -51,6 +52,14 @@ class PendingProposalsTests {
 		assertThat(this.proposals.take(ids().get(1), 5, 2)).isNull();
 		assertThat(this.proposals.take(0, 6, 2)).isNull();
 		assertThat(this.outcomes).containsExactly("b");
+	}
+
+	@Test
+	void unknownFieldsAreNotSentToTheLeader() {
+		UnknownFieldSet unknown = UnknownFieldSet.newBuilder().mergeVarintField(5_000, 1).build();
+		this.proposals.propose(PUT.toBuilder().setPut(PUT.getPut().toBuilder().setUnknownFields(unknown)).build(),
+				outcome("a"));
+		assertThat(this.sent).extracting(InternalRaftRequest::getPut).containsExactly(PUT.getPut());
 	}
 
 	@Test

@@ -19,7 +19,7 @@ import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
-import dev.kvserver.server.internal.service.rpc.UnknownFields;
+import dev.kvserver.server.internal.support.proto.UnknownFields;
 import dev.kvserver.server.internal.service.watch.PartSink;
 import dev.kvserver.server.internal.service.watch.ResponseBatch;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
