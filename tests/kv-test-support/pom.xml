@@ -17,6 +17,11 @@
 
 	<dependencies>
 		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-api</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
 			<groupId>org.awaitility</groupId>
 			<artifactId>awaitility</artifactId>
 		</dependency>

@@ -79,13 +79,17 @@ public final class TwoInstances implements AutoCloseable {
 
 			@Override
 			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-				return request.getSuccessList().stream().anyMatch(RequestOp::hasRequestPut)
-						? CompletableFuture.supplyAsync(() -> {
-							throw EtcdError.LEASE_NOT_FOUND.exception();
-						}) : super.txn(request);
+				return puts(request) ? CompletableFuture.supplyAsync(() -> {
+					throw EtcdError.LEASE_NOT_FOUND.exception();
+				}) : super.txn(request);
 			}
 
 		}, (builder) -> builder.requestTimeout(Duration.ofMillis(200)));
+	}
+
+	private static boolean puts(TxnRequest request) {
+		return request.getSuccessList().stream().anyMatch(RequestOp::hasRequestPut)
+				|| request.getFailureList().stream().anyMatch((nested) -> puts(nested.getRequestTxn()));
 	}
 
 	public KvLocks locks(KvClient client) {

@@ -99,6 +99,9 @@ class ApplicationTests {
 		this.tab.press(this.tab.row("mails/out"), "Retry all");
 		this.tab.agree("Retry");
 		assertThat(mails.size()).isEqualTo(16);
+		SHOP.getBean(KvClient.class).put("queues/later/format", "format-level=99");
+		expect(this.tab.row("unknown format level 99")).isVisible();
+		SHOP.getBean(KvClient.class).delete("queues/later/format");
 
 		this.tab.press(this.tab.row("prices"), "Clear");
 		this.tab.agree("Clear");

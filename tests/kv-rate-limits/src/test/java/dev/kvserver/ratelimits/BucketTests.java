@@ -1,13 +1,16 @@
 package dev.kvserver.ratelimits;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
@@ -35,6 +38,7 @@ import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
+import dev.kvserver.testing.FormatFixtures;
 import dev.kvserver.testing.KeyLayoutPage;
 import dev.kvserver.testing.Waiting;
 
@@ -180,6 +184,32 @@ class BucketTests {
 			Bucket bucket = bucket(manager(this.client, 1), "a");
 			assertThat(bucket.tryConsume(10)).isTrue();
 			assertThat(bucket.tryConsume(1)).isFalse();
+		}
+	}
+
+	@Test
+	void slotOfALaterFormatIsNeitherResetNorReplaced() {
+		ByteBuffer value = ByteBuffer.allocate(20).put(0, (byte) 99);
+		CRC32C checksum = new CRC32C();
+		checksum.update(value.array(), 0, 16);
+		this.client.put("rate-limits/0", ByteString.copyFrom(value.putInt(16, (int) checksum.getValue())));
+		long revision = this.kv.revision();
+		ProxyManager<String> manager = manager(this.client, 1);
+		assertThatThrownBy(() -> bucket(manager, "a").tryConsume(1)).hasMessageContaining("format level 99");
+		assertThatThrownBy(() -> manager.removeProxy("a")).hasMessageContaining("format level 99");
+		assertThat(this.kv.revision()).isEqualTo(revision);
+	}
+
+	@Test
+	void fixture() throws Exception {
+		Instant now = ClientContext.of(this.client.store()).timer().now();
+		try (KvClient frozen = instance(this.client.store(),
+				Duration.between(now, Instant.parse("2030-01-01T00:00:00Z")))) {
+			Bucket bucket = bucket(new KvProxyManager(frozen, new KvRateLimitProperties()), "a");
+			assertThat(bucket.tryConsume(3)).isTrue();
+			FormatFixtures.checkKeys("rate-limit", frozen.store(),
+					(entry) -> FormatFixtures.text(entry.key(), entry.value()),
+					() -> assertThat(bucket.getAvailableTokens()).isEqualTo(7));
 		}
 	}
 

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * | 0 | seconds since 1970: 33 bits | any number: 10 bits | checksum: 20 bits |
  * </pre>
  *
- * The checksum tells these leases from all others.
+ * The checksum tells these leases from all others. An id has no room for a format level,
+ * so another layout needs another checksum. Its values then expire with their leases
+ * here.
  */
 public final class DeadlineLeases {
 

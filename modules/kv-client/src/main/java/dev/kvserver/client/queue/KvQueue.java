@@ -328,6 +328,7 @@ public final class KvQueue<T> {
 	 * @return their number
 	 */
 	public long retryFailed() {
+		this.items.checkFormat();
 		long count = 0;
 		for (KvTypedEntry<T> item : (Iterable<KvTypedEntry<T>>) failed().list()::iterator) {
 			count += this.items.retry(item.entry()) ? 1 : 0;

@@ -52,6 +52,7 @@ import org.slf4j.LoggerFactory;
  *   delayed/&lt;due&gt;/&lt;attempts&gt;/&lt;id&gt;  the same, after earlier attempts
  *   claims/&lt;id&gt;/&lt;lease&gt;  like the key of a lock
  *   failed/&lt;id&gt;          the value of an item that was given up
+ *   format               only in later layouts, see {@link QueueFormat}
  * </pre>
  *
  * A claimed item stays where it is, so nobody has to put it back when a lease expires. To
@@ -99,6 +100,8 @@ final class QueueItems {
 
 	private final ByteString delayed;
 
+	private final QueueFormat format;
+
 	/** The items that cannot be decoded here, and until when they are left to others. */
 	private final Map<ItemKey, Long> unreadable = new ConcurrentHashMap<>();
 
@@ -128,6 +131,7 @@ final class QueueItems {
 		this.items = Keys.of(prefix + "queued/");
 		this.claims = Keys.of(prefix + "claims/");
 		this.delayed = Keys.of(prefix + "delayed/");
+		this.format = new QueueFormat(prefix);
 	}
 
 	String name() {
@@ -167,8 +171,15 @@ final class QueueItems {
 		return this.delayed.toStringUtf8();
 	}
 
+	/** Fails if the queue has another layout. Returns the revision of the store. */
+	long checkFormat() {
+		RangeResponse response = this.client.range(Requests.range(this.format.key()));
+		this.format.check(response);
+		return response.getHeader().getRevision();
+	}
+
 	String add(ByteString value, Duration delay) {
-		ByteString id = ItemKey.newId(this.client.range(Requests.range(this.items)).getHeader().getRevision(), now());
+		ByteString id = ItemKey.newId(checkFormat(), now());
 		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, delay, 0) : key(id);
 		BlockingCall.run(() -> this.client.putAsync(Requests.put(key, value, 0)));
 		return id.toStringUtf8();
@@ -182,11 +193,12 @@ final class QueueItems {
 					keys(this.delayed).setKey(dueAt(now + 1)), keys(Keys.of(failedPrefix())))
 			.forEach((range) -> request.addSuccess(Requests.op(range.setLimit(1).build())));
 		List<RangeResponse> ranges = this.client.background()
-			.txn(request.build())
+			.txn(request.addSuccess(Requests.getOp(this.format.key())).build())
 			.getResponsesList()
 			.stream()
 			.map(ResponseOp::getResponseRange)
 			.toList();
+		this.format.check(ranges.get(4));
 		long age = ranges.stream()
 			.limit(2)
 			.flatMap((range) -> range.getKvsList().stream())
@@ -209,8 +221,7 @@ final class QueueItems {
 				Window within = this.window;
 				Page page = read(consumer, within);
 				if (!page.free().isEmpty()) {
-					Claimed claimed = claimOneOf(consumer,
-							page.free().subList(0, Math.min(CANDIDATES_MAX, page.free().size())));
+					Claimed claimed = claimOneOf(consumer, page);
 					if (claimed != null) {
 						return new Search(claimed, page.revision(), page.nextRead());
 					}
@@ -232,6 +243,7 @@ final class QueueItems {
 		long now = now();
 		TxnResponse response = consumer.await(this.client.background().txnAsync(readRequest(within, now)));
 		long revision = response.getHeader().getRevision();
+		long formatRevision = this.format.check(response.getResponses(3).getResponseRange());
 		RangeResponse held = response.getResponses(0).getResponseRange();
 		RangeResponse first = response.getResponses(1).getResponseRange();
 		RangeResponse soon = response.getResponses(2).getResponseRange();
@@ -260,10 +272,10 @@ final class QueueItems {
 			.mapToLong(this::freeAt)
 			.filter((time) -> time > now)
 			.reduce(now + LOOKAHEAD_MILLIS, Math::min);
-		return new Page(free, more, revision, nextRead);
+		return new Page(free, more, revision, nextRead, formatRevision);
 	}
 
-	/** Reads the claims, the first queued items, and the first delayed ones. */
+	/** Reads the claims, the first queued and delayed items, and the format. */
 	private TxnRequest readRequest(@Nullable Window within, long now) {
 		long skipped = this.claimCount + this.unreadable.size();
 		RangeRequest.Builder readClaims = keys(this.claims);
@@ -279,6 +291,7 @@ final class QueueItems {
 			.addSuccess(Requests.op(readClaims.build()))
 			.addSuccess(Requests.op(readItems.build()))
 			.addSuccess(Requests.op(readDelayed.build()))
+			.addSuccess(Requests.getOp(this.format.key()))
 			.build();
 	}
 
@@ -341,11 +354,13 @@ final class QueueItems {
 			.mapToObj((slash) -> key.substring(this.claims.size(), slash));
 	}
 
-	private @Nullable Claimed claimOneOf(QueueConsumer consumer, List<ItemKey> candidates) throws InterruptedException {
+	private @Nullable Claimed claimOneOf(QueueConsumer consumer, Page page) throws InterruptedException {
+		List<ItemKey> candidates = page.free().subList(0, Math.min(CANDIDATES_MAX, page.free().size()));
 		Session session = takeSession(consumer);
 		TxnResponse response;
 		try {
-			response = consumer.await(this.client.background().txnAsync(claimRequest(candidates, session.id())));
+			response = consumer.await(this.client.background()
+				.txnAsync(this.format.unlessChanged(page.formatRevision(), claimRequest(candidates, session.id()))));
 		}
 		catch (InterruptedException | RuntimeException ex) {
 			// The claim may exist. It is deleted with its lease.
@@ -356,7 +371,13 @@ final class QueueItems {
 			throw ex;
 		}
 		long token = response.getHeader().getRevision();
+		if (response.getSucceeded()) {
+			// The next read checks the new format.
+			this.sessions.release(session);
+			return null;
+		}
 		for (ItemKey candidate : candidates) {
+			response = response.getResponses(0).getResponseTxn();
 			if (response.getSucceeded()) {
 				CompletableFuture<Void> ended = new CompletableFuture<>();
 				OwnedKey ownership = new OwnedKey(this.client.background(), this.sessions, session, this.name,
@@ -364,7 +385,6 @@ final class QueueItems {
 				KeyValue item = response.getResponses(0).getResponseRange().getKvs(0);
 				return new Claimed(parse(item), KvEntry.of(item), ownership, ended);
 			}
-			response = response.getResponses(0).getResponseTxn();
 		}
 		this.sessions.release(session);
 		return null;
@@ -462,7 +482,8 @@ final class QueueItems {
 
 			@Override
 			public void onEvents(List<KvEvent> events) {
-				if (freesItem(events)) {
+				if (freesItem(events)
+						|| events.stream().map(KvEvent::key).anyMatch(QueueItems.this.format.key()::equals)) {
 					consumer.wake();
 				}
 			}
@@ -516,7 +537,7 @@ final class QueueItems {
 	/**
 	 * The free ones among the first items, and whether there are more items.
 	 */
-	private record Page(List<ItemKey> free, boolean more, long revision, long nextRead) {
+	private record Page(List<ItemKey> free, boolean more, long revision, long nextRead, long formatRevision) {
 	}
 
 	/**

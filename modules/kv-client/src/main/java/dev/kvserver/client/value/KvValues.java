@@ -18,6 +18,7 @@ import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -88,8 +89,8 @@ public final class KvValues<T> {
 	/**
 	 * The same keys, with values that are encrypted and authenticated with the secret of
 	 * the client. A value that was not written for its key with that secret counts as
-	 * absent, and watches skip it. Keys are not encrypted. Fails if the client has no
-	 * secret.
+	 * absent, and watches skip it. Reading or updating a value in the unknown format of a
+	 * later release fails. Keys are not encrypted. Fails if the client has no secret.
 	 * @return the view
 	 */
 	public KvValues<T> encrypted() {
@@ -243,8 +244,14 @@ public final class KvValues<T> {
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
 		DeleteRangeResponse response = BlockingCall
 			.run(() -> this.client.withTimeout(this.client.store().deleteRange(request)));
-		KvEntry deleted = (response.getPrevKvsCount() > 0) ? decrypt(KvEntry.of(response.getPrevKvs(0))) : null;
-		return deleted != null && isLive(deleted);
+		KvEntry deleted = (response.getPrevKvsCount() > 0) ? KvEntry.of(response.getPrevKvs(0)) : null;
+		try {
+			return deleted != null && isLive(deleted) && decrypt(deleted) != null;
+		}
+		catch (UnsupportedFormatException ex) {
+			// The value was authentic.
+			return true;
+		}
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
@@ -18,6 +19,8 @@ import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
@@ -28,6 +31,7 @@ import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -105,6 +109,49 @@ class KvQueueTests {
 		assertThat(this.near.size()).isEqualTo(6);
 		assertThat(claims).allMatch(KvClaim::acknowledge).noneMatch(KvClaim::isHeld).noneMatch(KvClaim::acknowledge);
 		assertThat(this.client.getAll("")).isEmpty();
+	}
+
+	@Test
+	void laterLayoutStopsWorkersAndProducers() {
+		Future<KvClaim<Integer>> waiting = this.instances.start(this.near::take);
+		await().until(() -> this.instances.line.watches() > 0);
+		this.client.put("a/format", "format-level=99");
+		assertThatThrownBy(() -> get(waiting)).hasMessageContainingAll("'a/' has format level 99",
+				Build.CURRENT.toString());
+
+		this.client.put("a/queued/x", "1");
+		this.client.put("a/failed/y", "2");
+		List<KvEntry> before = this.client.getAll("");
+		for (Callable<?> call : List.<Callable<?>>of(this.far::take, this.far::size, this.far::retryFailed,
+				() -> this.far.add(3))) {
+			assertThatThrownBy(call::call).isInstanceOf(UnsupportedFormatException.class);
+		}
+		assertThat(this.client.getAll("")).isEqualTo(before);
+	}
+
+	@Test
+	void layoutThatChangesJustBeforeAClaimPreventsIt() {
+		this.far.add(1);
+		KvQueue<Integer> overtaken = queue(this.instances.client(new ForwardingStore(this.instances.store) {
+			@Override
+			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				if (request.getFailureCount() > 0) {
+					KvQueueTests.this.client.put("a/format", "format-level=99");
+				}
+				return super.txn(request);
+			}
+		}));
+		assertThatThrownBy(overtaken::take).isInstanceOf(UnsupportedFormatException.class);
+		assertThat(this.client.getAll("")).extracting(KvEntry::version).containsExactly(1L, 1L);
+	}
+
+	@Test
+	void foreignValueIsNoFormat() throws Exception {
+		for (String value : List.of("", "2", "format-level=99999999999", "format-level=1")) {
+			this.client.put("a/format", value);
+			this.far.add(1);
+			assertThat(this.far.take().acknowledge()).isTrue();
+		}
 	}
 
 	@Test
@@ -368,7 +415,8 @@ class KvQueueTests {
 
 			@Override
 			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-				return request.getSuccess(0).hasRequestPut() ? super.txn(request).thenApply((response) -> {
+				boolean counts = request.getSuccessList().stream().anyMatch(RequestOp::hasRequestPut);
+				return counts ? super.txn(request).thenApply((response) -> {
 					throw new KvUnavailableException("lost", null);
 				}) : super.txn(request);
 			}

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A change of a cache, as the instances tell each other: {@code evict books Long:42}.
+ * Another format needs another first word, for which this release empties all copies.
  *
  * @param eviction whether the entry was evicted, rather than set
  * @param cache the name of the cache, without spaces and slashes

@@ -341,7 +341,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 					confirmIfCaughtUp();
 				}
 				else {
-					end("the key of their changes was deleted or overwritten");
+					end("the key of their changes was deleted, or has a text that this release does not know");
 				}
 			}
 		}

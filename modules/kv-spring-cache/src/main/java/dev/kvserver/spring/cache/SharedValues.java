@@ -12,6 +12,9 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.format.KeyFormats;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -44,6 +47,12 @@ final class SharedValues {
 	/** Stands for {@code null}, and precedes the bytes of a codec that begin with it. */
 	private static final ByteString NULL = ByteString.copyFrom(new byte[1]);
 
+	/** The format level that introduced this layout of a value. */
+	private static final byte LEVEL = 1;
+
+	/** The level and the id of the lease. */
+	private static final int HEADER_BYTES = 1 + Long.BYTES;
+
 	private final ClientContext client;
 
 	private final String values;
@@ -55,6 +64,8 @@ final class SharedValues {
 	private final KvCodec<Object> codec;
 
 	private final AtomicBoolean warned = new AtomicBoolean();
+
+	private final Throttle formatWarnings = new Throttle(Duration.ofMinutes(1));
 
 	SharedValues(ClientContext client, String prefix, String cache, Duration timeToLive, KvCodec<Object> codec) {
 		this.client = client;
@@ -103,6 +114,12 @@ final class SharedValues {
 		try {
 			return (range.getKvsCount() > 0) ? decode(miss, range.getKvs(0)) : LookupResult.nothing(miss);
 		}
+		catch (UnsupportedFormatException ex) {
+			if (this.formatWarnings.tryAcquire()) {
+				logger.warn("A shared value is loaded again, and only cached in this instance. " + ex.getMessage());
+			}
+			return LookupResult.nothing(miss.localOnly());
+		}
 		catch (RuntimeException ex) {
 			String message = "The cached value " + this.values + miss.id() + " cannot be read, and is loaded again";
 			if (this.warned.compareAndSet(false, true)) {
@@ -121,13 +138,15 @@ final class SharedValues {
 		if (plaintext == null) {
 			return LookupResult.nothing(miss);
 		}
-		Instant deadline = DeadlineLeases.deadline(plaintext.asReadOnlyByteBuffer().getLong());
+		ByteBuffer header = plaintext.asReadOnlyByteBuffer();
+		KeyFormats.require(LEVEL, Byte.toUnsignedInt(header.get()), "The cached value", stored.getKey());
+		Instant deadline = DeadlineLeases.deadline(header.getLong());
 		Duration remaining = (deadline != null) ? Duration.between(this.client.timer().now(), deadline)
 				: this.timeToLive;
 		if (remaining.compareTo(Duration.ZERO) <= 0) {
 			return LookupResult.nothing(miss);
 		}
-		ByteString bytes = plaintext.substring(Long.BYTES);
+		ByteString bytes = plaintext.substring(HEADER_BYTES);
 		Object value = bytes.equals(NULL) ? null : this.codec.decode(bytes.substring(bytes.startsWith(NULL) ? 1 : 0));
 		return new LookupResult(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining));
 	}
@@ -179,7 +198,8 @@ final class SharedValues {
 	 */
 	private RequestOp putOp(CacheMiss miss, ByteString value, long lease) {
 		ByteString key = valueKey(miss);
-		ByteString plaintext = ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(lease).flip()).concat(value);
+		ByteString plaintext = ByteString.copyFrom(ByteBuffer.allocate(HEADER_BYTES).put(LEVEL).putLong(lease).flip())
+			.concat(value);
 		return Requests.putOp(key, this.client.encryption().encrypt(key, plaintext), lease);
 	}
 

@@ -15,6 +15,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
@@ -185,7 +186,7 @@ class SharedValuesTests {
 		assertThat(texts).allMatch((text) -> text.equals(this.other.cache().get(text, String.class)));
 		assertThat(this.one.client().get(this.prefix + "values/books/\"text\"")).extracting(
 				(entry) -> ClientContext.of(this.one.client().store()).encryption().decrypt(entry.key(), entry.value()))
-			.extracting((plaintext) -> requireNonNull(plaintext).substring(Long.BYTES))
+			.extracting((plaintext) -> requireNonNull(plaintext).substring(1 + Long.BYTES))
 			.isEqualTo(ByteString.copyFromUtf8("text"));
 		assertThatIllegalStateException().isThrownBy(() -> this.one.manager().setCodec("books", KvCodec.text()));
 	}
@@ -239,6 +240,31 @@ class SharedValuesTests {
 			assertThat(this.one.cache().get(key, () -> "loaded")).isEqualTo("loaded");
 			assertThat(this.other.cache().get(key, String.class)).isEqualTo("loaded");
 		}
+	}
+
+	@Test
+	void valueOfALaterFormatIsAMissThatOnlyAChangeRemoves() {
+		String key = this.prefix + "values/books/Integer:0";
+		ByteString later = ClientContext.of(this.one.client().store())
+			.encryption()
+			.encrypt(Keys.of(key), ByteString.copyFrom(new byte[] { 99 }));
+		this.one.client().put(key, later);
+		assertThat(this.one.cache().get(0, () -> "loaded")).isEqualTo("loaded");
+		Cache call = this.other.cacheable();
+		assertThat(call.get(0)).isNull();
+		call.put(0, "loaded");
+		assertThat(this.other.cache().get(0, String.class)).isEqualTo("loaded");
+		assertThat(this.one.client().getAll(this.prefix)).extracting(KvEntry::value).containsExactly(later);
+
+		this.one.cache().evict(0);
+		assertThat(this.one.client().get(key)).isNull();
+	}
+
+	@Test
+	void changeOfALaterFormatEmptiesTheLocalCopies() {
+		this.one.hold(0, "old");
+		this.other.client().put(this.prefix + "changes", "evict-many books Integer:1");
+		await("an empty copy").until(() -> ((CoherentCache) this.one.cache()).parts().copy().find(0) == null);
 	}
 
 }

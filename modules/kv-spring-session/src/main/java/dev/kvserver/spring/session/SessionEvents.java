@@ -5,6 +5,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -61,15 +62,18 @@ final class SessionEvents implements KvWatchListener {
 	private void publish(List<KvEvent> deletions, String prefix,
 			BiFunction<Object, Session, AbstractSessionEvent> event) {
 		for (KvEvent deletion : deletions) {
-			StoredSession stored = deletion.keyText().startsWith(prefix) ? this.store.decode(deletion.previous())
-					: null;
-			if (stored != null) {
-				try {
+			try {
+				StoredSession stored = deletion.keyText().startsWith(prefix) ? this.store.decode(deletion.previous())
+						: null;
+				if (stored != null) {
 					this.publisher.publishEvent(event.apply(this, new KvSession(this.store, stored, null)));
 				}
-				catch (RuntimeException ex) {
-					logger.error("A listener of sessions has failed", ex);
-				}
+			}
+			catch (UnsupportedFormatException ex) {
+				logger.error("An event of a session is not published. {}", ex.problem());
+			}
+			catch (RuntimeException ex) {
+				logger.error("A listener of sessions has failed", ex);
 			}
 		}
 	}

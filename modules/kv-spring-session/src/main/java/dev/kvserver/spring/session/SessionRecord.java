@@ -15,6 +15,8 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.KeyFormats;
+
 import static java.util.function.Predicate.not;
 
 /**
@@ -45,7 +47,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	/** Keeps the stored access time meaningful if the step is long. */
 	private static final Duration UNSTORED_ACCESS_MAX = Duration.ofMinutes(1);
 
-	private static final int FORMAT = 1;
+	/** The format level that introduced this encoding. */
+	private static final int LEVEL = 1;
 
 	SessionRecord {
 		// Map.copyOf takes quadratic time for names that were chosen to collide.
@@ -136,7 +139,7 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		ByteString.Output bytes = ByteString.newOutput();
 		CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
 		try {
-			out.writeUInt32NoTag(FORMAT);
+			out.writeUInt32NoTag(LEVEL);
 			out.writeStringNoTag(this.id);
 			out.writeInt64NoTag(this.created.toEpochMilli());
 			out.writeInt64NoTag(this.accessed.toEpochMilli());
@@ -159,14 +162,15 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		return bytes.toByteString();
 	}
 
-	/** Returns {@code null} if the value is not a session. */
-	static @Nullable SessionRecord decode(ByteString value) {
+	/**
+	 * Returns {@code null} if the value is not a session. Fails for another format, which
+	 * must not look like a logout.
+	 */
+	static @Nullable SessionRecord decode(ByteString key, ByteString value) {
 		CodedInputStream in = value.newCodedInput();
 		in.enableAliasing(true);
 		try {
-			if (value.isEmpty() || in.readUInt32() != FORMAT) {
-				return null;
-			}
+			KeyFormats.require(LEVEL, in.readUInt32(), "The session", key);
 			String id = in.readString();
 			Instant created = Instant.ofEpochMilli(in.readInt64());
 			Instant accessed = Instant.ofEpochMilli(in.readInt64());

@@ -105,14 +105,18 @@ final class SessionStore {
 		return this.client.timer().now();
 	}
 
-	/** Returns {@code null} if there is no entry, or it is not an authentic session. */
+	/**
+	 * Returns {@code null} if there is no entry, or it is not an authentic session. Fails
+	 * for an unknown format. Each write is conditional on a version that was decoded, so
+	 * such a session is never replaced or deleted.
+	 */
 	@Nullable StoredSession decode(@Nullable KvEntry entry) {
 		// The key of a former id is empty.
 		if (entry == null || entry.value().isEmpty()) {
 			return null;
 		}
 		ByteString plaintext = this.client.encryption().decrypt(entry.key(), entry.value());
-		SessionRecord content = (plaintext != null) ? SessionRecord.decode(plaintext) : null;
+		SessionRecord content = (plaintext != null) ? SessionRecord.decode(entry.key(), plaintext) : null;
 		return (content != null)
 				? new StoredSession(content, entry.createRevision(), entry.modRevision(), entry.lease()) : null;
 	}

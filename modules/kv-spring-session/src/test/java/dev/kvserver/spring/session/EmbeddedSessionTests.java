@@ -3,6 +3,7 @@ package dev.kvserver.spring.session;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
@@ -418,6 +422,41 @@ class EmbeddedSessionTests extends KvSessionContract {
 		KvEntry entry = entry(session);
 		client().put(entry.keyText(), entry.value().substring(0, entry.value().size() - 1));
 		assertThat(this.other.findById(session.getId())).isNull();
+	}
+
+	@Test
+	void sessionOfALaterFormatFailsItsRequestsAndIsKept() {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		giveLaterFormat(session);
+		List<KvEntry> before = client().getAll("");
+		session.setAttribute("a", 1);
+		for (Runnable call : List.<Runnable>of(() -> this.other.findById(session.getId()),
+				() -> this.other.findByPrincipalName("ann"), () -> this.other.deleteById(session.getId()),
+				() -> this.sessions.save(session),
+				() -> new ReactiveKvSessionRepository(store()).findById(session.getId()).block())) {
+			assertThatExceptionOfType(UnsupportedFormatException.class).isThrownBy(call::run)
+				.withMessageContainingAll("format level 99", Build.CURRENT.toString())
+				.withMessageNotContaining(session.getId());
+		}
+		assertThat(client().getAll("")).isEqualTo(before);
+	}
+
+	@Test
+	void sessionOfALaterFormatExpiresAndHoldsUpNoOtherEvent() {
+		List<KvSession> both = Stream.of(saved(Map.of()), saved(Map.of()))
+			.sorted(Comparator.comparing((session) -> SessionKeys.hash(session.getId())))
+			.toList();
+		giveLaterFormat(both.get(0));
+		advance(LATEST);
+		assertThat(keys()).isEmpty();
+		await("the event of the other session")
+			.until(() -> this.events.stream().anyMatch(SessionExpiredEvent.class::isInstance));
+	}
+
+	private void giveLaterFormat(Session session) {
+		KvEntry entry = entry(session);
+		ByteString value = store().client().encryption().encrypt(entry.key(), ByteString.copyFrom(new byte[] { 99 }));
+		client().store().put(Requests.put(entry.key(), value, entry.lease())).join();
 	}
 
 	@Test

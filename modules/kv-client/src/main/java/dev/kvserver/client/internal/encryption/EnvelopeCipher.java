@@ -18,12 +18,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.KeyFormats;
+
 /**
  * Envelope encryption with AES-256-GCM and HKDF-SHA256 (RFC 5869). Thread-safe.
  *
  * <pre>
  * value       = header, a wrapped key for each secret, body
- * header      = version (1 byte), number of secrets (1), random salt (24)
+ * header      = format level (1 byte), number of secrets (1), random salt (24)
  * body        = GCM(random data key, plaintext)
  * wrapped key = GCM(HKDF(secret, header and name), data key, associated data: body)
  * </pre>
@@ -32,10 +34,14 @@ import org.jspecify.annotations.Nullable;
  * nonces for a key does not apply. Any of the secrets decrypts a value, so instances can
  * change their secrets one after the other. A wrapped key authenticates the body, or else
  * whoever learns a data key through one secret could forge values for the others.
+ * <p>
+ * The header and the wrapped keys are the same at all format levels. So an authentic
+ * value of an unknown level can be told from a forged one, which must not cause an error.
  */
 final class EnvelopeCipher {
 
-	private static final byte VERSION = 1;
+	/** The format level that introduced this layout of the body. */
+	private static final int LEVEL = 1;
 
 	private static final int HEADER_BYTES = 26;
 
@@ -69,10 +75,14 @@ final class EnvelopeCipher {
 	}
 
 	ByteString encrypt(ByteString name, ByteString plaintext) {
+		return encrypt(name, plaintext, LEVEL);
+	}
+
+	ByteString encrypt(ByteString name, ByteString plaintext, int level) {
 		byte[] randomBytes = new byte[HEADER_BYTES + KEY_BYTES];
 		this.random.nextBytes(randomBytes);
 		byte[] header = Arrays.copyOf(randomBytes, HEADER_BYTES);
-		header[0] = VERSION;
+		header[0] = (byte) level;
 		header[1] = (byte) this.masterKeys.size();
 		int body = wrappedKeyOffset(this.masterKeys.size());
 		byte[] value = Arrays.copyOf(header, body + plaintext.size() + TAG_BYTES);
@@ -105,7 +115,7 @@ final class EnvelopeCipher {
 	}
 
 	private @Nullable ByteString decrypt(ByteString name, byte[] value, int secrets) {
-		int count = (value.length > HEADER_BYTES && value[0] == VERSION) ? value[1] : 0;
+		int count = (value.length > HEADER_BYTES) ? value[1] : 0;
 		int body = wrappedKeyOffset(count);
 		if (count > ValueEncryption.SECRETS_MAX || value.length < body + TAG_BYTES) {
 			return null;
@@ -118,6 +128,7 @@ final class EnvelopeCipher {
 					cipher.init(Cipher.DECRYPT_MODE, wrappingKey(primitives.macs().get(secret), value, name), NONCE);
 					cipher.updateAAD(value, body, value.length - body);
 					byte[] dataKey = cipher.doFinal(value, wrappedKeyOffset(i), WRAPPED_BYTES);
+					KeyFormats.require(LEVEL, Byte.toUnsignedInt(value[0]), "The encrypted value", name);
 					cipher.init(Cipher.DECRYPT_MODE, new SecretKeySpec(dataKey, "AES"), NONCE);
 					byte[] plaintext = cipher.doFinal(value, body, value.length - body);
 					this.idle.add(primitives);

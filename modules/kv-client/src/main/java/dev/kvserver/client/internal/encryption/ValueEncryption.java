@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -88,7 +89,10 @@ public final class ValueEncryption {
 		return cipher().encrypt(this.namespace.concat(key), plaintext);
 	}
 
-	/** Returns the plaintext, or {@code null} if the value is not authentic. */
+	/**
+	 * Returns the plaintext, or {@code null} if the value is not authentic.
+	 * @throws UnsupportedFormatException if it is authentic, but of an unknown format
+	 */
 	public @Nullable ByteString decrypt(ByteString key, ByteString value) {
 		ByteString plaintext = cipher().decrypt(this.namespace.concat(key), value);
 		if (plaintext == null) {
@@ -144,13 +148,24 @@ public final class ValueEncryption {
 		public void onEvents(List<KvEvent> events) {
 			List<KvEvent> authentic = new ArrayList<>();
 			for (KvEvent event : events) {
-				KvEntry entry = event.isDelete() ? event.entry() : decrypt(event.entry());
+				KvEntry entry = event.isDelete() ? event.entry() : decryptOrLog(event.entry());
 				if (entry != null) {
-					authentic.add(new KvEvent(event.type(), entry, decrypt(event.previous())));
+					authentic.add(new KvEvent(event.type(), entry, decryptOrLog(event.previous())));
 				}
 			}
 			if (!authentic.isEmpty()) {
 				this.listener.onEvents(authentic);
+			}
+		}
+
+		/** An exception would also drop the other events of the batch. */
+		private @Nullable KvEntry decryptOrLog(@Nullable KvEntry entry) {
+			try {
+				return decrypt(entry);
+			}
+			catch (UnsupportedFormatException ex) {
+				logger.error("A listener does not receive a value. {}", ex.getMessage());
+				return null;
 			}
 		}
 

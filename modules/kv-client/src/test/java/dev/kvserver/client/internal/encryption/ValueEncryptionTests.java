@@ -1,13 +1,25 @@
 package dev.kvserver.client.internal.encryption;
 
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.TestServer;
+import dev.kvserver.client.TwoInstances;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvTypedEntry;
+import dev.kvserver.client.value.KvValues;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ValueEncryptionTests {
 
@@ -56,6 +68,30 @@ class ValueEncryptionTests {
 			}
 		}
 		assertThat(encryption.rejected()).isEqualTo(9L * value.size());
+	}
+
+	@Test
+	void authenticValueOfALaterFormatIsNotAbsent() throws Exception {
+		ByteString later = new EnvelopeCipher(List.of(OLD)).encrypt(KEY, TEXT, 99);
+		try (TestServer server = new TestServer();
+				KvClient client = KvClient.builder(server.server().store())
+					.requestTimeout(TwoInstances.LONG)
+					.secrets(() -> List.of(OLD))
+					.build()) {
+			KvValues<String> values = KvValues.of(client, "", KvCodec.text()).encrypted();
+			client.put("key", later);
+			for (Runnable call : List.<Runnable>of(() -> values.get("key"), () -> values.list(1, null),
+					() -> values.putIfAbsent("key", "new"), () -> values.update("key", (old) -> "new"))) {
+				assertThatThrownBy(call::run).hasMessageContaining("'key' has format level 99");
+			}
+			assertThat(client.get("key")).extracting(KvEntry::value).isEqualTo(later);
+
+			values.put("other", "readable");
+			BlockingQueue<KvTypedEntry<String>> seen = new LinkedBlockingQueue<>();
+			values.watchWithInitialValues(seen::add);
+			assertThat(seen.poll(1, TimeUnit.MINUTES)).extracting(KvTypedEntry::value).isEqualTo("readable");
+			assertThat(values.delete("key")).isTrue();
+		}
 	}
 
 	@Test

@@ -2,7 +2,7 @@
 import { call } from '../core/api.js';
 import { fromText } from '../core/bytes.js';
 import { session } from '../core/session.js';
-import { readKeys, write } from './keys.js';
+import { readKey, readKeys, write } from './keys.js';
 import { mayRead, mayWrite, ofKey, ofPrefix, toRequest } from './ranges.js';
 
 /**
@@ -11,6 +11,9 @@ import { mayRead, mayWrite, ofKey, ofPrefix, toRequest } from './ranges.js';
  */
 
 const PAGE = 15;
+
+/** The value of the key "format" in a queue. This page knows the layout of level 1, which needs no such key. */
+const FORMAT_MARK = /^format-level=([1-9]\d{0,8})$/;
 
 /**
  * Returns a page of queues, with the numbers of their items.
@@ -21,12 +24,24 @@ export async function readWorkQueues({ prefix, start }, signal) {
 	const { entries, next } = await list(locations('queues', prefix), '', start, signal);
 	const rows = [];
 	for (const entry of entries) {
-		const parts = await folders(entry.path, undefined, signal);
+		const { children: parts = [] } = await call('inspect/children', { prefix: entry.path, separator: '/' }, signal);
+		const marked = parts.some(({ key }) => key === `${entry.path}format`);
+		const level = marked ? await unknownLevel(entry.path, signal) : undefined;
 		const [queued, delayed, claimed, failed] = ['queued/', 'delayed/', 'claims/', 'failed/']
 			.map((part) => parts.find(({ key }) => key === entry.path + part)?.key_count ?? 0);
-		rows.push({ ...entry, queued, delayed, claimed, failed });
+		rows.push({ ...entry, queued, delayed, claimed, failed, unknownLevel: level });
 	}
 	return { rows, next };
+}
+
+/**
+ * Returns the format level of a queue if it is that of a later release.
+ * @param {Bytes} path
+ * @param {AbortSignal} [signal]
+ */
+async function unknownLevel(path, signal) {
+	const level = FORMAT_MARK.exec((await readKey(`${path}format`, undefined, signal))?.value ?? '')?.[1];
+	return level === '1' ? undefined : level;
 }
 
 /**
@@ -126,7 +141,8 @@ export async function readFailed(path, start, signal) {
 
 /** @param {Bytes} path */
 export function mayRetry(path) {
-	return [`${path}failed/`, `${path}queued/`].map(ofPrefix).every((range) => mayRead(range) && mayWrite(range));
+	return mayRead(ofKey(`${path}format`))
+		&& [`${path}failed/`, `${path}queued/`].map(ofPrefix).every((range) => mayRead(range) && mayWrite(range));
 }
 
 /**
@@ -135,6 +151,10 @@ export function mayRetry(path) {
  * @param {import('./keys.js').StoredKey} item
  */
 export async function retry(path, item) {
+	const level = await unknownLevel(path);
+	if (level) {
+		throw new Error(`The queue has format level ${level}. Use the console of a later release.`);
+	}
 	const key = `${path}queued/${item.key.slice(`${path}failed/`.length)}`;
 	return Boolean(await write([{ key: item.key, before: item }, { key, after: item.value }]));
 }

@@ -74,8 +74,9 @@ function folderLink(prefix) {
 }
 
 function queueTable(queues, failedLink) {
-	const row = ({ name, path, queued, delayed, claimed, failed }) => [
-		html`<b class="key">${keyText(data.unescaped(name))}</b>`,
+	const row = ({ name, path, queued, delayed, claimed, failed, unknownLevel }) => [
+		html`<b class="key">${keyText(data.unescaped(name))}</b>
+			${unknownLevel ? badge('warn', `unknown format level ${unknownLevel}`) : nothing}`,
 		folderLink(path),
 		...[queued, delayed, claimed].map((number) => integer(number)),
 		failed > 0 ? html`<a href=${failedLink(path)}>${badge('bad', html`<u>${count(failed, 'item')}</u>`)}</a>` : '0',

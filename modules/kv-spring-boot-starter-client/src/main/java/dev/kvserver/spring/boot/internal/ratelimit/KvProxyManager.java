@@ -12,6 +12,7 @@ import java.util.function.BiFunction;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -132,7 +133,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 			try {
 				return function.apply(decode(entry, now), now);
 			}
-			catch (NoRoomException ex) {
+			catch (NoRoomException | UnsupportedFormatException ex) {
 				// The reactive gateway hides the failures of its limiter.
 				warn(String.valueOf(ex.getMessage()));
 				throw ex;
@@ -142,7 +143,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private Slot decode(@Nullable KvEntry entry, long now) {
 		if (entry != null) {
-			Slot slot = Slot.decode(entry.value(), now);
+			Slot slot = Slot.decode(entry.key(), entry.value(), now);
 			if (slot != null) {
 				return slot;
 			}

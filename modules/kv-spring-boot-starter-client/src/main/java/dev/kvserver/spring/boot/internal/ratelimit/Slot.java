@@ -7,18 +7,26 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.format.KeyFormats;
 import dev.kvserver.client.internal.update.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buckets that share a key of the store. The value has the deadline of its lease, the
- * buckets, and a checksum. Times are milliseconds since 1970. Not thread-safe.
+ * The buckets that share a key of the store. The value has its format level, the deadline
+ * of its lease, the buckets, and a checksum. The level and the checksum keep their places
+ * in all formats, which tells an unknown format from a foreign value. Times are
+ * milliseconds since 1970. Not thread-safe.
  */
 final class Slot {
 
 	static final int ID_BYTES = 16;
 
 	static final int BUCKETS_MAX = 16;
+
+	/** The format level that introduced this encoding. */
+	private static final byte LEVEL = 1;
+
+	private static final int HEADER_BYTES = 1 + Long.BYTES;
 
 	/** How long a bucket is kept after it is full again, unless its place is needed. */
 	private static final long IDLE_MILLIS = 10_000;
@@ -29,14 +37,15 @@ final class Slot {
 
 	/**
 	 * Reads the buckets that have not expired. Returns {@code null} if the value is not a
-	 * slot.
+	 * slot, and fails for a slot of another format.
 	 */
-	static @Nullable Slot decode(ByteString value, long now) {
+	static @Nullable Slot decode(ByteString key, ByteString value, long now) {
 		ByteBuffer input = value.asReadOnlyByteBuffer().slice();
 		int end = value.size() - Integer.BYTES;
-		if (end < Long.BYTES || input.getInt(end) != checksum(input.slice(0, end))) {
+		if (end < HEADER_BYTES || input.getInt(end) != checksum(input.slice(0, end))) {
 			return null;
 		}
+		KeyFormats.require(LEVEL, Byte.toUnsignedInt(input.get()), "The rate limit", key);
 		Slot slot = new Slot();
 		slot.deadline = input.getLong();
 		while (input.position() < end) {
@@ -51,11 +60,11 @@ final class Slot {
 	}
 
 	private ByteString encode() {
-		int size = Long.BYTES + Integer.BYTES;
+		int size = HEADER_BYTES + Integer.BYTES;
 		for (StoredBucket bucket : this.buckets.values()) {
 			size += ID_BYTES + 2 * Long.BYTES + Integer.BYTES + bucket.state().size();
 		}
-		ByteBuffer output = ByteBuffer.allocate(size).putLong(this.deadline);
+		ByteBuffer output = ByteBuffer.allocate(size).put(LEVEL).putLong(this.deadline);
 		this.buckets.forEach((id, bucket) -> {
 			id.copyTo(output);
 			output.putLong(bucket.changedAt()).putLong(bucket.fullAt()).putInt(bucket.state().size());

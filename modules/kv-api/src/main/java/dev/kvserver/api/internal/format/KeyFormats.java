@@ -1,0 +1,31 @@
+package dev.kvserver.api.internal.format;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+
+/**
+ * The formats that clients store in keys. Each states the level that introduced it, not
+ * the active one: etcd has no active level, and applications that share keys need not be
+ * upgraded together for a change that does not concern them.
+ */
+public final class KeyFormats {
+
+	private KeyFormats() {
+	}
+
+	/**
+	 * Refuses a format other than the one that the caller reads.
+	 * @param known the level of the caller's format
+	 * @param found the level that the key states
+	 * @param what the start of a sentence, such as "The session"
+	 * @param key the key
+	 * @throws UnsupportedFormatException if the levels differ
+	 */
+	public static void require(int known, int found, String what, ByteString key) {
+		if (found != known) {
+			throw new UnsupportedFormatException(what + " '" + TextFormat.escapeBytes(key) + "'", found, "",
+					Build.CURRENT);
+		}
+	}
+
+}

@@ -1,0 +1,129 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.client.concurrency.KvCounter;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.concurrency.KvLockListener;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.queue.KvClaim;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.queue.KvRetryPolicy;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvTypedEntry;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.testing.FormatFixtures;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The frozen keys of the recipes. The clock of the client is the same in each run. */
+class ClientFixtureTests {
+
+	private static final Duration DAY = Duration.ofDays(1);
+
+	private final TestServer server = new TestServer();
+
+	private final KvStore store = this.server.server().store();
+
+	private final KvClient client = client(new VirtualTimer());
+
+	private KvClient client(VirtualTimer timer) {
+		return KvClient.builder(this.store)
+			.timer(timer)
+			.requestTimeout(TwoInstances.LONG)
+			.secrets(() -> List.of(FormatFixtures.SECRET))
+			.build();
+	}
+
+	@AfterEach
+	void close() {
+		this.client.close();
+		this.server.close();
+	}
+
+	/** Leases and the ids of items end with random digits. */
+	private static String withoutRandomEnd(KvEntry entry) {
+		return entry.keyText().replaceFirst("(-[0-9a-f]{16})?(/[0-9a-f]+)?$", "") + " " + entry.text();
+	}
+
+	private static KvQueue<String> mails(KvClient client, int attempts, Duration delay) {
+		return new KvQueues(client, KvQueues.DEFAULT_PREFIX, DAY).queue("mails/out", KvCodec.text(),
+				new KvRetryPolicy(attempts, delay, delay, DAY));
+	}
+
+	@Test
+	void queue() throws Exception {
+		KvQueue<String> written = mails(this.client, 1, Duration.ZERO);
+		List.of("failed", "claimed", "retried", "queued").forEach(written::add);
+		written.add("delayed", DAY.multipliedBy(2));
+		written.take().close();
+		assertThat(written.take().value()).isEqualTo("claimed");
+		mails(this.client, 3, DAY).take().close();
+		await("the delay of the retry").until(() -> written.statistics().delayed() == 2);
+
+		FormatFixtures.checkKeys("queue", this.store, ClientFixtureTests::withoutRandomEnd, () -> {
+			assertThat(written.statistics()).isEqualTo(new KvQueue.Statistics(2, 2, 1, Duration.ZERO));
+			assertThat(written.failed().list().map(KvTypedEntry::value)).containsExactly("failed");
+			VirtualTimer later = new VirtualTimer();
+			later.advance(DAY.multipliedBy(3));
+			try (KvClient reader = client(later)) {
+				KvQueue<String> queue = mails(reader, 3, DAY);
+				for (String expected : List.of("retried 2", "delayed 1", "queued 1")) {
+					KvClaim<String> claim = requireNonNull(queue.poll(Duration.ZERO));
+					assertThat(claim.value() + " " + claim.attempt()).isEqualTo(expected);
+				}
+				assertThat(queue.poll(Duration.ZERO)).isNull();
+			}
+		});
+	}
+
+	@Test
+	void encryptedValueWithADeadline() throws Exception {
+		KvValues<String> values = KvValues.of(this.client, "values/", KvCodec.text()).encrypted();
+		values.put("a", "private", DAY);
+		FormatFixtures.checkKeys("encrypted-value", this.store,
+				(entry) -> FormatFixtures.text(entry.key(), entry.value().substring(0, 2)) + " " + entry.value().size()
+						+ " " + DeadlineLeases.deadline(entry.lease()),
+				() -> {
+					KvTypedEntry<String> found = requireNonNull(values.entry("a"));
+					assertThat(found.value()).isEqualTo("private");
+					assertThat(DeadlineLeases.deadline(found.entry().lease()))
+						.isEqualTo(Instant.parse("2030-01-02T00:00:01Z"));
+				});
+	}
+
+	@Test
+	void coordination() throws Exception {
+		KvLocks locks = new KvLocks(this.client, "locks/", DAY, new KvLockListener() {
+		}, "one");
+		assertThat(locks.tryAcquire("job")).isNotNull();
+		assertThat(locks.semaphore("exports", 2).tryAcquire()).isNotNull();
+		assertThat(locks.readWriteLock("shared").tryAcquireRead()).isNotNull();
+		assertThat(locks.readWriteLock("exclusive").tryAcquireWrite()).isNotNull();
+		KvCounter counter = new KvCounters(this.client).counter("visits");
+		counter.addAndGet(42);
+
+		FormatFixtures.checkKeys("coordination", this.store, ClientFixtureTests::withoutRandomEnd, () -> {
+			KvLocks others = new KvLocks(this.client, "locks/", DAY);
+			assertThat(others.tryAcquire("job")).isNull();
+			assertThat(others.semaphore("exports", 2).tryAcquire()).isNotNull();
+			assertThat(others.semaphore("exports", 2).tryAcquire()).isNull();
+			assertThat(others.readWriteLock("shared").tryAcquireWrite()).isNull();
+			assertThat(others.readWriteLock("shared").tryAcquireRead()).isNotNull();
+			assertThat(others.readWriteLock("exclusive").tryAcquireRead()).isNull();
+			assertThat(counter.get()).isEqualTo(42);
+		});
+	}
+
+}

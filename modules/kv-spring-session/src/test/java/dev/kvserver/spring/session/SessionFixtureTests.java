@@ -1,0 +1,78 @@
+package dev.kvserver.spring.session;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+import org.springframework.session.FlushMode;
+import org.springframework.session.SaveMode;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
+import dev.kvserver.testing.FormatFixtures;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The frozen keys of a session. */
+class SessionFixtureTests {
+
+	private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
+
+	@Test
+	void session() throws Exception {
+		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
+				KvClient client = KvClient.builder(server.store())
+					.timer(new StoppedTimer())
+					.requestTimeout(Duration.ofMinutes(1))
+					.secrets(() -> List.of(FormatFixtures.SECRET))
+					.build()) {
+			SessionStore store = new SessionStore(client, new SessionSettings("sessions/shop/", Duration.ofMinutes(30),
+					SaveMode.ON_SET_ATTRIBUTE, new KvSerialization(null), () -> "id", new PrincipalIndex(), false));
+			KvSessionRepository sessions = new KvSessionRepository(store, FlushMode.ON_SAVE);
+			KvSession written = sessions.createSession();
+			written.setAttribute(SessionContract.PRINCIPAL, "ann");
+			written.setAttribute("visits", 3);
+			sessions.save(written);
+
+			FormatFixtures.checkKeys("session", server.store(), (entry) -> describe(entry, store), () -> {
+				KvSession found = requireNonNull(sessions.findById("id"));
+				assertThat(found.<Integer>getAttribute("visits")).isEqualTo(3);
+				assertThat(found.getCreationTime()).isEqualTo(NOW);
+				assertThat(found.getMaxInactiveInterval()).hasMinutes(30);
+				assertThat(sessions.findByPrincipalName("ann")).containsOnlyKeys("id");
+			});
+		}
+	}
+
+	private static String describe(KvEntry entry, SessionStore store) {
+		return entry.value().isEmpty() ? entry.keyText().replace(Long.toHexString(entry.lease()), "<lease>")
+				: FormatFixtures.text(entry.key(), requireNonNull(store.client().encryption().decrypt(entry)).value());
+	}
+
+	private static final class StoppedTimer implements KvTimer {
+
+		@Override
+		public Instant now() {
+			return NOW;
+		}
+
+		@Override
+		public long nanoTime() {
+			return 0;
+		}
+
+		@Override
+		public Runnable schedule(Runnable task, Duration delay) {
+			return () -> {
+			};
+		}
+
+	}
+
+}
