@@ -1,4 +1,4 @@
-# Prometheus alerts for the meters of Spring Boot's Actuator. See ../monitoring.md.
+# Prometheus alerts for the meters of Spring Boot's Actuator. See ../operate/monitoring.md.
 # All members of a cluster must have the same label 'job', and each one a label 'instance' of its own.
 groups:
   - name: kv-server-cluster
@@ -223,7 +223,7 @@ groups:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           description: Without them, it cannot accept connections or open the files of its store.
 
-  # The limits assume the defaults of kv.backup.interval and kv.backup.verify-interval. See ../backup.md#monitoring.
+  # The limits assume the defaults of kv.backup.interval and kv.backup.verify-interval. See ../operate/backup.md.
   # The names with 'kvserver' are those of the command, which can lead as a third voter.
   - name: kv-server-backups
     rules:
