@@ -9,10 +9,12 @@ import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.OfflineSnapshot;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
+import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.FileDisk;
@@ -22,7 +24,8 @@ import dev.kvserver.server.internal.store.storage.OfflineFiles;
 /**
  * Tells what kind of server has used a data directory, before a server opens it, and
  * reads the data that no server uses. All methods block on the disk, and change nothing
- * in the directory.
+ * in the directory. Data that needs another release is refused with an exception that
+ * names both releases.
  *
  * @param dataDirectory the directory, which may not exist
  * @param walDirectory the directory of the log, {@code null} if it is in the data
@@ -56,6 +59,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	}
 
 	private DirectoryState.Kind kind() {
+		DataDirectory.requireSupport(new FileDisk(), this.dataDirectory, Build.CURRENT);
 		return DataOpener.files(new FileDisk(), DataLayout.of(this.dataDirectory, this.walDirectory)).read().kind();
 	}
 

@@ -48,6 +48,7 @@ import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
@@ -117,7 +118,7 @@ public final class KvServer implements AutoCloseable {
 
 	static KvServer open(KvServerOptions options, DiskOptions disk) {
 		MemoryPlan.check(options, "memoryBytes", "maxRequestBytes", "maxBufferedBytes");
-		return new KvServer(options, disk);
+		return new KvServer(options, disk.withBuild(disk.build().limitedTo(options.maxFormatLevel())));
 	}
 
 	/**
@@ -455,6 +456,15 @@ public final class KvServer implements AutoCloseable {
 	 */
 	public KvServerStatus status() {
 		return this.engine.read((current) -> StatusReader.read(current, this.options, clientUrls()));
+	}
+
+	/**
+	 * Returns the active format level and the releases that the members run, also on a
+	 * replica that is not a member. Any thread; does not block.
+	 * @return the status
+	 */
+	public KvFormatStatus formats() {
+		return this.engine.formats();
 	}
 
 	/**

@@ -1,23 +1,15 @@
 package dev.kvserver.server;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.report.KvServerStatus;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -101,36 +93,6 @@ class IdentityTests {
 		for (List<String> urls : List.of(List.<String>of(), List.of("a:2380"), List.of("http://a:2380/path"))) {
 			assertThatIllegalArgumentException().isThrownBy(() -> new ClusterOptions(urls, "t"))
 				.withMessageContaining("peerUrls: " + urls);
-		}
-	}
-
-	/** The directory is from a server that was killed. */
-	@Test
-	void directoryOfTheFirstFormatCanBeUsed() throws IOException {
-		unpack("/data-directory-format-1.zip", this.directory);
-		for (int start = 0; start < 2; start++) {
-			try (KvServer server = open(this.directory, "a", OTHER)) {
-				KvServerStatus status = server.status();
-				assertThat(status.revision()).isEqualTo(24 + start);
-				assertThat(status.compactRevision()).isEqualTo(5);
-				assertThat(status.leases()).isOne();
-				assertThat(Long.toHexString(status.clusterId())).isEqualTo("cdf818194e3a8c32");
-				assertThat(status.members().get(0).getPeerURLsList()).containsExactly("http://a:2380", "http://b:2380");
-				assertThat(server.store().get("k9", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("v1"));
-				assertThat(server.store().get("k3", TIMEOUT)).isNull();
-				server.store().put("new", ByteString.EMPTY, TIMEOUT);
-			}
-		}
-	}
-
-	private static void unpack(String resource, Path directory) throws IOException {
-		try (InputStream in = requireNonNull(IdentityTests.class.getResourceAsStream(resource));
-				ZipInputStream zip = new ZipInputStream(in)) {
-			for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-				Path file = directory.resolve(entry.getName());
-				Files.createDirectories(file.resolveSibling("."));
-				Files.copy(zip, file);
-			}
 		}
 	}
 

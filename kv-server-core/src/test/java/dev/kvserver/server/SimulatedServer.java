@@ -12,6 +12,7 @@ import com.google.protobuf.Message;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -41,6 +42,7 @@ import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.mvcc.KvHash;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.internal.store.storage.SimulatedStorage;
 import dev.kvserver.server.internal.support.loop.ManualClock;
@@ -116,8 +118,8 @@ final class SimulatedServer {
 		this.lessor.load(storage);
 		this.store.forEachAttached((key, lease) -> this.lessor.attach(lease, key));
 		this.lessor.publish();
-		this.apply = new ApplyLoop(ReplicatedState.load(storage, this.store, this.lessor,
-				Membership.load(storage, 2, List.of(), "3.7.0"), this.auth), 1, 2);
+		this.apply = new ApplyLoop(ReplicatedState.load(storage, new FormatLevel(storage, Build.CURRENT), this.store,
+				this.lessor, Membership.load(storage, 2, List.of(), "3.7.0"), this.auth), 1, 2);
 		this.log.replay(this.store.view().appliedIndex(), this.apply::apply);
 		this.watches = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, options, clock, 3);
 		this.apply.publishTo((view, batches) -> {

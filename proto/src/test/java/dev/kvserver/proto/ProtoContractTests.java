@@ -73,7 +73,7 @@ class ProtoContractTests {
 		assertThat(InternalRaftRequest.MEMBER_REMOVE_FIELD_NUMBER).isEqualTo(20004);
 		assertThat(InternalRaftRequest.RECOVERY_FIELD_NUMBER).isEqualTo(20005);
 		assertThat(InternalRaftRequest.getDescriptor().getFields()).filteredOn((field) -> field.getNumber() > 9900)
-			.hasSize(6);
+			.hasSize(7);
 	}
 
 	/** One line per method: name, request, response, routes. */

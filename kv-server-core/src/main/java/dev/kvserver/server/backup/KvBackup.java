@@ -33,7 +33,7 @@ public interface KvBackup {
 	/**
 	 * Returns the settings in which the voters of a cluster should agree. They are sent
 	 * to the other replicas, which warn of differences. Does not block.
-	 * @return values without secrets, by the names that a warning uses
+	 * @return values without secrets, by the names of their properties
 	 */
 	default Map<String, String> settings() {
 		return Map.of();

@@ -38,12 +38,14 @@ import dev.kvserver.server.options.PortAddress.Serves;
  * @param clock the source of time
  * @param memoryBytes the heap that the server may use, which its {@link MemoryPlan}
  * divides; by default half of the heap
+ * @param maxFormatLevel the highest format level that this member lets its cluster
+ * activate; 0, the default, for no limit. It does not lower a level that is active
  */
 public record KvServerOptions(String name, String version, ClusterOptions cluster, PortOptions port,
 		@Nullable String inProcessName, List<String> advertisedUrls, StoreOptions store, LogOptions log,
 		CompactionOptions compaction, LeaseOptions lease, HttpEndpoints endpoints, OptionalServices services,
 		int maxTxnOps, Duration watchProgressNotifyInterval, FailurePolicy onFailure, RequestLogOptions requestLog,
-		Duration shutdownGrace, AuthOptions auth, Clock clock, long memoryBytes) {
+		Duration shutdownGrace, AuthOptions auth, Clock clock, long memoryBytes, int maxFormatLevel) {
 
 	private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
@@ -72,6 +74,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 			cluster = cluster.withGrowth(null);
 		}
 		Checks.require(memoryBytes > 0, "memoryBytes", memoryBytes, "above 0");
+		Checks.notNegative(maxFormatLevel, "maxFormatLevel");
 		Checks.require(maxTxnOps > 0, "maxTxnOps", maxTxnOps, "above 0");
 		Checks.positive(watchProgressNotifyInterval, "watchProgressNotifyInterval");
 		Checks.notNegative(shutdownGrace, "shutdownGrace");
@@ -117,7 +120,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		return new KvServerOptions(this.name, this.version, nextCluster, this.port, this.inProcessName,
 				this.advertisedUrls, nextStore, this.log, this.compaction, this.lease, this.endpoints, this.services,
 				this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure, this.requestLog, this.shutdownGrace,
-				this.auth, this.clock, this.memoryBytes);
+				this.auth, this.clock, this.memoryBytes, this.maxFormatLevel);
 	}
 
 	/**
@@ -170,6 +173,8 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		private Clock clock = Clock.system();
 
 		private long memoryBytes = MemoryPlan.inApplication(MemoryPlan.heapBytes());
+
+		private int maxFormatLevel;
 
 		private Builder() {
 		}
@@ -306,6 +311,12 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 			return this;
 		}
 
+		/** Sets {@link KvServerOptions#maxFormatLevel()}. */
+		public Builder maxFormatLevel(int value) {
+			this.maxFormatLevel = value;
+			return this;
+		}
+
 		/**
 		 * Stores the data in a directory; shorthand for the option of {@link #store}.
 		 * @param value the data directory, {@code null} for memory
@@ -336,7 +347,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 			return new KvServerOptions(this.name, this.version, this.cluster, this.port, this.inProcessName,
 					this.advertisedUrls, this.store, this.log, this.compaction, this.lease, this.endpoints,
 					this.services, this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure, this.requestLog,
-					this.shutdownGrace, this.auth, this.clock, this.memoryBytes);
+					this.shutdownGrace, this.auth, this.clock, this.memoryBytes, this.maxFormatLevel);
 		}
 
 	}

@@ -118,11 +118,11 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 		return Map.ofEntries(setting("location", this.location), setting("interval", this.interval),
 				setting("snapshot-interval", this.snapshotInterval), setting("verify-interval", this.verifyInterval),
 				setting("retention", this.retention), setting("restore", this.restore),
-				Map.entry("'kv.backup.encryption-keys' (etcd: --backup-key-file)", this.keys.toString()));
+				setting("encryption-keys", this.keys));
 	}
 
 	private static Map.Entry<String, String> setting(String name, Object value) {
-		return Map.entry("'kv.backup.%1$s' (etcd: --backup-%1$s)".formatted(name), value.toString());
+		return Map.entry("kv.backup." + name, value.toString());
 	}
 
 	@Override

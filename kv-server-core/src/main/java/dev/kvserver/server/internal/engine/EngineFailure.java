@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +109,7 @@ public final class EngineFailure {
 	@Override
 	public String toString() {
 		Throwable failure = this.cause;
-		if (failure instanceof MembershipException) {
+		if (failure instanceof MembershipException || failure instanceof UnsupportedFormatException) {
 			return String.valueOf(failure.getMessage());
 		}
 		return (failure != null) ? this.thread + ": " + failure.getMessage() : "";

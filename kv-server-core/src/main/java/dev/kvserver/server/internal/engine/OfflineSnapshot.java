@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
@@ -29,6 +30,7 @@ import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.OfflineFiles;
@@ -64,6 +66,7 @@ public final class OfflineSnapshot {
 	 */
 	public static long save(OfflineFiles source, Path target) throws IOException {
 		MissingLibraryException.requireRocksDb();
+		DataDirectory.requireSupport(new FileDisk(), source.directory(), Build.CURRENT);
 		if (Files.exists(target)) {
 			throw new FileAlreadyExistsException(target.toString(), null, "file exists");
 		}
@@ -108,13 +111,14 @@ public final class OfflineSnapshot {
 	private static OpenedData open(Path copy, Closer closer) {
 		Disk disk = new UnsyncedDisk(new FileDisk());
 		// The directory is not new, so it has its own ids.
-		DataDirectory directory = closer.add(DataDirectory.open(disk, copy, null, new MemberIdentity(0, 0)));
+		DataDirectory directory = closer
+			.add(DataDirectory.open(disk, copy, null, new MemberIdentity(0, 0), Build.CURRENT));
 		Storage storage = closer.add(RocksStorage.open(directory.databaseDirectory(), RocksOptions.DEFAULTS));
 		MemberData files = DataOpener.files(disk, DataLayout.of(copy, null));
 		Log log = files.read().isOfMember() ? null : closer.add(SegmentLog.open(disk, directory.logDirectory(),
 				SegmentLog.SEGMENT_BYTES_DEFAULT, false, false, AppliedIndex.read(storage)));
-		return new OpenedData(storage, log, directory.identity(), null, null, files,
-				closer.add(directory.progress(false)), null, StartParameters.restoring(null));
+		return new OpenedData(storage, log, directory.identity(), new FormatLevel(storage, Build.CURRENT), null, null,
+				files, closer.add(directory.progress(false)), null, StartParameters.restoring(null));
 	}
 
 	private static void replay(OpenedData data, ReplicatedState state) {

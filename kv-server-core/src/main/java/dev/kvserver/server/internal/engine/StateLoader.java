@@ -29,8 +29,8 @@ record StateLoader(KvServerOptions options, OpenedData data, EngineResources res
 	/** Blocks on the disk. */
 	ReplicatedState load(Executor background) {
 		MvccStore store = openStore(background);
-		return ReplicatedState.load(this.data.storage(), store, loadLeases(store), this.data.members(this.options),
-				loadUsers());
+		return ReplicatedState.load(this.data.storage(), this.data.format(), store, loadLeases(store),
+				this.data.members(this.options), loadUsers());
 	}
 
 	private MvccStore openStore(Executor background) {

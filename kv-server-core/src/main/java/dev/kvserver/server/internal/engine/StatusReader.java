@@ -9,14 +9,18 @@ import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.report.KvBuild;
+import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.WatchStats;
 
@@ -51,6 +55,23 @@ public final class StatusReader {
 				engine.lessor().count(), engine.membership().members(clientUrls), lags(engine, applied),
 				responding(engine), engine.alarms().active(AlarmType.NONE), space(engine), engine.watches().stats(),
 				pendingRevisions(engine));
+	}
+
+	/** Returns the active level and the builds of the members. Does not block. */
+	public static KvFormatStatus formats(Engine engine) {
+		FormatLevel format = engine.data().format();
+		Map<Long, KvBuild> members = new HashMap<>();
+		for (long id : engine.membership().ids()) {
+			Build build = (id == engine.data().memberId()) ? format.build() : engine.consensus().build(id);
+			if (build != null) {
+				members.put(id, report(build));
+			}
+		}
+		return new KvFormatStatus(format.active(), report(format.build()), members);
+	}
+
+	public static KvBuild report(Build build) {
+		return new KvBuild(build.version(), build.minLevel(), build.defaultLevel(), build.maxLevel());
 	}
 
 	private static Set<Long> responding(Engine engine) {

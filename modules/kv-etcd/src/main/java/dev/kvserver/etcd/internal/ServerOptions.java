@@ -111,6 +111,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 					.withQuotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES)))
 				.endpoints(endpoints())
 				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
+				.maxFormatLevel(number(EtcdFlag.MAX_FORMAT_LEVEL))
 				.watchProgressNotifyInterval(progress())
 				.compaction(compaction())
 				.log(logOptions())

@@ -132,7 +132,7 @@ class DiscoveryTests {
 		Files.delete(member.resolve("progress"));
 		Files.delete(member.resolve("db").resolve("progress"));
 		String meta = Files.readString(member.resolve("meta"))
-			.replace("format 3", "format 2")
+			.replace("raft true", "raft false")
 			.replaceAll("crc32c.*\n", "");
 		CRC32C checksum = new CRC32C();
 		checksum.update(meta.getBytes(StandardCharsets.US_ASCII));

@@ -2,6 +2,7 @@ package dev.kvserver.raft.internal;
 
 import java.util.function.Consumer;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.peer.PeerService;
 import dev.kvserver.raft.internal.peer.Peers;
@@ -33,7 +34,7 @@ final class IdentityCheck implements Agent {
 
 	private final long intervalNanos;
 
-	private final Consumer<MembershipException> leave;
+	private final Consumer<RuntimeException> leave;
 
 	private volatile boolean removed;
 
@@ -49,10 +50,10 @@ final class IdentityCheck implements Agent {
 	 * @param leadership the leadership
 	 * @param peers the connections to them
 	 * @param intervalNanos the time between two checks
-	 * @param leave called once if this member must stop; must not block
+	 * @param leave called if this member must stop; must not block
 	 */
 	IdentityCheck(long memberId, long process, StateMachine state, Leadership leadership, Peers peers,
-			long intervalNanos, Consumer<MembershipException> leave) {
+			long intervalNanos, Consumer<RuntimeException> leave) {
 		this.memberId = memberId;
 		this.process = process;
 		this.state = state;
@@ -74,6 +75,10 @@ final class IdentityCheck implements Agent {
 			.log("Member {} rejects this one: {}", Long.toHexString(id), reason);
 		if (reason.equals(PeerService.REMOVED)) {
 			this.removed = true;
+		}
+		else if (reason.startsWith(PeerService.OTHER_LEVEL)) {
+			this.leave.accept(new UnsupportedFormatException(reason,
+					"The data is intact. Start this member with the release that the cluster runs."));
 		}
 	}
 

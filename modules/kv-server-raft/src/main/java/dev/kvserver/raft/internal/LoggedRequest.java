@@ -27,24 +27,36 @@ final class LoggedRequest {
 	/** The largest request, with room for the head and the header of the request. */
 	private static final int BYTES_MAX = JRaftOptions.REQUEST_BYTES_MAX + 1_024;
 
-	/** The low bits of the incarnations of versions that record epochs. */
-	private static final short WITH_EPOCHS = 0x4550;
+	/** The size that an entry has at most if it raises the format level. */
+	private static final int RISE_BYTES_MAX = 40;
 
 	private LoggedRequest() {
 	}
 
 	/** Returns a random number for the entries of a member, until it is opened again. */
 	static long newIncarnation() {
-		return new SecureRandom().nextLong() << Short.SIZE | WITH_EPOCHS;
+		return new SecureRandom().nextLong();
 	}
 
 	/**
-	 * Returns the id of the epoch that an entry begins if it is the first of its term. It
-	 * is 0 if the proposer did not record epochs, since members that have applied the
-	 * entry then must agree with those that do so now.
+	 * Returns the id of the epoch that an entry begins if it is the first of its term.
 	 */
 	static long epochId(ByteBuffer entry) {
-		return ((short) incarnation(entry) == WITH_EPOCHS) ? incarnation(entry) + id(entry) : 0;
+		return incarnation(entry) + id(entry);
+	}
+
+	/**
+	 * Returns the format level that an entry activates, or 0. Parses only tiny entries.
+	 */
+	static int raisedLevel(ByteBuffer entry) {
+		try {
+			int size = entry.remaining();
+			return (size > HEAD_BYTES && size <= RISE_BYTES_MAX) ? request(entry).getFormatLevel() : 0;
+		}
+		catch (InvalidProtocolBufferException ex) {
+			// This is reported when the entry is applied.
+			return 0;
+		}
 	}
 
 	static byte[] encode(long incarnation, long id, InternalRaftRequest request) {

@@ -16,6 +16,8 @@ import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.log.RaftLog;
@@ -25,6 +27,7 @@ import dev.kvserver.raft.internal.peer.PeerRequests;
 import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.raft.internal.snapshot.SnapshotStore;
 import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -224,6 +227,8 @@ final class RaftMember implements Consensus {
 
 	@Override
 	public void start() {
+		this.log.beforeAppend(
+				(entry) -> prepareLevel((entry.getData() != null) ? LoggedRequest.raisedLevel(entry.getData()) : 0));
 		this.state.onDamage((damage) -> leave(MembershipException.ofDamage(this.memberId, damage)));
 		// A joining member was already checked for data loss when it got its ID. A member
 		// that has voted passed the check at an earlier start.
@@ -235,6 +240,19 @@ final class RaftMember implements Consensus {
 		this.receivers.accept(this.receiver);
 		this.loop.start();
 		this.stalls.start();
+	}
+
+	/** Entries of a new level can be logged long before its rise is applied here. */
+	private void prepareLevel(int level) {
+		try {
+			if (level != 0) {
+				this.peers.format().prepare(level);
+			}
+		}
+		catch (UnsupportedFormatException ex) {
+			leave(ex);
+			throw new StorageException(ex.problem(), ex);
+		}
 	}
 
 	private boolean hasLog() {
@@ -272,7 +290,7 @@ final class RaftMember implements Consensus {
 	}
 
 	/** Stops voting and serving. */
-	private void leave(MembershipException reason) {
+	private void leave(RuntimeException reason) {
 		this.firstStart.skip();
 		this.state.failed(reason);
 		this.receivers.accept(null);
@@ -373,6 +391,11 @@ final class RaftMember implements Consensus {
 		}
 		return (id == this.memberId) ? new Peer(true, this.state.appliedIndex(), this.version) : new Peer(
 				this.peers.isActive(id), this.peers.matchIndex(id, this.leadership.term()), this.peers.version(id));
+	}
+
+	@Override
+	public @Nullable Build build(long id) {
+		return this.peers.build(id);
 	}
 
 	@Override
@@ -512,6 +535,11 @@ final class RaftMember implements Consensus {
 		@Override
 		public boolean hasData() {
 			return hasLog();
+		}
+
+		@Override
+		public boolean isLeading() {
+			return RaftMember.this.leadership.isLeading();
 		}
 
 		@Override

@@ -18,6 +18,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
@@ -41,7 +42,9 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -266,7 +269,8 @@ class ClusterSafetyTests {
 		this.cluster.stop(0);
 		List<String> urls = List.of(this.cluster.url(0));
 		MemberIdentity identity = MemberIdentity.of(urls, List.of(urls), "test");
-		Peers peers = new Peers(new ClusterMember(identity, "3.7.0", PeerOptions.builder(Map.of("m0", urls)).build(),
+		Peers peers = new Peers(new ClusterMember(identity, "3.7.0",
+				new FormatLevel(new MemoryStorage(), Build.CURRENT), PeerOptions.builder(Map.of("m0", urls)).build(),
 				null, this.directory, this.directory, new ProgressFiles(List.of(), identity, List.of(), () -> {
 				}), new FileDisk(), LogLimits.DEFAULTS, 256 << 20, System::nanoTime), 1, Runnable::run,
 				(id) -> List.of(), (id) -> {

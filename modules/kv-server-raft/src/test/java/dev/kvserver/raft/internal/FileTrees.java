@@ -5,8 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Copies and deletes a file, or a directory with all its files. */
@@ -29,6 +32,16 @@ final class FileTrees {
 				throw new UncheckedIOException(ex);
 			}
 		}
+	}
+
+	/** Returns when each file and directory was changed, with a hash of each file. */
+	static Map<Path, String> describe(Path root) throws IOException {
+		Map<Path, String> files = new TreeMap<>();
+		for (Path file : walk(root)) {
+			int hash = Files.isDirectory(file) ? 0 : Arrays.hashCode(Files.readAllBytes(file));
+			files.put(file, Files.getLastModifiedTime(file) + " " + hash);
+		}
+		return files;
 	}
 
 	static void delete(Path root) {

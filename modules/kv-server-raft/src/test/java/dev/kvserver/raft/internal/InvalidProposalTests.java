@@ -19,6 +19,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
@@ -94,6 +95,7 @@ class InvalidProposalTests {
 		headers.put(header("x-etcd-cluster-id"), Long.toHexString(leader.clusterId()));
 		headers.put(header("x-raft-to"), Long.toHexString(leader.memberId()));
 		headers.put(header("x-server-from"), "5");
+		headers.put(header("x-kv-build"), Build.CURRENT.encode());
 		return headers;
 	}
 

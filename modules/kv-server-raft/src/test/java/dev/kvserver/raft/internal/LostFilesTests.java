@@ -13,6 +13,7 @@ import ch.qos.logback.classic.Level;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
@@ -149,7 +150,8 @@ class LostFilesTests {
 
 	private MemberProgress progress() {
 		MemberIdentity any = new MemberIdentity(0, 0);
-		try (DataDirectory data = DataDirectory.open(new FileDisk(), this.cluster.directory(DAMAGED), null, any)) {
+		try (DataDirectory data = DataDirectory.open(new FileDisk(), this.cluster.directory(DAMAGED), null, any,
+				Build.CURRENT)) {
 			return requireNonNull(data.progress(false).read());
 		}
 	}

@@ -17,10 +17,12 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
+import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import org.junit.jupiter.api.AfterEach;
@@ -92,6 +94,29 @@ class RaftMemberTests {
 			});
 			assertThat(seen.join()).isEqualTo(i);
 		}
+	}
+
+	/** The simple state ignores levels, so only the log can have noticed them. */
+	@Test
+	void levelIsRecordedOrRefusedBeforeItsEntryIsLogged() {
+		await("level 2").until(() -> {
+			raise(2);
+			return this.cluster.running().stream().allMatch((member) -> member.directoryLevel() == 2);
+		});
+		await("a refusal").until(() -> {
+			raise(3);
+			return this.cluster.running()
+				.stream()
+				.anyMatch((member) -> member.state().failure() instanceof UnsupportedFormatException);
+		});
+		assertThat(this.cluster.running()).extracting(ToyMember::directoryLevel).containsOnly(2);
+	}
+
+	private void raise(int level) {
+		InternalRaftRequest entry = InternalRaftRequest.newBuilder().setFormatLevel(level).build();
+		this.cluster.member(0).consensus().proposer().propose(entry, Completion.of((response) -> {
+		}, (failure) -> {
+		}));
 	}
 
 	@Test

@@ -8,12 +8,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.ToyState.Applied;
 import dev.kvserver.raft.internal.peer.DroppedEntries;
@@ -23,7 +25,9 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snapshot;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -71,6 +75,8 @@ final class ToyMember implements AutoCloseable {
 	private final HangingDisk disk = new HangingDisk();
 
 	private final KvPort port;
+
+	private final AtomicInteger directoryLevel = new AtomicInteger();
 
 	/** Whether the member is disconnected from the others. */
 	private volatile boolean isolated;
@@ -163,7 +169,9 @@ final class ToyMember implements AutoCloseable {
 			.build();
 		ToyState opened = new ToyState(this.directory, this::members, this.cluster::isKnown);
 		this.state = opened;
-		Consensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0", options, null, files, snapshots,
+		Consensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0",
+				new FormatLevel(new MemoryStorage(), new Build("toy", 1, 1, 2), this.directoryLevel::set), options,
+				null, files, snapshots,
 				new ProgressFiles(List.of(this.directory.resolve("progress")), this.identity, List.of(), () -> {
 				}), this.disk.disk(), LogLimits.DEFAULTS, MEMORY_BYTES, this.cluster::nanoTime), opened);
 		this.consensus = next;
@@ -197,6 +205,10 @@ final class ToyMember implements AutoCloseable {
 
 	JRaftFields fields() {
 		return new JRaftFields(node().jraft());
+	}
+
+	int directoryLevel() {
+		return this.directoryLevel.get();
 	}
 
 	HangingDisk disk() {

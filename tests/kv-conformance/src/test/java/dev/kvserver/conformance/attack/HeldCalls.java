@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.conformance.attack.HeldState.Layer;
 import dev.kvserver.conformance.attack.HeldState.Ports;
 import dev.kvserver.conformance.attack.HeldState.Script;
@@ -182,7 +183,8 @@ final class HeldCalls {
 
 	private static HeldState peer(String name, String method, ResponseHeader ids, Function<Variant, byte[]> body) {
 		IntFunction<byte[]> head = (stream) -> Frames.head(PEER + method, "x-etcd-cluster-id",
-				Long.toHexString(ids.getClusterId()), "x-raft-to", Long.toHexString(ids.getMemberId()), "x-server-from",
+				Long.toHexString(ids.getClusterId()), "x-kv-build", Build.CURRENT.encode(), "x-raft-to",
+				Long.toHexString(ids.getMemberId()), "x-server-from",
 				Integer.toHexString((stream % 4 == 1) ? 1 : stream));
 		return new HeldState(name, Ports.PEER, Layer.CALL, true,
 				(variant) -> new Script(head, body.apply(variant), false));

@@ -21,6 +21,7 @@ import org.slf4j.event.Level;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.failure.MembershipException;
@@ -37,6 +38,7 @@ import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.tls.TlsOptions;
 
 import static java.util.Objects.requireNonNull;
@@ -86,6 +88,11 @@ public final class Autopilot implements AutoCloseable {
 
 	private volatile KvClusterStatus status;
 
+	private volatile KvFormatStatus formats;
+
+	/** Why this build cannot take part in the cluster, if that is so. */
+	private volatile @Nullable UnsupportedFormatException unsupported;
+
 	private volatile String missingMajority = "";
 
 	/** Whether this member is going to be removed, and another one takes its calls. */
@@ -110,7 +117,7 @@ public final class Autopilot implements AutoCloseable {
 				DataOpener.FETCHING);
 		this.lifecycle = new MemberLifecycle(server, opener.files(options), opener.location(options), backup,
 				Clock.system());
-		this.own = new ReplicaStateService(server, this.lifecycle);
+		this.own = new ReplicaStateService(server, this.lifecycle, opener.build());
 		this.poller = new ReplicaPoller((url) -> {
 			TlsOptions tls = server.options().cluster().port().tls();
 			return new ReplicaClient(url, tls, (tried, address) -> provider.link(tried, address,
@@ -120,6 +127,7 @@ public final class Autopilot implements AutoCloseable {
 		this.routed = new RoutedKvStore(server::engine, this.routes);
 		ClusterReport report = new ClusterReport(new ClusterView(List.of(this.own.get()), Map.of(), false));
 		this.status = report.status(report.clusterWarnings(List.of()));
+		this.formats = report.formats();
 	}
 
 	/** Returns the service through which other replicas query this replica's state. */
@@ -148,6 +156,10 @@ public final class Autopilot implements AutoCloseable {
 		}
 		else {
 			this.lifecycle.act(this.rounds.poll(false));
+		}
+		UnsupportedFormatException refusal = this.unsupported;
+		if (refusal != null) {
+			throw refusal;
 		}
 		this.thread.start();
 	}
@@ -257,10 +269,15 @@ public final class Autopilot implements AutoCloseable {
 		return this.status;
 	}
 
+	public KvFormatStatus formats() {
+		return this.formats;
+	}
+
 	/** Returns why a replica without an engine is not ready; empty if it is. */
 	public String reason() {
 		KvClusterStatus now = this.status;
-		if (now.leaderId() == 0 || (now.decisionNeeded() && this.lifecycle.own().hasData())) {
+		if (now.leaderId() == 0 || this.unsupported != null
+				|| (now.decisionNeeded() && this.lifecycle.own().hasData())) {
 			return String.join(". ", now.warnings());
 		}
 		return (now.role() == KvClusterStatus.Role.CLIENT) ? ""
@@ -369,6 +386,7 @@ public final class Autopilot implements AutoCloseable {
 			ClusterView view = Autopilot.this.poller.poll(self, urls, withSpares);
 			this.last = view;
 			Autopilot.this.missingMajority = view.missingMajority();
+			Autopilot.this.unsupported = view.unsupported(self);
 			route(view);
 			Autopilot.this.own.update(view);
 			ClusterReport report = new ClusterReport(view);
@@ -382,6 +400,7 @@ public final class Autopilot implements AutoCloseable {
 			List<ClusterWarning> all = report.clusterWarnings(own);
 			this.settled = report.isSettled();
 			Autopilot.this.status = report.status(all);
+			Autopilot.this.formats = report.formats();
 			this.clusterWarnings.update(Autopilot.this.status, all, System.nanoTime());
 			return view;
 		}
@@ -414,6 +433,7 @@ public final class Autopilot implements AutoCloseable {
 			List<ReplicaState> serving = view.replicas()
 				.stream()
 				.skip(1)
+				.filter((each) -> Autopilot.this.unsupported == null)
 				.filter((each) -> each.getServing() && view.isRelated(each) && view.mayForwardTo(each)
 						&& (leader == null || each.getLeaderId() == leader.getMemberId()))
 				.sorted(Comparator.comparing(ClusterView::wantsToVote)

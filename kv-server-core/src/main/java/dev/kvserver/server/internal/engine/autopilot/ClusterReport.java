@@ -3,22 +3,30 @@ package dev.kvserver.server.internal.engine.autopilot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.internal.engine.StatusReader;
 import dev.kvserver.server.internal.engine.autopilot.ClusterView.PollFailure;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.report.KvBuild;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
+import dev.kvserver.server.report.KvFormatStatus;
+
+import static java.util.Objects.requireNonNull;
 
 /** Builds the cluster status and warnings from the states of the replicas. */
 final class ClusterReport {
@@ -66,6 +74,19 @@ final class ClusterReport {
 				failuresTolerated(), isComplete(),
 				clusterWarnings.stream().anyMatch((each) -> each.level() == Level.ERROR),
 				clusterWarnings.stream().map(ClusterWarning::text).toList());
+	}
+
+	KvFormatStatus formats() {
+		Map<Long, KvBuild> builds = new HashMap<>();
+		for (Member member : this.members) {
+			ReplicaState replica = this.view.running(member);
+			Build build = (replica != null) ? Build.decode(replica.getBuild()) : null;
+			if (build != null) {
+				builds.put(member.getID(), StatusReader.report(build));
+			}
+		}
+		return new KvFormatStatus((this.leader != null) ? this.leader.getFormatLevel() : 0,
+				StatusReader.report(requireNonNull(Build.decode(this.view.self().getBuild()))), builds);
 	}
 
 	/** Describes the first two replicas whose histories have diverged, or nothing. */
@@ -176,6 +197,12 @@ final class ClusterReport {
 		if (StatusReader.hasTwoVoters(this.members) && this.view.unfilled().isEmpty()
 				&& this.members.stream().allMatch(this.view::isWanted)) {
 			warnings.add(StatusReader.TWO_VOTERS);
+		}
+		for (ReplicaState replica : this.view.replicas()) {
+			UnsupportedFormatException unsupported = this.view.unsupported(replica);
+			if (unsupported != null) {
+				warnings.add(replica.getPlace().getName() + " stays out of the cluster. " + unsupported.getMessage());
+			}
 		}
 		warnings.addAll(SharedSettings.differences(this.view));
 

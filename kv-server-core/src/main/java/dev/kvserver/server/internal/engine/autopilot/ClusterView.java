@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
@@ -67,6 +69,21 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 				.thenComparing((each) -> history(each).contains(history(self())))
 				.thenComparing(ReplicaState::getTerm))
 			.orElse(null);
+	}
+
+	/**
+	 * Returns why the build of a replica cannot follow the leader, {@code null} if it
+	 * can.
+	 */
+	@Nullable UnsupportedFormatException unsupported(ReplicaState replica) {
+		ReplicaState leader = leader();
+		Build build = Build.decode(replica.getBuild());
+		if (leader == null || build == null || build.supports(leader.getFormatLevel())) {
+			return null;
+		}
+		Build ofLeader = Build.decode(leader.getBuild());
+		return new UnsupportedFormatException("The cluster", leader.getFormatLevel(),
+				(ofLeader != null) ? ofLeader.version() : "", build);
 	}
 
 	/** Whether another replica has all writes that local clients may have seen. */

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
@@ -57,6 +58,9 @@ final class MemberLifecycle {
 	private volatile StartAction last = StartAction.NONE;
 
 	private long retryNanos;
+
+	/** Whether the member needs another release, so that nothing is tried any more. */
+	private boolean unsupported;
 
 	/** When the member was last seen not to be superseded. */
 	private long listedNanos;
@@ -161,7 +165,8 @@ final class MemberLifecycle {
 	 */
 	StartAction act(ClusterView view) {
 		long nowNanos = this.clock.nanoTime();
-		if (nowNanos - this.retryNanos < 0 || view.self().getGeneration() != this.own.generation()) {
+		if (this.unsupported || nowNanos - this.retryNanos < 0
+				|| view.self().getGeneration() != this.own.generation()) {
 			return StartAction.NONE;
 		}
 		if (!view.isSuperseded()) {
@@ -215,6 +220,7 @@ final class MemberLifecycle {
 
 	/** Notes a failure of {@link #act}, which is tried again after a pause. */
 	void failed(RuntimeException failure) {
+		this.unsupported = failure instanceof UnsupportedFormatException;
 		this.last = new StartAction.Wait("This replica cannot open its member: " + failure.getMessage(), false);
 		this.retryNanos = this.clock.nanoTime() + RETRY.toNanos();
 		logger.debug("The member could not be opened", failure);

@@ -152,8 +152,9 @@ final class MembershipPlanner {
 	}
 
 	/** A replica with data first checks that the cluster has its writes. */
-	private static boolean isFree(ReplicaState replica) {
-		return replica.getVacant() && (!replica.getHasData() || replica.getReleased());
+	private boolean isFree(ReplicaState replica) {
+		return replica.getVacant() && (!replica.getHasData() || replica.getReleased())
+				&& this.view.unsupported(replica) == null;
 	}
 
 	private boolean isScaledDown(Member member) {

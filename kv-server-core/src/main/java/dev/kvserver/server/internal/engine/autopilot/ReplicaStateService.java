@@ -7,6 +7,7 @@ import java.util.Map;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.replicapb.DescribeRequest;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaGrpc;
@@ -45,10 +46,12 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 	/** The committed index of the leader in the last round, 0 if it had none. */
 	private long committedIndex;
 
-	ReplicaStateService(Autopilot.Server server, MemberLifecycle lifecycle) {
+	ReplicaStateService(Autopilot.Server server, MemberLifecycle lifecycle, Build build) {
 		this.server = server;
 		this.lifecycle = lifecycle;
-		this.configured = configured(server.options(), new SecureRandom().nextLong());
+		this.configured = configured(server.options(), new SecureRandom().nextLong()).toBuilder()
+			.setBuild(build.encode())
+			.build();
 	}
 
 	/** Returns the part of the state that follows from the options. */
@@ -126,6 +129,7 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 			.putSettings(SharedSettings.TOKENS, engine.auth().store().tokens().fingerprint())
 			.setLeaderId(led ? leadership.leaderId() : Leadership.NO_LEADER)
 			.setTerm(leadership.term())
+			.setFormatLevel(engine.data().format().active())
 			.setCommittedIndex(engine.consensus().committedIndex())
 			.setAppliedIndex(appliedIndex(engine))
 			.addAllMembers(engine.membership().members())

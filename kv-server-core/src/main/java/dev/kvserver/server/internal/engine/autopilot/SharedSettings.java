@@ -25,35 +25,35 @@ import static java.util.Objects.requireNonNull;
 final class SharedSettings {
 
 	/** Only a running member has this setting, since it depends on the files of keys. */
-	static final String TOKENS = "'kv.server.auth.token' (etcd: --auth-token)";
+	static final String TOKENS = "kv.server.auth.token";
+
+	private static final String EARLY_COMPACTION = "early-compaction";
+
+	private static final String BACKUPS = "backups";
 
 	private SharedSettings() {
 	}
 
-	/** Returns the values by the names that a warning uses. */
+	/** Returns the values by their keys, which releases compare and must not change. */
 	static Map<String, String> of(KvServerOptions options) {
 		PeerOptions peers = requireNonNull(options.cluster().peers());
 		long quota = options.store().quotaBytes();
 		Map<String, Object> values = new HashMap<>();
-		values.put("'kv.server.compaction.retention' (etcd: --auto-compaction-retention)",
-				retention(options.compaction().policy()));
+		values.put("kv.server.compaction.retention", retention(options.compaction().policy()));
 		if (!(options.compaction().policy() instanceof CompactionPolicy.None)) {
-			values.put("compaction for lack of space (etcd: --voter)", options.compaction().early());
+			values.put(EARLY_COMPACTION, options.compaction().early());
 		}
-		values.put("'kv.server.lease.checkpoint' (etcd: --voter)", options.lease().checkpoint());
-		values.put("'kv.server.store.quota' (etcd: --quota-backend-bytes)",
-				(quota == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : Math.max(-1, quota));
-		values.put("'kv.server.grpc.max-request-size' (etcd: --max-request-bytes)",
-				options.port().limits().maxRequestBytes());
-		values.put("'kv.server.grpc.max-txn-ops' (etcd: --max-txn-ops)", options.maxTxnOps());
-		values.put("'kv.server.auth.token-ttl' (etcd: --auth-token-ttl)", options.auth().tokenTtl());
-		values.put("'kv.server.auth.bcrypt-cost' (etcd: --bcrypt-cost)", options.auth().bcryptCost());
-		values.put("'kv.cluster.election-timeout' (etcd: --election-timeout)", peers.electionTimeout());
-		values.put("'kv.cluster.corrupt-check-interval' (etcd: --corrupt-check-time)", peers.corruptCheckInterval());
-		values.put("'kv.cluster.initial-corrupt-check' (etcd: --feature-gates=InitialCorruptCheck=true)",
-				peers.initialCorruptCheck());
+		values.put("kv.server.lease.checkpoint", options.lease().checkpoint());
+		values.put("kv.server.store.quota", (quota == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : Math.max(-1, quota));
+		values.put("kv.server.grpc.max-request-size", options.port().limits().maxRequestBytes());
+		values.put("kv.server.grpc.max-txn-ops", options.maxTxnOps());
+		values.put("kv.server.auth.token-ttl", options.auth().tokenTtl());
+		values.put("kv.server.auth.bcrypt-cost", options.auth().bcryptCost());
+		values.put("kv.cluster.election-timeout", peers.electionTimeout());
+		values.put("kv.cluster.corrupt-check-interval", peers.corruptCheckInterval());
+		values.put("kv.cluster.initial-corrupt-check", peers.initialCorruptCheck());
 		KvBackup backup = options.store().backup();
-		values.put("whether they make backups ('kv.backup.location', etcd: --backup-location)", backup != null);
+		values.put(BACKUPS, backup != null);
 		if (backup != null) {
 			values.putAll(backup.settings());
 		}
@@ -93,12 +93,40 @@ final class SharedSettings {
 		return !Maps.difference(replica.getSettingsMap(), other.getSettingsMap()).entriesDiffering().isEmpty();
 	}
 
+	private static String describe(String key) {
+		String flag = flag(key);
+		return switch (key) {
+			case EARLY_COMPACTION -> "compaction for lack of space (etcd: --voter)";
+			case BACKUPS -> "whether they make backups ('kv.backup.location', etcd: --backup-location)";
+			default -> flag.equals(key) ? key : "'" + key + "' (etcd: " + flag + ")";
+		};
+	}
+
+	/** Returns the key itself if only another release knows the setting. */
+	private static String flag(String key) {
+		return switch (key) {
+			case "kv.server.auth.token" -> "--auth-token";
+			case "kv.server.compaction.retention" -> "--auto-compaction-retention";
+			case "kv.server.lease.checkpoint" -> "--voter";
+			case "kv.server.store.quota" -> "--quota-backend-bytes";
+			case "kv.server.grpc.max-request-size" -> "--max-request-bytes";
+			case "kv.server.grpc.max-txn-ops" -> "--max-txn-ops";
+			case "kv.server.auth.token-ttl" -> "--auth-token-ttl";
+			case "kv.server.auth.bcrypt-cost" -> "--bcrypt-cost";
+			case "kv.cluster.election-timeout" -> "--election-timeout";
+			case "kv.cluster.corrupt-check-interval" -> "--corrupt-check-time";
+			case "kv.cluster.initial-corrupt-check" -> "--feature-gates=InitialCorruptCheck=true";
+			case "kv.backup.encryption-keys" -> "--backup-key-file";
+			default -> key.replace("kv.backup.", "--backup-");
+		};
+	}
+
 	private static String warning(String setting, Collection<List<ReplicaState>> groups) {
 		String names = groups.stream()
 			.map((group) -> "[" + ClusterView.names(group.stream()) + "]")
 			.sorted()
 			.collect(Collectors.joining(" and "));
-		return "The voters " + names + " differ in " + setting
+		return "The voters " + names + " differ in " + describe(setting)
 				+ ". Give all of them the same setting, since each can lead the cluster and serve its calls";
 	}
 

@@ -63,6 +63,9 @@ final class StartPolicy {
 	}
 
 	static StartAction of(StartContext now) {
+		if (now.view().unsupported(now.view().self()) != null) {
+			return StartAction.NONE;
+		}
 		StartPolicy decision = new StartPolicy(now);
 		if (now.own().isEmpty()) {
 			return decision.withoutData();

@@ -49,7 +49,9 @@ public final class LeaderAgent implements Agent {
 		this.versions = new VersionMonitor(state.membership(), consensus, this.term, options.clock());
 		this.members = consensus.leadership().isStandalone() ? null
 				: new MemberEntries(options, state.membership(), this.term, consensus.proposer());
-		this.clusterChecks = new CompositeAgent(interceptor, new ClockCheck(consensus, options.clock()));
+		this.clusterChecks = new CompositeAgent(
+				new CompositeAgent(interceptor, new ClockCheck(consensus, options.clock())),
+				new FormatMonitor(state, consensus, this.term, options.clock()));
 		if (!this.term.isLeading()) {
 			this.expiry.follow();
 		}

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.TermStart;
@@ -15,6 +16,7 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.consensus.StandaloneConsensus;
+import dev.kvserver.server.internal.replication.log.EntryLevels;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.LogLimits;
@@ -22,6 +24,7 @@ import dev.kvserver.server.internal.replication.log.LogRetention;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.Scheduler;
@@ -63,7 +66,8 @@ public final class ConsensusOpener {
 		int headerBytes = RequestSizes.headerBytes(data.memberId());
 		this.limits = LogLimits.DEFAULTS
 			.withRequestBytesMax(Math.max(1, options.port().limits().maxRequestBytes() - headerBytes))
-			.within(MemoryPlan.of(options));
+			.within(MemoryPlan.of(options))
+			.withFormat(EntryLevels.CURRENT, state.format()::active);
 		this.appliedIndex = () -> state.store().view().appliedIndex();
 	}
 
@@ -83,11 +87,24 @@ public final class ConsensusOpener {
 				this.options.cluster().peerUrls(), new SecureRandom().nextLong());
 		log.append(entries);
 		this.apply.apply(entries);
+		raiseFormat(log);
 		Agent retention = this.data.durable()
 				? new LogRetention(log, this.data.storage(), this.appliedIndex, segmentBytes, this.options.log())
 				: null;
 		return new StandaloneConsensus(log, this.apply, this.data.memberId(), this.limits, this.options.log().sync(),
 				this.options.clock(), retention, leaderCalls, scheduler);
+	}
+
+	/** A single server does not know the builds of members that were added to it. */
+	private void raiseFormat(Log log) {
+		FormatLevel format = this.state.format();
+		InternalRaftRequest rise = format.due(List.of(format.build()));
+		if (rise != null && this.state.membership().others().isEmpty()) {
+			format.prepare(rise.getFormatLevel());
+			List<LogEntry> entries = List.of(new LogEntry(log.lastIndex() + 1, log.term(), rise, null));
+			log.append(entries);
+			this.apply.apply(entries);
+		}
 	}
 
 	/** Starts the consensus when everything that receives entries and events is ready. */
@@ -115,11 +132,10 @@ public final class ConsensusOpener {
 		PeerOptions peers = requireNonNull(this.data.startParameters().peers(cluster))
 			.withForceNewCluster(this.state.membership().isForced());
 		DataLayout layout = requireNonNull(this.data.files()).layout();
-		return provider.open(
-				new ClusterMember(this.data.identity(), this.options.version(), peers, cluster.port().tls(),
-						layout.consensus(), layout.path(DataFile.SNAPSHOT), requireNonNull(this.data.progress()), disk,
-						this.limits, MemoryPlan.of(this.options).bytes(MemoryShare.REPLICATION), this.options.clock()),
-				replicated);
+		return provider.open(new ClusterMember(this.data.identity(), this.options.version(), this.state.format(), peers,
+				cluster.port().tls(), layout.consensus(), layout.path(DataFile.SNAPSHOT),
+				requireNonNull(this.data.progress()), disk, this.limits,
+				MemoryPlan.of(this.options).bytes(MemoryShare.REPLICATION), this.options.clock()), replicated);
 	}
 
 }

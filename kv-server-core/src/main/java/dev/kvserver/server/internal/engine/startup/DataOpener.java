@@ -1,17 +1,20 @@
 package dev.kvserver.server.internal.engine.startup;
 
+import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
+import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
@@ -60,6 +63,18 @@ public final class DataOpener implements AutoCloseable {
 		return (layout != null) ? files(disk(), layout) : null;
 	}
 
+	public Build build() {
+		return this.disk.build();
+	}
+
+	/** Refuses a data directory that needs another release. Changes nothing. */
+	public void requireSupport(KvServerOptions options) {
+		Path directory = options.store().dataDirectory();
+		if (directory != null) {
+			DataDirectory.requireSupport(disk(), directory, build());
+		}
+	}
+
 	/** Sets how the next engine begins, in place of its options. */
 	public void setStartParameters(StartParameters next) {
 		this.startParameters = next;
@@ -98,7 +113,7 @@ public final class DataOpener implements AutoCloseable {
 				restored.into(this.memory);
 			}
 		}
-		return OpenedData.inMemory(options, used, this.memory, closer);
+		return OpenedData.inMemory(options, used, this.memory, build(), closer);
 	}
 
 	/** Returns the reader of the backup location, the same for all engines. */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.failure.MissingLibraryException;
@@ -32,6 +33,7 @@ import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
@@ -72,6 +74,8 @@ final class DirectoryOpener {
 
 	private final long segmentBytes;
 
+	private final Build build;
+
 	/** None for a single server. */
 	private final @Nullable ConsensusProvider consensus;
 
@@ -85,6 +89,7 @@ final class DirectoryOpener {
 		this.found = files.read();
 		this.disk = use.disk();
 		this.segmentBytes = use.segmentBytes();
+		this.build = use.build();
 		this.consensus = consensus;
 		this.closer = closer;
 	}
@@ -99,7 +104,7 @@ final class DirectoryOpener {
 	private OpenedData openExisting(Path path) {
 		MemberIdentity computed = identity();
 		DataDirectory directory = this.closer
-			.add(DataDirectory.open(this.disk, path, this.options.store().walDirectory(), computed));
+			.add(DataDirectory.open(this.disk, path, this.options.store().walDirectory(), computed, this.build));
 		boolean ofMember = this.files.hasFilesOfMember();
 		if (directory.isFresh() && ofMember) {
 			throw lostMeta(path);
@@ -191,7 +196,8 @@ final class DirectoryOpener {
 			}
 			RestoredCluster cluster = (this.consensus != null) ? cluster(restored, source) : null;
 			DataDirectory directory = this.closer.add(DataDirectory.openToRestore(this.disk, path, wal,
-					(cluster != null) ? cluster.identity() : ConfiguredCluster.identity(this.options.cluster())));
+					(cluster != null) ? cluster.identity() : ConfiguredCluster.identity(this.options.cluster()),
+					this.build));
 			Storage storage = this.closer.add(openStorage(directory));
 			long origin = restored.into(storage, this.options.cluster().autopilot() != null);
 			if (cluster != null) {
@@ -264,6 +270,7 @@ final class DirectoryOpener {
 
 	/** A new directory has no log, unless the restore has written one. */
 	private OpenedData open(DataDirectory directory, Storage storage, boolean withoutLog) {
+		FormatLevel format = new FormatLevel(storage, this.build, directory::raiseLevel);
 		Path ofCluster = this.files.layout().consensus();
 		boolean alone = this.consensus == null || (!directory.isFresh() && !this.found.isOfMember());
 		Log log = alone ? this.closer.add(SegmentLog.open(this.disk, directory.logDirectory(), this.segmentBytes,
@@ -277,7 +284,7 @@ final class DirectoryOpener {
 		ProgressFiles progress = (this.consensus != null)
 				? this.closer.add(directory.progress(this.consensus.snapshot(directory.snapshotDirectory()) != null))
 				: null;
-		return new OpenedData(storage, log, directory.identity(),
+		return new OpenedData(storage, log, directory.identity(), format,
 				new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.CHANGES_MIN_DEFAULT),
 				directory.freeSpace(), this.files, progress, openHistory(), this.startParameters);
 	}

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import com.google.protobuf.Message;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.backup.EpochHistory;
@@ -127,7 +128,14 @@ final class MemberStateMachine implements StateMachine, Agent {
 
 	@Override
 	public void verify(Path directory, long index) {
-		EpochHistory received = new ReceivedState(directory, index).verify();
+		EpochHistory received;
+		try {
+			received = new ReceivedState(directory, index).verify(this.state.format()::prepare);
+		}
+		catch (UnsupportedFormatException ex) {
+			failed(ex);
+			throw ex;
+		}
 		if (index > appliedIndex() && !received.continues(this.acknowledged.get())) {
 			String problem = "the leader has sent a snapshot that lacks committed writes of this member";
 			failed(MembershipException.ofOtherHistory(problem));

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.apply.Membership;
@@ -13,6 +14,7 @@ import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.MemoryLog;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.FreeSpace;
 import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberData;
@@ -34,6 +36,7 @@ import static java.util.Objects.requireNonNull;
  * @param log the write-ahead log; {@code null} for a member of a cluster, where the
  * consensus has the log
  * @param identity the ids of cluster and member
+ * @param format the active format level
  * @param checkpoint the file for the index, {@code null} for data in memory
  * @param freeSpace the free space on the disk, {@code null} for data in memory
  * @param files the data directory, {@code null} for data in memory
@@ -42,7 +45,7 @@ import static java.util.Objects.requireNonNull;
  * @param history the writes of a member with autopilot, otherwise {@code null}
  * @param startParameters how the data was opened
  */
-public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity identity,
+public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity identity, FormatLevel format,
 		@Nullable CheckpointFile checkpoint, @Nullable FreeSpace freeSpace, @Nullable MemberData files,
 		@Nullable ProgressFiles progress, @Nullable HistoryFile history, StartParameters startParameters) {
 
@@ -50,11 +53,12 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 
 	/** Uses the existing data of a storage, which is closed by the caller. */
 	static OpenedData inMemory(KvServerOptions options, StartParameters startParameters, MemoryStorage storage,
-			Closer closer) {
+			Build build, Closer closer) {
 		storage.resume();
 		return new OpenedData(storage,
 				closer.add(MemoryLog.after(AppliedIndex.read(storage), AppliedIndex.readTerm(storage))),
-				ConfiguredCluster.identity(options.cluster()), null, null, null, null, null, startParameters);
+				ConfiguredCluster.identity(options.cluster()), new FormatLevel(storage, build), null, null, null, null,
+				null, startParameters);
 	}
 
 	/**

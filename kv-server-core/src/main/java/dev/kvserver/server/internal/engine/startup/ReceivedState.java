@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.engine.startup;
 
+import java.util.function.IntConsumer;
 import java.nio.file.Path;
 
 import org.slf4j.Logger;
@@ -10,6 +11,7 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.EpochPosition;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.StoredEpochs;
@@ -28,9 +30,11 @@ record ReceivedState(Path files, long index) {
 	/**
 	 * Throws a {@link StorageException} unless the files are intact and recent enough.
 	 * Returns an upper bound of their history, in which the last epoch is open-ended.
+	 * @param level receives their format level
 	 */
-	EpochHistory verify() {
+	EpochHistory verify(IntConsumer level) {
 		try (Storage saved = RocksStorage.openSaved(this.files)) {
+			level.accept(FormatLevel.read(saved));
 			long applied = AppliedIndex.read(saved);
 			if (applied < this.index) {
 				throw new StorageException(
@@ -48,7 +52,9 @@ record ReceivedState(Path files, long index) {
 	 */
 	boolean verifyOrDelete(Disk disk) {
 		try {
-			verify();
+			// The directory has had their level since they were received.
+			verify((level) -> {
+			});
 			return true;
 		}
 		catch (StorageException ex) {

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.supervision;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.failure.MembershipException;
@@ -24,6 +26,7 @@ import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.engine.DiskAlarm;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.EngineFailure;
+import dev.kvserver.server.internal.engine.StatusReader;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.Services;
@@ -45,6 +48,7 @@ import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerHealth;
 
 import static java.util.Objects.requireNonNull;
@@ -124,6 +128,7 @@ public final class CurrentEngine implements AutoCloseable {
 		ConsensusProvider consensus = provider(first.cluster());
 		this.opener = new DataOpener((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk,
 				consensus);
+		this.opener.requireSupport(first);
 		this.autopilot = (consensus != null && first.cluster().autopilot() != null)
 				? new Autopilot(new AutopilotServer(), this.opener, consensus) : null;
 		this.forReplicas = Services.forReplicas(first, dependents::clientUrls,
@@ -372,6 +377,15 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 	}
 
+	public KvFormatStatus formats() {
+		Engine current = this.engine;
+		if (current != null) {
+			return StatusReader.formats(current);
+		}
+		return (this.autopilot != null) ? this.autopilot.formats()
+				: new KvFormatStatus(0, StatusReader.report(this.opener.build()), Map.of());
+	}
+
 	public KvServerHealth health() {
 		Engine current = this.engine;
 		if (current == null && this.autopilot != null && !this.closed && this.liveness.isUp()) {
@@ -400,6 +414,9 @@ public final class CurrentEngine implements AutoCloseable {
 		Engine current = this.engine;
 		if (current != null && current.failure().cause() instanceof MembershipException reason
 				&& !(this.autopilot != null && reason.isReplaceable())) {
+			throw reason;
+		}
+		if (current != null && current.failure().cause() instanceof UnsupportedFormatException reason) {
 			throw reason;
 		}
 	}

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.supervision;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.DiskAlarm;
 import dev.kvserver.server.internal.engine.Engine;
@@ -52,8 +53,8 @@ final class Supervisor implements Agent {
 	 */
 	private boolean planned;
 
-	/** Whether this member had to leave its cluster. */
-	private boolean removed;
+	/** Whether reopening cannot help, as after a removal or an unsupported format. */
+	private boolean permanent;
 
 	/** The pause before the next attempt. */
 	private long pauseNanos;
@@ -133,7 +134,7 @@ final class Supervisor implements Agent {
 			reportFailure();
 			this.down = true;
 		}
-		boolean reopening = this.planned || (this.action == FailurePolicy.Action.REOPEN && !this.removed);
+		boolean reopening = this.planned || (this.action == FailurePolicy.Action.REOPEN && !this.permanent);
 		if (!reopening || this.clock.nanoTime() - this.dueNanos < 0 || !mayReopen()) {
 			return 0;
 		}
@@ -178,10 +179,11 @@ final class Supervisor implements Agent {
 			this.dueNanos = this.clock.nanoTime() + PAUSE_MIN_NANOS;
 			return;
 		}
-		this.removed = failure.cause() instanceof MembershipException;
+		this.permanent = failure.cause() instanceof MembershipException
+				|| failure.cause() instanceof UnsupportedFormatException;
 		this.liveness.down();
 		engine.shutDown();
-		if (this.removed) {
+		if (this.permanent) {
 			logger.error("The KV server rejects all calls, since this member had to leave its cluster: {}",
 					this.reason);
 		}
@@ -246,6 +248,16 @@ final class Supervisor implements Agent {
 			this.supervised.reopen();
 			this.down = false;
 			logger.info("The KV server was reopened");
+		}
+		catch (UnsupportedFormatException ex) {
+			this.planned = false;
+			this.permanent = true;
+			this.reason = String.valueOf(ex.getMessage());
+			this.liveness.down();
+			logger.error("The KV server cannot be reopened: {}", this.reason);
+			if (this.action == FailurePolicy.Action.EXIT) {
+				exit(EXIT_CODE);
+			}
 		}
 		catch (Throwable ex) {
 			if (this.supervised.handOver(ex)) {

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.log.CommitSink;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.EntryLevels;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.RequestKind;
 import dev.kvserver.server.internal.store.auth.AuthStore;
@@ -58,6 +60,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private final EpochStore epochs;
 
+	private final Build build;
+
 	private final Applier applier;
 
 	private final AppliedHeaders headers;
@@ -98,6 +102,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.lessor = state.lessor();
 		this.auth = state.auth();
 		this.epochs = state.epochs();
+		this.build = state.format().build();
 		AuthRequests authRequests = new AuthRequests(this.store, this.auth, () -> this.applyingIndex);
 		this.applier = new AlarmApplier(state.alarms(),
 				new AuthApplier(this.auth, this.lessor, new BackendApplier(state, authRequests)));
@@ -233,6 +238,10 @@ public final class ApplyLoop implements Agent, CommitSink {
 	private @Nullable Object apply(LogEntry entry) {
 		if (entry.index() <= this.store.view().appliedIndex()) {
 			return null;
+		}
+		if (!EntryLevels.isKnown(entry.request())) {
+			// Checked first, since a denied permission would skip the entry.
+			throw BackendApplier.unknownEntry(this.build);
 		}
 		this.applyingIndex = entry.index();
 		this.epochs.applying(entry);

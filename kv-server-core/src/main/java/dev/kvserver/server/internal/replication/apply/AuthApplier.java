@@ -46,7 +46,7 @@ record AuthApplier(AuthStore auth, Lessor lessor, Applier next) implements Appli
 	private static boolean isOfServer(InternalRaftRequest request) {
 		return request.hasLeaseExpire() || request.hasLeaseCheckpoint() || request.hasAuthenticate()
 				|| request.hasClusterVersionSet() || request.hasClusterMemberAttrSet() || request.hasDowngradeInfoSet()
-				|| request.hasRecovery() || TermStart.isOfLeader(request);
+				|| request.hasRecovery() || request.getFormatLevel() != 0 || TermStart.isOfLeader(request);
 	}
 
 	/** Whether the service has checked all permissions before it proposed the request. */

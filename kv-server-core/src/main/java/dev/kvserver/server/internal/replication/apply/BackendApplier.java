@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.AlarmResponse;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.CompactionResponse;
@@ -21,12 +23,12 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
-import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 
 /**
  * Applies committed requests to the store, the leases and the other state. It uses
@@ -47,6 +49,8 @@ final class BackendApplier implements Applier {
 
 	private final EpochStore epochs;
 
+	private final FormatLevel format;
+
 	private final TxnApplier txns;
 
 	BackendApplier(ReplicatedState state, AuthRequests auth) {
@@ -56,6 +60,7 @@ final class BackendApplier implements Applier {
 		this.membership = state.membership();
 		this.auth = auth;
 		this.epochs = state.epochs();
+		this.format = state.format();
 		this.txns = new TxnApplier(state.lessor());
 	}
 
@@ -98,7 +103,15 @@ final class BackendApplier implements Applier {
 				.setHeader(header())
 				.addAllAlarms(this.alarms.apply(request.getAlarm(), this.store.batch()));
 		}
+		return applyRare(request, reply);
+	}
+
+	private Message.@Nullable Builder applyRare(InternalRaftRequest request, ResponseBuilder reply) {
 		if (TermStart.isOfLeader(request) || this.membership.apply(request, this.store.batch())) {
+			return EmptyResponse.newBuilder();
+		}
+		if (request.getFormatLevel() != 0) {
+			this.format.raise(request.getFormatLevel(), this.store.batch());
 			return EmptyResponse.newBuilder();
 		}
 		if (request.hasRecovery()) {
@@ -115,7 +128,12 @@ final class BackendApplier implements Applier {
 			}
 			return response;
 		}
-		throw new StorageException("The log has an entry of a later version of the server. Upgrade this member", null);
+		throw unknownEntry(this.format.build());
+	}
+
+	static UnsupportedFormatException unknownEntry(Build build) {
+		return new UnsupportedFormatException("The log has an entry for which " + build + " is too old.",
+				"The data is intact. Upgrade this member.");
 	}
 
 	/**

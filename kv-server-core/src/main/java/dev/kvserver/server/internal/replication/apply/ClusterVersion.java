@@ -19,9 +19,8 @@ import static java.util.Objects.requireNonNull;
 /**
  * The version of the cluster and its planned downgrade (etcd-contract section 2.12). It
  * is the lowest minor version of the members, or the one before while a downgrade is
- * enabled, so that older members can use the stored data and the log: new kinds of log
- * entries need a cluster version in which all members know them. The apply thread changes
- * it, any thread can read it.
+ * enabled. It only imitates etcd for clients: no format depends on it. The apply thread
+ * changes it, any thread can read it.
  * <p>
  * Enabling a downgrade does not change the version by itself: {@link #due} returns the
  * request that has to be proposed for this, as etcd's {@code version.Monitor} does.

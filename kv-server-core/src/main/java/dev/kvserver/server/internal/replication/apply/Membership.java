@@ -74,8 +74,7 @@ public final class Membership {
 	 * Blocks on the disk.
 	 * @param storage the storage
 	 * @param memberId the id of this member
-	 * @param defaultPeerUrls its peer URLs if the storage has none, which is the case for
-	 * data of early versions
+	 * @param defaultPeerUrls its peer URLs if the storage has none yet
 	 * @param version the version of this member, as {@code major.minor.patch}
 	 * @return the membership
 	 */

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.replication.apply;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
@@ -14,15 +15,16 @@ import dev.kvserver.server.internal.store.storage.Storage;
  * @param membership the members of the cluster
  * @param auth users and roles
  * @param epochs says which writes the state has
+ * @param format the active format level
  */
 public record ReplicatedState(MvccStore store, Lessor lessor, AlarmStore alarms, Membership membership, AuthStore auth,
-		EpochStore epochs) {
+		EpochStore epochs, FormatLevel format) {
 
 	/** Loads the alarms and the epochs, and adds them to the other parts. */
-	public static ReplicatedState load(Storage storage, MvccStore store, Lessor lessor, Membership membership,
-			AuthStore auth) {
+	public static ReplicatedState load(Storage storage, FormatLevel format, MvccStore store, Lessor lessor,
+			Membership membership, AuthStore auth) {
 		return new ReplicatedState(store, lessor, AlarmStore.load(storage), membership, auth,
-				new EpochStore(storage, store));
+				new EpochStore(storage, store), format);
 	}
 
 }

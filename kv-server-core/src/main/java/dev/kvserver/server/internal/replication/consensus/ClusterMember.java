@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.options.PeerOptions;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity the ids of cluster and member
  * @param version the version of this member, as {@code major.minor.patch}
+ * @param format the build of this member and the active format level
  * @param peers the options of the cluster
  * @param tls the TLS options of the peer port, also used for connections to other
  * members; {@code null} for no TLS
@@ -31,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * @param memoryBytes the memory for all entries that the consensus keeps
  * @param clock the source of time
  */
-public record ClusterMember(MemberIdentity identity, String version, PeerOptions peers, @Nullable TlsOptions tls,
-		Path directory, Path snapshots, ProgressFiles progress, Disk disk, LogLimits limits, long memoryBytes,
-		Clock clock) {
+public record ClusterMember(MemberIdentity identity, String version, FormatLevel format, PeerOptions peers,
+		@Nullable TlsOptions tls, Path directory, Path snapshots, ProgressFiles progress, Disk disk, LogLimits limits,
+		long memoryBytes, Clock clock) {
 
 	/** Returns the part of the memory for entries that are not stored or not applied. */
 	public long unappliedBytes() {

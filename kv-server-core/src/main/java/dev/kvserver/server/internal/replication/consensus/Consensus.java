@@ -3,12 +3,14 @@ package dev.kvserver.server.internal.replication.consensus;
 import java.util.Set;
 
 import com.google.protobuf.Message;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the requests of all members into one durable order and passes them to the
@@ -76,6 +78,13 @@ public interface Consensus extends AutoCloseable {
 	 * @return the state; {@link Peer#UNCONNECTED} if this member is not the leader
 	 */
 	Peer peer(long memberId);
+
+	/**
+	 * Returns the build of another member, as seen by any member.
+	 * @param memberId the id of the member
+	 * @return the build, {@code null} while the member is not connected
+	 */
+	@Nullable Build build(long memberId);
 
 	/**
 	 * Returns the members whose votes count now, as seen by the leader. A new member can

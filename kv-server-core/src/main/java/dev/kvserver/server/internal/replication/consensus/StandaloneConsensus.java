@@ -6,6 +6,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Log;
@@ -128,6 +129,11 @@ public final class StandaloneConsensus implements Consensus {
 	@Override
 	public Peer peer(long memberId) {
 		return Peer.UNCONNECTED;
+	}
+
+	@Override
+	public @Nullable Build build(long memberId) {
+		return null;
 	}
 
 	@Override

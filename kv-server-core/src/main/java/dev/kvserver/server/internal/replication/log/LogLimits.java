@@ -1,5 +1,9 @@
 package dev.kvserver.server.internal.replication.log;
 
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 
@@ -12,13 +16,16 @@ import dev.kvserver.server.options.MemoryShare;
  * @param queueBytesMax the memory for proposals that are not in the log yet, in bytes
  * @param batchBytesMax the encoded size at which a batch is complete; the last request
  * may exceed it
+ * @param format whether the active format level allows a request
  */
-public record LogLimits(int requestBytesMax, int applyGapMax, long queueBytesMax, int batchBytesMax) {
+public record LogLimits(int requestBytesMax, int applyGapMax, long queueBytesMax, int batchBytesMax,
+		Predicate<InternalRaftRequest> format) {
 
 	/**
 	 * The limits of etcd where it has them, for a server with much memory.
 	 */
-	public static final LogLimits DEFAULTS = new LogLimits(3 * 512 * 1024, 5_000, 64L << 20, 8 << 20);
+	public static final LogLimits DEFAULTS = new LogLimits(3 * 512 * 1024, 5_000, 64L << 20, 8 << 20,
+			EntryLevels::isKnown);
 
 	/**
 	 * Validates the limits.
@@ -36,13 +43,19 @@ public record LogLimits(int requestBytesMax, int applyGapMax, long queueBytesMax
 	 * @return the limits
 	 */
 	public LogLimits withRequestBytesMax(int requestBytesMax) {
-		return new LogLimits(requestBytesMax, this.applyGapMax, this.queueBytesMax, this.batchBytesMax);
+		return new LogLimits(requestBytesMax, this.applyGapMax, this.queueBytesMax, this.batchBytesMax, this.format);
 	}
 
 	/** Returns the same limits with the queue and the batch of a plan. */
 	public LogLimits within(MemoryPlan plan) {
 		return new LogLimits(this.requestBytesMax, this.applyGapMax, plan.bytes(MemoryShare.PROPOSALS),
-				plan.batchBytes());
+				plan.batchBytes(), this.format);
+	}
+
+	/** Returns the same limits, which reject requests above the active format level. */
+	public LogLimits withFormat(EntryLevels levels, IntSupplier activeLevel) {
+		return new LogLimits(this.requestBytesMax, this.applyGapMax, this.queueBytesMax, this.batchBytesMax,
+				(request) -> levels.allows(request, activeLevel.getAsInt()));
 	}
 
 	private static void requirePositive(String name, long value) {

@@ -20,6 +20,11 @@ record ProposalAdmission(LogLimits limits, ProposalMetrics metrics) {
 			completion.failed(EtcdError.NESTED_TOO_DEEP.exception());
 			return null;
 		}
+		if (!this.limits.format().test(request)) {
+			completion.failed(EtcdError.UNKNOWN_METHOD
+				.exception("kvserver: the request needs a higher format level than the active one"));
+			return null;
+		}
 		Proposal proposal;
 		try {
 			proposal = new Proposal(UnknownFields.withoutInEntry(request), completion, this.metrics);

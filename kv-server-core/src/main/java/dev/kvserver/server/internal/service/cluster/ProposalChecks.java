@@ -34,6 +34,7 @@ public final class ProposalChecks {
 	public static void check(InternalRaftRequest request) {
 		require(NestingLimit.fits(request.getTxn()), "is nested too deeply");
 		require(UnknownFields.withoutInEntry(request).equals(request), "has unknown fields");
+		require(request.getFormatLevel() == 0, "raises the format level, which only the leader does");
 		if (request.hasMemberAdd() || request.hasMemberRemove() || request.hasMemberUpdate()) {
 			// With two requests, Raft would change its voters but the store would not.
 			require(request.getAllFields().keySet().stream().filter(ProposalChecks::isRequest).count() == 1,

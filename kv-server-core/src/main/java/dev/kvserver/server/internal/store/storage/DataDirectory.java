@@ -5,6 +5,8 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
 
@@ -27,31 +29,35 @@ public final class DataDirectory implements AutoCloseable {
 
 	private final Disk.Lock lock;
 
-	private MemberIdentity identity;
+	private final Build build;
 
 	private final boolean fresh;
 
-	/** The format in the meta file, 0 if that does not exist. */
-	private int format;
+	/** Changed while this is locked. */
+	private volatile MetaFile.Content meta;
+
+	/** Whether the meta file exists. Guarded by this. */
+	private boolean completed;
 
 	private DataDirectory(Disk disk, Path directory, Path logDirectory, Disk.Lock lock, MemberIdentity computed,
-			boolean restoring) {
+			Build build, boolean restoring) {
 		this.disk = disk;
 		this.directory = directory;
 		this.logDirectory = logDirectory;
 		this.lock = lock;
-		Path meta = DataFile.META.in(directory);
+		this.build = build;
+		Path file = DataFile.META.in(directory);
 		List<Path> present = disk.list(directory);
-		this.fresh = !present.contains(meta);
+		this.fresh = !present.contains(file);
 		if (this.fresh && !restoring && present.contains(DataFile.RESTORE.in(directory))) {
 			throw new RestoreException(
 					"Restoring data into the data directory %s was interrupted. Restore again, or ".formatted(directory)
 							+ "empty the directory",
 					null);
 		}
-		MetaFile.Content content = this.fresh ? new MetaFile.Content(0, computed) : MetaFile.read(disk, meta);
-		this.identity = content.identity();
-		this.format = content.format();
+		this.meta = this.fresh ? new MetaFile.Content(build.minLevel(), build.version(), false, computed)
+				: MetaFile.read(disk, file);
+		this.completed = !this.fresh;
 		disk.createDirectories(logDirectory);
 		disk.createDirectories(databaseDirectory());
 	}
@@ -63,12 +69,15 @@ public final class DataDirectory implements AutoCloseable {
 	 * @param walDirectory the directory of the log, or {@code null} for the default
 	 * @param computed the identity of this member if the directory is new; otherwise the
 	 * stored one is used
+	 * @param build the build that opens it
 	 * @return the directory, to be closed after everything that uses it
-	 * @throws StorageException if it is in use, cannot be read or written, was written by
-	 * a newer version, or is damaged; the message says how to continue
+	 * @throws StorageException if it is in use, cannot be read or written, or is damaged;
+	 * the message says how to continue
+	 * @throws UnsupportedFormatException if it needs another release
 	 */
-	public static DataDirectory open(Disk disk, Path directory, @Nullable Path walDirectory, MemberIdentity computed) {
-		return open(disk, directory, walDirectory, computed, false);
+	public static DataDirectory open(Disk disk, Path directory, @Nullable Path walDirectory, MemberIdentity computed,
+			Build build) {
+		return open(disk, directory, walDirectory, computed, build, false);
 	}
 
 	/**
@@ -79,25 +88,34 @@ public final class DataDirectory implements AutoCloseable {
 	 * @param directory the directory, empty or missing
 	 * @param walDirectory the directory of the log, or {@code null} for the default
 	 * @param computed the identity of this member
+	 * @param build the build that opens it
 	 * @return the directory, which is new
 	 * @throws RestoreException if one of the directories is not empty
 	 * @throws StorageException if it is in use, cannot be read or written
 	 */
 	public static DataDirectory openToRestore(Disk disk, Path directory, @Nullable Path walDirectory,
-			MemberIdentity computed) {
-		return open(disk, directory, walDirectory, computed, true);
+			MemberIdentity computed, Build build) {
+		return open(disk, directory, walDirectory, computed, build, true);
+	}
+
+	/**
+	 * Refuses a directory that needs another release. Changes nothing, and takes no lock.
+	 */
+	public static void requireSupport(Disk disk, Path directory, Build build) {
+		MetaFile.requireSupport(disk, DataFile.META.in(directory.toAbsolutePath().normalize()), build);
 	}
 
 	private static DataDirectory open(Disk disk, Path directory, @Nullable Path walDirectory, MemberIdentity computed,
-			boolean restoring) {
+			Build build, boolean restoring) {
 		Path absolute = directory.toAbsolutePath().normalize();
 		Path logDirectory = DataLayout.of(absolute, walDirectory).log();
 		Disk.Lock lock = lock(disk, absolute, logDirectory);
 		try {
+			requireSupport(disk, absolute, build);
 			if (restoring) {
 				beginRestore(disk, absolute, logDirectory);
 			}
-			return new DataDirectory(disk, absolute, logDirectory, lock, computed, restoring);
+			return new DataDirectory(disk, absolute, logDirectory, lock, computed, build, restoring);
 		}
 		catch (Throwable ex) {
 			lock.close();
@@ -227,18 +245,15 @@ public final class DataDirectory implements AutoCloseable {
 	 * @return the stored identity, or the computed one if the directory was new
 	 */
 	public MemberIdentity identity() {
-		return this.identity;
+		return this.meta.identity();
 	}
 
 	/**
 	 * Changes the identity of a member that has not taken part in a cluster yet. Blocks
 	 * on the disk.
 	 */
-	public void identify(MemberIdentity next) {
-		if (!next.equals(this.identity)) {
-			MetaFile.write(this.disk, DataFile.META.in(this.directory), next, Math.max(this.format, MetaFile.FORMAT));
-			this.identity = next;
-		}
+	public synchronized void identify(MemberIdentity next) {
+		update(new MetaFile.Content(this.meta.level(), this.meta.writer(), this.meta.raft(), next));
 	}
 
 	/**
@@ -292,12 +307,13 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Records durably that log and store have been created, and the format of later
-	 * writes. Must be called after that and before anything is written or acknowledged.
+	 * Records durably that log and store have been created. Must be called after that and
+	 * before anything is written or acknowledged.
 	 */
-	public void complete() {
-		if (this.format < MetaFile.FORMAT) {
-			setFormat(MetaFile.FORMAT);
+	public synchronized void complete() {
+		if (!this.completed) {
+			MetaFile.write(this.disk, DataFile.META.in(this.directory), this.meta);
+			this.completed = true;
 			this.disk.delete(DataFile.RESTORE.in(this.directory));
 			this.disk.syncDirectory(this.directory);
 			Path parent = this.directory.getParent();
@@ -307,11 +323,22 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private void setFormat(int next) {
-		if (this.format != next) {
-			MetaFile.write(this.disk, DataFile.META.in(this.directory), this.identity, next);
-			this.format = next;
+	/** Records durably that files can have a level from now on. Any thread. */
+	public synchronized void raiseLevel(int level) {
+		if (level > this.meta.level()) {
+			update(new MetaFile.Content(level, this.build.version(), this.meta.raft(), identity()));
 		}
+	}
+
+	private synchronized void raftCreated() {
+		update(new MetaFile.Content(this.meta.level(), this.meta.writer(), true, identity()));
+	}
+
+	private void update(MetaFile.Content next) {
+		if (this.completed && !next.equals(this.meta)) {
+			MetaFile.write(this.disk, DataFile.META.in(this.directory), next);
+		}
+		this.meta = next;
 	}
 
 	/**
@@ -321,9 +348,8 @@ public final class DataDirectory implements AutoCloseable {
 	 */
 	public ProgressFiles progress(boolean replacing) {
 		List<Path> paths = new DataLayout(this.directory, this.logDirectory).progress();
-		int expected = (this.format != MetaFile.MEMBER_FORMAT) ? 0 : replacing ? 1 : paths.size();
-		return new ProgressFiles(paths, this.identity, paths.subList(0, expected),
-				() -> setFormat(MetaFile.MEMBER_FORMAT));
+		int expected = !this.meta.raft() ? 0 : replacing ? 1 : paths.size();
+		return new ProgressFiles(paths, identity(), paths.subList(0, expected), this::raftCreated);
 	}
 
 	/**

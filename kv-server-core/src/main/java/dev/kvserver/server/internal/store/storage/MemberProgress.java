@@ -109,7 +109,7 @@ public record MemberProgress(long owner, LogIdentity history, long term, long vo
 		public static final long EMPTY = 0;
 
 		/**
-		 * The history of all clusters that have formed with data directories of format 2.
+		 * The history of a log whose progress files are missing.
 		 */
 		public static final LogIdentity UNNAMED = new LogIdentity(EMPTY, 0, false);
 

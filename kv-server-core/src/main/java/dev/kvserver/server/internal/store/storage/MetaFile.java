@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.StorageException;
 
 /**
@@ -13,33 +15,25 @@ import dev.kvserver.server.failure.StorageException;
  *
  * <pre>
  *   kv-server data directory
- *   format 2
+ *   level 1
+ *   writer 1.0.0
+ *   raft true
  *   cluster cdf818194e3a8c32
  *   member 8e9e05c52164694d
  *   crc32c 1c291ca3
  * </pre>
  *
- * The log of format 2 has entries that are unknown in format 1; otherwise they are equal.
- * Format 3 is only used by members of a cluster, and says that their log, their vote and
- * their {@link ProgressFiles} have been created. In every format, the last line is the
- * checksum of all lines before it, so that a newer format can be distinguished from a
- * damaged file.
+ * In every release, the file begins with the same three lines, and its last line is the
+ * checksum of all others, so that a newer level can be distinguished from damage.
  */
 final class MetaFile {
 
-	/** The format of the files of a single server. */
-	static final int FORMAT = 2;
-
-	/** The format of the files of a member of a cluster, and the newest one. */
-	static final int MEMBER_FORMAT = 3;
-
 	private static final String FIRST_LINE = "kv-server data directory\n";
 
-	private static final Pattern CONTENT = Pattern
-		.compile(FIRST_LINE + "format (\\d{1,9})\n(?:.*\n)*?crc32c [0-9a-f]{8}\n");
+	private static final Pattern HEAD = Pattern.compile(FIRST_LINE + "level (\\d{1,9})\nwriter (.*)\n");
 
-	private static final Pattern KNOWN = Pattern
-		.compile(FIRST_LINE + "format ([123])\ncluster ([0-9a-f]{16})\nmember ([0-9a-f]{16})\ncrc32c [0-9a-f]{8}\n");
+	private static final Pattern KNOWN = Pattern.compile(
+			HEAD.pattern() + "raft (true|false)\ncluster ([0-9a-f]{16})\nmember ([0-9a-f]{16})\ncrc32c [0-9a-f]{8}\n");
 
 	private static final int CHECK_LINE = "crc32c 00000000\n".length();
 
@@ -49,16 +43,35 @@ final class MetaFile {
 	}
 
 	/** Writes the file atomically and durably. */
-	static void write(Disk disk, Path file, MemberIdentity identity, int format) {
-		String lines = FIRST_LINE + "format " + format + "\ncluster " + hex(identity.clusterId()) + "\nmember "
-				+ hex(identity.memberId()) + "\n";
+	static void write(Disk disk, Path file, Content meta) {
+		String lines = FIRST_LINE + "level " + meta.level() + "\nwriter " + meta.writer() + "\nraft " + meta.raft()
+				+ "\ncluster " + hex(meta.identity().clusterId()) + "\nmember " + hex(meta.identity().memberId())
+				+ "\n";
 		String content = lines + checkLine(lines);
 		disk.replace(file, ByteBuffer.wrap(content.getBytes(StandardCharsets.ISO_8859_1)));
 	}
 
 	/**
-	 * Reads the file. If it is damaged or has an unknown format, the exception says so.
+	 * Refuses a level that a build does not support. Ignores a missing or damaged file.
 	 */
+	static void requireSupport(Disk disk, Path file, Build build) {
+		String content = contentOrNothing(disk, file);
+		if (!isIntact(content)) {
+			return;
+		}
+		String what = "The data directory " + file.getParent();
+		Matcher head = HEAD.matcher(content);
+		if (head.lookingAt()) {
+			build.requireSupport(what, Integer.parseInt(head.group(1)), head.group(2));
+		}
+		else if (content.startsWith(FIRST_LINE + "format ")) {
+			throw new UnsupportedFormatException(
+					what + " is from a build before the first release, which " + build + " cannot read.",
+					"Save a snapshot with that build, and restore it into an empty directory.");
+		}
+	}
+
+	/** Reads the file. If it is damaged, the exception says so. */
 	static Content read(Disk disk, Path file) {
 		String content = content(disk, file);
 		if (content.isEmpty()) {
@@ -67,29 +80,32 @@ final class MetaFile {
 		if (!content.startsWith(FIRST_LINE)) {
 			throw CorruptionErrors.atOffset(file, 0, "its first line is not valid");
 		}
-		int checkAt = content.length() - CHECK_LINE;
-		if (!content.endsWith(checkLine(content.substring(0, Math.max(0, checkAt))))) {
-			throw CorruptionErrors.atOffset(file, Math.max(0, checkAt), "its checksum is wrong");
+		if (!isIntact(content)) {
+			throw CorruptionErrors.atOffset(file, Math.max(0, content.length() - CHECK_LINE), "its checksum is wrong");
 		}
 		return parse(file, content);
 	}
 
 	/** Whether a file exists and has the first line of a meta file. */
 	static boolean isOne(Disk disk, Path file) {
-		return startsWith(disk, file, FIRST_LINE);
+		return contentOrNothing(disk, file).startsWith(FIRST_LINE);
 	}
 
-	/** Whether a file exists and has the format of a member of a cluster. */
+	/** Whether a file exists and says that the files of Raft have been created. */
 	static boolean isOfMember(Disk disk, Path file) {
-		return startsWith(disk, file, FIRST_LINE + "format " + MEMBER_FORMAT + "\n");
+		return contentOrNothing(disk, file).contains("\nraft true\n");
 	}
 
-	private static boolean startsWith(Disk disk, Path file, String lines) {
+	private static boolean isIntact(String content) {
+		return content.endsWith(checkLine(content.substring(0, Math.max(0, content.length() - CHECK_LINE))));
+	}
+
+	private static String contentOrNothing(Disk disk, Path file) {
 		try {
-			return content(disk, file).startsWith(lines);
+			return content(disk, file);
 		}
 		catch (StorageException ex) {
-			return false;
+			return "";
 		}
 	}
 
@@ -102,20 +118,13 @@ final class MetaFile {
 	}
 
 	private static Content parse(Path file, String content) {
-		Matcher any = CONTENT.matcher(content);
-		if (any.matches() && Integer.parseInt(any.group(1)) > MEMBER_FORMAT) {
-			throw new StorageException(
-					"The data directory %s has format %s, but this version of the server knows formats up to %d only. "
-						.formatted(file.getParent(), any.group(1), MEMBER_FORMAT)
-							+ "Start the newer version that wrote it, or choose another data directory",
-					null);
-		}
 		Matcher known = KNOWN.matcher(content);
 		if (!known.matches()) {
 			throw CorruptionErrors.atOffset(file, FIRST_LINE.length(), "its lines are not those of a known format");
 		}
-		return new Content(Integer.parseInt(known.group(1)), new MemberIdentity(
-				Long.parseUnsignedLong(known.group(2), 16), Long.parseUnsignedLong(known.group(3), 16)));
+		return new Content(Integer.parseInt(known.group(1)), known.group(2), Boolean.parseBoolean(known.group(3)),
+				new MemberIdentity(Long.parseUnsignedLong(known.group(4), 16),
+						Long.parseUnsignedLong(known.group(5), 16)));
 	}
 
 	private static String checkLine(String lines) {
@@ -126,8 +135,16 @@ final class MetaFile {
 		return "%016x".formatted(id);
 	}
 
-	/** The content of a file. */
-	record Content(int format, MemberIdentity identity) {
+	/**
+	 * The content of a file.
+	 *
+	 * @param level the highest format level that any file in the directory can have
+	 * @param writer the version of KV Server that has set the level
+	 * @param raft whether the log, the vote and the {@link ProgressFiles} of a member of
+	 * a cluster have been created
+	 * @param identity the ids of cluster and member
+	 */
+	record Content(int level, String writer, boolean raft, MemberIdentity identity) {
 	}
 
 }

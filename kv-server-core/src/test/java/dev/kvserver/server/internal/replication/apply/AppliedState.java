@@ -8,6 +8,7 @@ import java.util.function.IntFunction;
 
 import com.google.protobuf.ByteString;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -20,6 +21,7 @@ import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -39,10 +41,9 @@ final class AppliedState {
 
 	AppliedState(Storage storage, Executor background) {
 		this.store = MvccStore.open(storage, new MvccOptions(0, 1_000), background, null);
-		this.loop = new ApplyLoop(
-				ReplicatedState.load(storage, this.store, this.lessor, Membership.load(storage, 2, List.of(), "3.7.0"),
-						new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)),
-				1, 2);
+		this.loop = new ApplyLoop(ReplicatedState.load(storage, new FormatLevel(storage, Build.CURRENT), this.store,
+				this.lessor, Membership.load(storage, 2, List.of(), "3.7.0"),
+				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)), 1, 2);
 		this.loop.reportTo(BackupJournal.open(storage, this.store, KvServerOptions.builder().build()));
 	}
 

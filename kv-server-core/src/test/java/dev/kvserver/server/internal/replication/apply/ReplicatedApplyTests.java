@@ -5,6 +5,9 @@ import java.util.HexFormat;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -23,6 +26,7 @@ import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.options.AuthOptions;
@@ -94,6 +98,22 @@ class ReplicatedApplyTests {
 			.isThrownBy(() -> membership.requireOwnUrls(FIRST.getPeerURLsList()));
 	}
 
+	@Test
+	void unknownEntryStopsTheMemberAsTooOld() {
+		MemoryStorage storage = new MemoryStorage();
+		ApplyLoop loop = loop(storage, Membership.load(storage, 1, List.of(), "3.7.0"));
+		UnknownFieldSet unknown = UnknownFieldSet.newBuilder()
+			.addField(29_999, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+			.build();
+		InternalRaftRequest entry = InternalRaftRequest.newBuilder()
+			.setMemberAdd(SECOND)
+			.setUnknownFields(unknown)
+			.build();
+		assertThatExceptionOfType(UnsupportedFormatException.class)
+			.isThrownBy(() -> loop.apply(List.of(new LogEntry(1, 2, entry, null))))
+			.withMessageContaining(Build.CURRENT + " is too old");
+	}
+
 	private static void apply(Membership membership, Member added) {
 		loop(new MemoryStorage(), membership)
 			.apply(List.of(new LogEntry(1, 2, InternalRaftRequest.newBuilder().setMemberAdd(added).build(), null)));
@@ -101,8 +121,8 @@ class ReplicatedApplyTests {
 
 	private static ApplyLoop loop(Storage storage, Membership membership) {
 		long memberId = membership.memberId();
-		return new ApplyLoop(ReplicatedState.load(storage, Fixtures.openStore(storage, Fixtures.MVCC_OPTIONS),
-				new Lessor(memberId, true), membership,
+		return new ApplyLoop(ReplicatedState.load(storage, new FormatLevel(storage, Build.CURRENT),
+				Fixtures.openStore(storage, Fixtures.MVCC_OPTIONS), new Lessor(memberId, true), membership,
 				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)), 1, memberId);
 	}
 

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -24,6 +25,7 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.options.AuthOptions;
@@ -55,9 +57,11 @@ class ResponseBuilderTests {
 
 	private final MvccStore store = Fixtures.openStore(this.storage, new MvccOptions(0, 100));
 
-	private final ApplyLoop loop = new ApplyLoop(ReplicatedState.load(this.storage, this.store, new Lessor(2, true),
-			Membership.load(this.storage, 2, List.of(), "3.7.0"),
-			new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)), 1, 2);
+	private final ApplyLoop loop = new ApplyLoop(
+			ReplicatedState.load(this.storage, new FormatLevel(this.storage, Build.CURRENT), this.store,
+					new Lessor(2, true), Membership.load(this.storage, 2, List.of(), "3.7.0"),
+					new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)),
+			1, 2);
 
 	@Test
 	void requestIsAppliedIfItsResponseIsTooLarge() {

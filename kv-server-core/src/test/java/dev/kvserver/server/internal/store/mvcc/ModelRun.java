@@ -13,6 +13,7 @@ import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -27,6 +28,7 @@ import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.SimulatedCrash;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.internal.store.storage.SimulatedStorage;
@@ -101,8 +103,8 @@ final class ModelRun {
 		lessor.load(this.storage);
 		this.store.forEachAttached((key, lease) -> lessor.attach(lease, key));
 		lessor.publish();
-		ApplyLoop made = new ApplyLoop(ReplicatedState.load(this.storage, this.store, lessor,
-				Membership.load(this.storage, 0, List.of(), "3.7.0"),
+		ApplyLoop made = new ApplyLoop(ReplicatedState.load(this.storage, new FormatLevel(this.storage, Build.CURRENT),
+				this.store, lessor, Membership.load(this.storage, 0, List.of(), "3.7.0"),
 				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)), 0, 0);
 		made.publishTo(this.checks);
 		return made;

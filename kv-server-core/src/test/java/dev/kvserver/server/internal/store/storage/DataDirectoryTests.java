@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.store.storage;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.options.ClusterOptions;
 import org.junit.jupiter.api.Test;
@@ -96,54 +97,54 @@ class DataDirectoryTests {
 		Disk disk = new FileDisk();
 		Path wal = directory.resolve("wal");
 		Path other = directory.resolve("b");
-		try (DataDirectory first = DataDirectory.open(disk, directory.resolve("a"), wal, IDENTITY)) {
+		try (DataDirectory first = DataDirectory.open(disk, directory.resolve("a"), wal, IDENTITY, Build.CURRENT)) {
 			assertThat(first.logDirectory()).isEqualTo(wal);
-			assertThatThrownBy(() -> DataDirectory.open(disk, other, wal, IDENTITY))
+			assertThatThrownBy(() -> DataDirectory.open(disk, other, wal, IDENTITY, Build.CURRENT))
 				.isInstanceOf(StorageException.class)
 				.hasMessage(
 						"The directory of the log %s is in use by another server. Stop that server, or choose another "
 							.formatted(wal) + "directory of the log for this one");
 		}
-		DataDirectory.open(disk, other, wal, IDENTITY).close();
+		DataDirectory.open(disk, other, wal, IDENTITY, Build.CURRENT).close();
 	}
 
 	@Test
 	void logBelowTheDirectoryOfAnotherServerIsRefused(@TempDir Path directory) {
 		Disk disk = new FileDisk();
 		Path other = directory.resolve("b");
-		try (DataDirectory first = DataDirectory.open(disk, directory.resolve("a"), null, IDENTITY)) {
-			assertThatThrownBy(() -> DataDirectory.open(disk, other, first.logDirectory(), IDENTITY))
+		try (DataDirectory first = DataDirectory.open(disk, directory.resolve("a"), null, IDENTITY, Build.CURRENT)) {
+			assertThatThrownBy(() -> DataDirectory.open(disk, other, first.logDirectory(), IDENTITY, Build.CURRENT))
 				.isInstanceOf(StorageException.class)
 				.hasMessageContaining("The directory of the log %s is in use".formatted(first.logDirectory()));
 		}
 		Path log = directory.resolve("a").resolve("log");
-		try (DataDirectory second = DataDirectory.open(disk, other, log, IDENTITY)) {
+		try (DataDirectory second = DataDirectory.open(disk, other, log, IDENTITY, Build.CURRENT)) {
 			assertThat(second.logDirectory()).isEqualTo(log);
-			assertThatThrownBy(() -> DataDirectory.open(disk, directory.resolve("a"), null, IDENTITY))
+			assertThatThrownBy(() -> DataDirectory.open(disk, directory.resolve("a"), null, IDENTITY, Build.CURRENT))
 				.hasMessageContaining("is in use by another server");
 		}
-		DataDirectory.open(disk, directory.resolve("a"), null, IDENTITY).close();
+		DataDirectory.open(disk, directory.resolve("a"), null, IDENTITY, Build.CURRENT).close();
 	}
 
 	@Test
 	void logBelowTheDirectoryOfAStoppedServerIsRefused(@TempDir Path directory) {
 		Disk disk = new FileDisk();
 		Path first = directory.resolve("a");
-		try (DataDirectory data = DataDirectory.open(disk, first, null, IDENTITY)) {
+		try (DataDirectory data = DataDirectory.open(disk, first, null, IDENTITY, Build.CURRENT)) {
 			data.complete();
 		}
 		for (Path log : List.of(first, first.resolve("log"), first.resolve("log").resolve("b"))) {
-			assertThatThrownBy(() -> DataDirectory.open(disk, directory.resolve("b"), log, IDENTITY))
+			assertThatThrownBy(() -> DataDirectory.open(disk, directory.resolve("b"), log, IDENTITY, Build.CURRENT))
 				.isInstanceOf(StorageException.class)
 				.hasMessageContaining("The directory of the log %s lies in the data directory %s of another server"
 					.formatted(log, first));
 		}
-		DataDirectory.open(disk, first, first.resolve("log"), IDENTITY).close();
+		DataDirectory.open(disk, first, first.resolve("log"), IDENTITY, Build.CURRENT).close();
 	}
 
 	@Test
 	void logMayBeInTheDirectoryItself(@TempDir Path directory) {
-		try (DataDirectory data = DataDirectory.open(new FileDisk(), directory, directory, IDENTITY)) {
+		try (DataDirectory data = DataDirectory.open(new FileDisk(), directory, directory, IDENTITY, Build.CURRENT)) {
 			assertThat(data.logDirectory()).isEqualTo(directory);
 		}
 	}
@@ -151,21 +152,21 @@ class DataDirectoryTests {
 	@Test
 	void directoryInUseIsRefused(@TempDir Path directory) {
 		Disk disk = new FileDisk();
-		try (DataDirectory first = DataDirectory.open(disk, directory, null, IDENTITY)) {
+		try (DataDirectory first = DataDirectory.open(disk, directory, null, IDENTITY, Build.CURRENT)) {
 			assertThat(first.isFresh()).isTrue();
-			assertThatThrownBy(() -> DataDirectory.open(disk, directory, null, IDENTITY))
+			assertThatThrownBy(() -> DataDirectory.open(disk, directory, null, IDENTITY, Build.CURRENT))
 				.isInstanceOf(StorageException.class)
 				.hasMessage(
 						"The data directory %s is in use by another server. Stop that server, or choose another data "
 							.formatted(directory) + "directory for this one");
 		}
-		DataDirectory.open(disk, directory, null, IDENTITY).close();
+		DataDirectory.open(disk, directory, null, IDENTITY, Build.CURRENT).close();
 	}
 
 	@Test
 	void directoriesAndFilesAreForTheOwnerOnly(@TempDir Path parent) throws Exception {
 		Path directory = parent.resolve("a").resolve("b");
-		try (DataDirectory data = DataDirectory.open(new FileDisk(), directory, null, IDENTITY)) {
+		try (DataDirectory data = DataDirectory.open(new FileDisk(), directory, null, IDENTITY, Build.CURRENT)) {
 			data.complete();
 		}
 		for (Path path : List.of(directory, directory.resolve("log"), directory.resolve("db"))) {
@@ -179,7 +180,8 @@ class DataDirectoryTests {
 	@Test
 	void logMayBeElsewhere(@TempDir Path directory) {
 		Path elsewhere = directory.resolve("fast").resolve("log");
-		try (DataDirectory data = DataDirectory.open(new FileDisk(), directory.resolve("data"), elsewhere, IDENTITY)) {
+		try (DataDirectory data = DataDirectory.open(new FileDisk(), directory.resolve("data"), elsewhere, IDENTITY,
+				Build.CURRENT)) {
 			assertThat(data.logDirectory()).isEqualTo(elsewhere).isDirectory();
 			assertThat(data.databaseDirectory()).isEqualTo(directory.resolve("data").resolve("db")).isDirectory();
 			assertThat(directory.resolve("data").resolve("log")).doesNotExist();
@@ -189,10 +191,11 @@ class DataDirectoryTests {
 	@Test
 	void fileInsteadOfTheDirectoryIsRefused(@TempDir Path parent) throws Exception {
 		Path file = Files.createFile(parent.resolve("file"));
-		assertThatThrownBy(() -> DataDirectory.open(new FileDisk(), file, null, IDENTITY))
+		assertThatThrownBy(() -> DataDirectory.open(new FileDisk(), file, null, IDENTITY, Build.CURRENT))
 			.isInstanceOf(StorageException.class)
 			.hasMessage("creating the directory %s failed: a file of that name exists", file);
-		assertThatThrownBy(() -> DataDirectory.open(new FileDisk(), file.resolve("below"), null, IDENTITY))
+		assertThatThrownBy(
+				() -> DataDirectory.open(new FileDisk(), file.resolve("below"), null, IDENTITY, Build.CURRENT))
 			.isInstanceOf(StorageException.class)
 			.hasMessageContaining(file.toString());
 	}
@@ -208,46 +211,25 @@ class DataDirectoryTests {
 	}
 
 	@Test
-	void newerFormatIsRefused() {
+	void newerLevelIsRefusedWhateverLinesFollow() {
 		SimulatedDisk disk = complete();
-		disk.damage(META, withChecksum("kv-server data directory\nformat 4\nsomething new\n"));
-		assertThatThrownBy(() -> open(disk, IDENTITY)).isInstanceOf(StorageException.class)
-			.hasMessageContaining(
-					DIRECTORY + " has format 4, but this version of the server knows formats up to 3 only")
-			.hasMessageContaining("Start the newer version that wrote it");
+		disk.damage(META, withChecksum("kv-server data directory\nlevel 99\nwriter 9.1.0\nsomething new\n"));
+		assertThatThrownBy(() -> open(disk, IDENTITY)).isInstanceOf(UnsupportedFormatException.class)
+			.hasMessageContainingAll(DIRECTORY + " has format level 99", "9.1.0", Build.CURRENT + " is too old");
 	}
 
 	@Test
-	void olderFormatIsReadAndConverted() {
+	void directoryFromBeforeTheFirstReleaseIsNotDamage() {
 		SimulatedDisk disk = complete();
-		disk.damage(META, withChecksum("""
-				kv-server data directory
-				format 1
-				cluster 0000000000000001
-				member fffffffffffffffe
-				"""));
-		try (DataDirectory opened = open(disk, IDENTITY)) {
-			assertThat(opened.isFresh()).isFalse();
-			assertThat(opened.identity()).isEqualTo(OTHER);
-			assertThat(content(disk)).contains("format 1");
-			opened.complete();
-			assertThat(content(disk)).contains("format 2", "member fffffffffffffffe");
-		}
-		open(disk, IDENTITY).close();
-	}
-
-	private static String content(Disk disk) {
-		try (DiskFile file = disk.open(META)) {
-			ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-			file.read(bytes, 0);
-			return StandardCharsets.US_ASCII.decode(bytes.flip()).toString();
-		}
+		disk.damage(META, withChecksum("kv-server data directory\nformat 3\n"));
+		assertThatThrownBy(() -> open(disk, IDENTITY)).isInstanceOf(UnsupportedFormatException.class)
+			.hasMessageContaining("before the first release");
 	}
 
 	@Test
 	void unknownLinesOfTheKnownFormatAreDamage() {
 		SimulatedDisk disk = complete();
-		disk.damage(META, withChecksum("kv-server data directory\nformat 1\nsomething new\n"));
+		disk.damage(META, withChecksum("kv-server data directory\nlevel 1\nwriter 1.0.0\nsomething new\n"));
 		assertThatThrownBy(() -> open(disk, IDENTITY)).isInstanceOf(StorageException.class)
 			.hasMessageContaining(META + " is damaged at offset 25");
 	}
@@ -300,7 +282,7 @@ class DataDirectoryTests {
 	}
 
 	private static DataDirectory open(Disk disk, MemberIdentity computed) {
-		return DataDirectory.open(disk, DIRECTORY, null, computed);
+		return DataDirectory.open(disk, DIRECTORY, null, computed, Build.CURRENT);
 	}
 
 }

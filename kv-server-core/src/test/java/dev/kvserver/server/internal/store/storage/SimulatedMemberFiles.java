@@ -9,7 +9,7 @@ public final class SimulatedMemberFiles {
 	/** Creates the directory of a member, with the meta file as the last one. */
 	public static void create(Disk disk, DataLayout layout, MemberIdentity identity) {
 		disk.createDirectories(layout.consensus());
-		MetaFile.write(disk, layout.path(DataFile.META), identity, MetaFile.MEMBER_FORMAT);
+		MetaFile.write(disk, layout.path(DataFile.META), new MetaFile.Content(1, "1.0.0", true, identity));
 	}
 
 	/** Notes that the member has taken part in a cluster. */

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.util.Optional;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.MissingLibraryException;
@@ -25,6 +26,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	@Override
 	protected @Nullable FailureAnalysis analyze(Throwable failure, Throwable cause) {
 		return find(failure, MissingLibraryException.class).map(ServerFailureAnalyzer::missingLibrary)
+			.or(() -> find(failure, UnsupportedFormatException.class).map(ServerFailureAnalyzer::format))
 			.or(() -> find(failure, NativeLibraryException.class).map(ServerFailureAnalyzer::nativeLibrary))
 			.or(() -> find(failure, NameInUseException.class).map(ServerFailureAnalyzer::inProcessName))
 			.or(() -> find(failure, HistoryConflictException.class).map(ServerFailureAnalyzer::history))
@@ -62,6 +64,10 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 				"Set 'kv.server.in-process.name' to another name. It must be unique in the JVM, which may contain "
 						+ "several application contexts, for example in tests.",
 				cause);
+	}
+
+	private static FailureAnalysis format(UnsupportedFormatException cause) {
+		return new FailureAnalysis(cause.problem(), cause.remedy(), cause);
 	}
 
 	private static FailureAnalysis history(HistoryConflictException cause) {

@@ -50,6 +50,12 @@ public class KvServerProperties implements KvPropertyGroup {
 	private String version = "3.7.0";
 
 	/**
+	 * Highest format level that the cluster may activate after an upgrade, to keep the
+	 * way back to older releases open; 0 for no limit. Does not lower the active level.
+	 */
+	private int maxFormatLevel;
+
+	/**
 	 * Action when the server fails, for example because of its disk: 'reopen' closes the
 	 * store and opens it again until that succeeds, 'stay' rejects all calls, 'exit'
 	 * terminates the application.
@@ -129,6 +135,14 @@ public class KvServerProperties implements KvPropertyGroup {
 
 	public void setVersion(String version) {
 		this.version = version;
+	}
+
+	public int getMaxFormatLevel() {
+		return this.maxFormatLevel;
+	}
+
+	public void setMaxFormatLevel(int maxFormatLevel) {
+		this.maxFormatLevel = maxFormatLevel;
 	}
 
 	public FailurePolicy.Action getOnFailure() {
@@ -220,6 +234,7 @@ public class KvServerProperties implements KvPropertyGroup {
 		OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
 			.set("name", (this.name != null) ? this.name : defaultName, KvServerOptions.Builder::name)
 			.set("version", this.version, KvServerOptions.Builder::version)
+			.set("max-format-level", this.maxFormatLevel, KvServerOptions.Builder::maxFormatLevel)
 			.set("memory", this.memory, (options, size) -> options.memoryBytes(size.toBytes()))
 			.set("in-process.name", this.inProcess.enabled ? this.inProcess.name : null,
 					KvServerOptions.Builder::inProcessName)

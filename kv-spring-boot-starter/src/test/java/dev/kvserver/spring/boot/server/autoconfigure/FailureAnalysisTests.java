@@ -24,6 +24,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -181,15 +182,14 @@ class FailureAnalysisTests {
 
 	@Test
 	void directoryOfANewerFormatIsReported(CapturedOutput output, @TempDir Path directory) throws IOException {
-		String lines = "kv-server data directory\nformat 99\n";
+		String lines = "kv-server data directory\nlevel 99\nwriter 9.1.0\n";
 		CRC32C check = new CRC32C();
 		check.update(lines.getBytes(StandardCharsets.ISO_8859_1));
 		Files.writeString(directory.resolve("meta"), lines + "crc32c %08x\n".formatted(check.getValue()));
 		assertThatItDoesNotStart("kv.server.store.data-dir=" + directory);
 		assertThat(output).contains("APPLICATION FAILED TO START")
-			.contains(directory + " has format 99")
-			.contains("Start the newer version that wrote it")
-			.contains("set 'kv.server.store.data-dir'")
+			.contains(directory + " has format level 99")
+			.contains(Build.CURRENT + " is too old", "The data is intact. Run KV Server 9.1.0")
 			.doesNotContain("\tat ");
 	}
 

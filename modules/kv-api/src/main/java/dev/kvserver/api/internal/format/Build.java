@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * A release of KV Server, and the format levels that it reads and writes. One release
@@ -22,6 +26,26 @@ public record Build(String version, int minLevel, int defaultLevel, int maxLevel
 
 	/** The build that is running. */
 	public static final Build CURRENT = new Build(readVersion(), 1, 1, 1);
+
+	private static final Pattern ENCODED = Pattern.compile("(\\d{1,9}) (\\d{1,9}) (\\d{1,9}) (.{1,200})");
+
+	/** Reads the text of {@link #encode()}. Returns {@code null} for any other. */
+	public static @Nullable Build decode(@Nullable String text) {
+		Matcher parts = ENCODED.matcher(String.valueOf(text));
+		return parts.matches() ? new Build(parts.group(4), Integer.parseInt(parts.group(1)),
+				Integer.parseInt(parts.group(2)), Integer.parseInt(parts.group(3))) : null;
+	}
+
+	/** Returns the text that peers send to each other. Its form never changes. */
+	public String encode() {
+		return this.minLevel + " " + this.defaultLevel + " " + this.maxLevel + " " + this.version;
+	}
+
+	/** Returns this build as one that activates no level above a limit; 0 for none. */
+	public Build limitedTo(int limit) {
+		return (limit == 0 || limit >= this.defaultLevel) ? this
+				: new Build(this.version, this.minLevel, Math.max(this.minLevel, limit), this.maxLevel);
+	}
 
 	public boolean supports(int level) {
 		return level >= this.minLevel && level <= this.maxLevel;

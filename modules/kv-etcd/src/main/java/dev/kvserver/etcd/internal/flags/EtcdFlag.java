@@ -199,6 +199,8 @@ public enum EtcdFlag {
 
 	DISCARD_HISTORY(OWN, TEXT, "", "Writes to give up where two histories have met, by the names in the log."),
 
+	MAX_FORMAT_LEVEL(OWN, UINT, "0", "Highest format level that the cluster may activate; 0 for no limit."),
+
 	BACKUP_LOCATION(OWN, TEXT, "",
 			"Where to keep continuous backups: file:/directory, or s3://bucket/prefix[?endpoint=URL&region=NAME]."),
 

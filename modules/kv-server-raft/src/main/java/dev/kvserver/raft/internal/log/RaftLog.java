@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
@@ -73,6 +74,9 @@ public final class RaftLog implements LogStorage {
 	private long ownerRecord;
 
 	private LogListener listener = LogListener.NONE;
+
+	private Consumer<LogEntry> admission = (entry) -> {
+	};
 
 	private boolean closed;
 
@@ -149,6 +153,14 @@ public final class RaftLog implements LogStorage {
 	 */
 	public void onChange(LogListener changes) {
 		this.listener = changes;
+	}
+
+	/**
+	 * Sets what sees each entry before it is written. A {@code StorageException} prevents
+	 * that. Called before SOFAJRaft opens the log.
+	 */
+	public void beforeAppend(Consumer<LogEntry> action) {
+		this.admission = action;
 	}
 
 	private void found(long record, Any content) {
@@ -302,7 +314,7 @@ public final class RaftLog implements LogStorage {
 			batch.add(new RaftRecord(first + batch.size(), this.records.term(),
 					RaftRecord.entry(entry, CODEC.encoder().encode(entry))));
 		}
-		if (!write(this.listener::appending) || !append(batch)) {
+		if (!write(() -> entries.forEach(this.admission)) || !write(this.listener::appending) || !append(batch)) {
 			return 0;
 		}
 		synchronized (this) {

@@ -41,7 +41,7 @@ final class InboundConnections {
 		this.silenceNanos = silenceNanos;
 	}
 
-	/** Called for each probe. Members of versions that cannot call back send none. */
+	/** Called for each probe. */
 	synchronized void probed(PeerInbox caller, long nowNanos) {
 		if (!caller.isClosed()) {
 			this.probed.put(caller, nowNanos);

@@ -39,8 +39,7 @@ enum MessageKind {
 	COMMITTED(9),
 
 	/**
-	 * Tests the connection, and measures its delay. Members of earlier versions respond
-	 * with an error, which serves as well.
+	 * Tests the connection, and measures its delay.
 	 */
 	PROBE(10),
 

@@ -15,6 +15,7 @@ import javax.net.ssl.SSLException;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.MessageLite;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.Metadata;
@@ -55,6 +56,9 @@ final class PeerLink implements PeerConnection.Listener {
 
 	/** The last known version of the member; empty if unknown. */
 	private volatile String version = "";
+
+	/** The build that has accepted the current connection. */
+	private volatile @Nullable Build build;
 
 	/** The last known number of its process; empty if unknown. */
 	private volatile String process = "";
@@ -197,6 +201,7 @@ final class PeerLink implements PeerConnection.Listener {
 		if (this.connection == old) {
 			this.connection = null;
 			this.ended++;
+			this.build = null;
 			this.failure = reason;
 			if (!old.wasOpen() && !this.closed && !this.peer.isSelf()) {
 				reportUnreachable(reason);
@@ -244,6 +249,7 @@ final class PeerLink implements PeerConnection.Listener {
 	public void accepted(Metadata response) {
 		this.refusal = "";
 		this.version = String.valueOf(response.get(PeerMethods.VERSION));
+		this.build = Build.decode(response.get(PeerMethods.BUILD));
 		this.process = String.valueOf(response.get(PeerMethods.PROCESS));
 		if (this.reported) {
 			this.reported = false;
@@ -267,6 +273,10 @@ final class PeerLink implements PeerConnection.Listener {
 
 	String version() {
 		return this.version;
+	}
+
+	@Nullable Build build() {
+		return failure().isEmpty() ? this.build : null;
 	}
 
 	String process() {

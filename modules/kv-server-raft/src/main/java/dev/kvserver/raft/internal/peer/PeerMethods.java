@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -47,18 +48,22 @@ final class PeerMethods {
 	/** The version of a member, in the header of etcd. */
 	static final Metadata.Key<String> VERSION = key("x-server-version");
 
+	/** The {@link Build} of a member. */
+	static final Metadata.Key<String> BUILD = key("x-kv-build");
+
 	/** A random number of a member, by which a second process is noticed. */
 	static final Metadata.Key<String> PROCESS = key("x-kv-process");
 
 	private PeerMethods() {
 	}
 
-	static Metadata headers(MemberIdentity sender, String version, long process, long receiver) {
+	static Metadata headers(MemberIdentity sender, String version, Build build, long process, long receiver) {
 		Metadata headers = new Metadata();
 		headers.put(CLUSTER, Long.toHexString(sender.clusterId()));
 		headers.put(FROM, Long.toHexString(sender.memberId()));
 		headers.put(TO, Long.toHexString(receiver));
 		headers.put(VERSION, version);
+		headers.put(BUILD, build.encode());
 		headers.put(PROCESS, Long.toHexString(process));
 		return headers;
 	}
@@ -67,6 +72,7 @@ final class PeerMethods {
 	static Metadata accepted(PeerReceiver receiver) {
 		Metadata headers = new Metadata();
 		headers.put(VERSION, receiver.version());
+		headers.put(BUILD, receiver.peers().format().build().encode());
 		headers.put(PROCESS, Long.toHexString(receiver.process()));
 		return headers;
 	}

@@ -25,6 +25,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
@@ -67,6 +68,10 @@ public final class PeerRequests {
 		this.term = term;
 		this.leading = leading;
 		this.executor = executor;
+	}
+
+	boolean isLeading() {
+		return this.leading.isLeading();
 	}
 
 	boolean hasData() {
@@ -179,8 +184,13 @@ public final class PeerRequests {
 	}
 
 	private void handleCall(Any request, Reply reply) throws InvalidProtocolBufferException {
-		LeaderCall call = LeaderCall.valueOf(request.getTypeUrl());
-		this.leading.handle(call, call.request(request.getValue().toByteArray()), reply);
+		for (LeaderCall call : LeaderCall.values()) {
+			if (call.name().equals(request.getTypeUrl())) {
+				this.leading.handle(call, call.request(request.getValue().toByteArray()), reply);
+				return;
+			}
+		}
+		reply.failed(EtcdError.UNKNOWN_METHOD.exception());
 	}
 
 	/** SOFAJRaft throws exceptions when it stops meanwhile, which are not reported. */
@@ -213,6 +223,10 @@ public final class PeerRequests {
 		/** Whether this member has taken part in a cluster, or was a single server. */
 		default boolean hasData() {
 			return true;
+		}
+
+		default boolean isLeading() {
+			return false;
 		}
 
 		/** Whether SOFAJRaft may tell other members the index for their reads. */

@@ -8,6 +8,8 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
 import io.grpc.Metadata;
@@ -35,6 +37,9 @@ public final class PeerService {
 
 	/** The end of that reason if the rejecting member is new. */
 	public static final String WITHOUT_DATA = "; it has no data yet";
+
+	/** The start of the reason for rejecting a member that lacks the active level. */
+	public static final String OTHER_LEVEL = "The cluster has format level ";
 
 	/** Limits senders whose addition to the cluster is not yet applied here. */
 	static final int UNKNOWN_SENDERS_MAX = 64;
@@ -194,7 +199,17 @@ public final class PeerService {
 		long sender = sender(headers);
 		// A removed member may still consider itself a voting member, and form a majority
 		// with others.
-		return (sender == 0 || receiver.removed().test(sender)) ? REMOVED : null;
+		return (sender == 0 || receiver.removed().test(sender)) ? REMOVED
+				: refusal(receiver, Build.decode(headers.get(PeerMethods.BUILD)));
+	}
+
+	private static @Nullable String refusal(PeerReceiver receiver, @Nullable Build sender) {
+		FormatLevel format = receiver.peers().format();
+		if (sender == null) {
+			return "a build before the first release cannot be in a cluster with " + format.build();
+		}
+		return format.admits(sender, receiver.requests().isLeading()) ? null : OTHER_LEVEL + format.active()
+				+ " and runs " + format.build() + ", so " + sender + " cannot take part.";
 	}
 
 }

@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
@@ -43,6 +45,8 @@ public final class Peers implements Agent, AutoCloseable {
 	private final MemberIdentity self;
 
 	private final String version;
+
+	private final FormatLevel format;
 
 	private final long process;
 
@@ -122,6 +126,7 @@ public final class Peers implements Agent, AutoCloseable {
 			LongConsumer notTaken, BiConsumer<Long, String> refusals, ClusterMetrics metrics) {
 		this.self = self.identity();
 		this.version = self.version();
+		this.format = self.format();
 		this.process = process;
 		this.clock = self.clock();
 		this.blocking = blocking;
@@ -145,9 +150,9 @@ public final class Peers implements Agent, AutoCloseable {
 	PeerLink link(long memberId) {
 		PeerLink link = this.links.computeIfAbsent(memberId,
 				(id) -> new PeerLink(new PeerLink.Settings(id, () -> this.urls.apply(id),
-						PeerMethods.headers(this.self, this.version, this.process, id), this.credentials, this.blocking,
-						this.electionNanos, this.notTaken, (reason) -> this.refusals.accept(id, reason),
-						() -> this.receiver, this.metrics.peer(id),
+						PeerMethods.headers(this.self, this.version, this.format.build(), this.process, id),
+						this.credentials, this.blocking, this.electionNanos, this.notTaken,
+						(reason) -> this.refusals.accept(id, reason), () -> this.receiver, this.metrics.peer(id),
 						() -> Math.max(this.sentBytesMin, this.sentBytes / this.connected))));
 		if (this.closed) {
 			link.close();
@@ -297,6 +302,15 @@ public final class Peers implements Agent, AutoCloseable {
 	 */
 	public String version(long memberId) {
 		return link(memberId).version();
+	}
+
+	/** Returns the build of a member, {@code null} while it is not connected. */
+	public @Nullable Build build(long memberId) {
+		return link(memberId).build();
+	}
+
+	public FormatLevel format() {
+		return this.format;
 	}
 
 	/**

@@ -29,19 +29,26 @@ record PendingLeaderCall(LeaderCall call, Completion completion) implements Peer
 			.build();
 	}
 
+	/** An error of a later release keeps its text, with the code UNKNOWN. */
+	private static EtcdError named(String name) {
+		return Arrays.stream(EtcdError.values())
+			.filter((error) -> error.name().equals(name))
+			.findFirst()
+			.orElse(EtcdError.UNKNOWN_METHOD);
+	}
+
 	@Override
 	public void responded(byte[] message) {
 		Message response;
 		try {
 			if (PeerMessage.kind(message) != MessageKind.RESPONSE) {
 				Any error = PeerMessage.content(message, Any.parser());
-				this.completion
-					.failed(EtcdError.valueOf(error.getTypeUrl()).exception(error.getValue().toStringUtf8()));
+				this.completion.failed(named(error.getTypeUrl()).exception(error.getValue().toStringUtf8()));
 				return;
 			}
 			response = this.call.response(Arrays.copyOfRange(message, PeerMessage.HEAD_BYTES, message.length));
 		}
-		catch (InvalidProtocolBufferException | IllegalArgumentException ex) {
+		catch (InvalidProtocolBufferException ex) {
 			this.completion.failed(ex);
 			return;
 		}

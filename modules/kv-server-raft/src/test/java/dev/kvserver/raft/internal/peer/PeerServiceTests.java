@@ -12,12 +12,15 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.options.PeerOptions;
@@ -40,8 +43,9 @@ class PeerServiceTests {
 	private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
 	private final Peers peers = new Peers(
-			new ClusterMember(SELF, "3.7.0", PeerOptions.builder(Map.of("a", List.of("http://a:2380"))).build(), null,
-					Path.of("log"), Path.of("snapshots"), new ProgressFiles(List.of(), SELF, List.of(), () -> {
+			new ClusterMember(SELF, "3.7.0", new FormatLevel(new MemoryStorage(), Build.CURRENT),
+					PeerOptions.builder(Map.of("a", List.of("http://a:2380"))).build(), null, Path.of("log"),
+					Path.of("snapshots"), new ProgressFiles(List.of(), SELF, List.of(), () -> {
 					}), new FileDisk(), LogLimits.DEFAULTS, 256 << 20, System::nanoTime),
 			1, Runnable::run, (id) -> List.of(), (id) -> {
 			}, (id, reason) -> {
@@ -82,7 +86,7 @@ class PeerServiceTests {
 	}
 
 	@Test
-	void memberOfAnEarlierVersionIsNotAskedToCallBack() {
+	void memberThatHasNotProbedIsNotAskedToCallBack() {
 		open(new IncomingCall(), new MemberIdentity(7, 2), 10, 1);
 
 		assertThat(this.inbound.current(System.nanoTime())).isNull();
@@ -172,9 +176,17 @@ class PeerServiceTests {
 		assertThat(call(PeerMethods.SNAPSHOT, 2)).isEqualTo(Status.Code.OK);
 	}
 
+	@Test
+	void memberBelowTheActiveLevelIsRefusedWithBothVersions() {
+		IncomingCall call = new IncomingCall();
+		start(PeerMethods.MESSAGES, call,
+				PeerMethods.headers(new MemberIdentity(7, 2), "3.7.0", new Build("0.0.1", 0, 0, 0), 10, 1));
+		assertThat(call.status.getDescription()).contains(PeerService.OTHER_LEVEL, "0.0.1", Build.CURRENT.version());
+	}
+
 	private Status.Code call(MethodDescriptor<byte[], byte[]> method, long sender) {
 		IncomingCall call = new IncomingCall();
-		start(method, call, PeerMethods.headers(new MemberIdentity(7, sender), "3.7.0", 10, 1));
+		start(method, call, PeerMethods.headers(new MemberIdentity(7, sender), "3.7.0", Build.CURRENT, 10, 1));
 		return call.status.getCode();
 	}
 
@@ -185,7 +197,7 @@ class PeerServiceTests {
 	}
 
 	private ServerCall.Listener<byte[]> open(IncomingCall call, MemberIdentity from, long process, long to) {
-		return start(PeerMethods.MESSAGES, call, PeerMethods.headers(from, "3.7.0", process, to));
+		return start(PeerMethods.MESSAGES, call, PeerMethods.headers(from, "3.7.0", Build.CURRENT, process, to));
 	}
 
 	@SuppressWarnings("unchecked") // all methods have byte arrays

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -75,7 +76,7 @@ public final class MajorityWait implements AutoCloseable {
 			this.server.requireMember();
 			return false;
 		}
-		catch (MembershipException ex) {
+		catch (MembershipException | UnsupportedFormatException ex) {
 			return true;
 		}
 	}

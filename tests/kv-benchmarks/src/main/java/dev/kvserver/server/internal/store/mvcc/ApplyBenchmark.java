@@ -29,6 +29,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -45,6 +46,7 @@ import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
@@ -103,8 +105,8 @@ public class ApplyBenchmark {
 				: RocksStorage.open(this.directory, RocksOptions.DEFAULTS);
 		this.opened = made;
 		this.store = MvccStore.open(made, new MvccOptions(this.valueCacheBytes, 1_000), Runnable::run, null);
-		ReplicatedState state = ReplicatedState.load(made, this.store, new Lessor(2, true),
-				Membership.load(made, 1, List.of(), "3.7.0"),
+		ReplicatedState state = ReplicatedState.load(made, new FormatLevel(made, Build.CURRENT), this.store,
+				new Lessor(2, true), Membership.load(made, 1, List.of(), "3.7.0"),
 				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false));
 		this.loop = new ApplyLoop(state, 1, 1);
 		for (int i = 0; i < BenchmarkKeys.COUNT; i += BATCH) {
