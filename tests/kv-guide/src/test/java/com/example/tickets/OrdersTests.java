@@ -16,11 +16,10 @@ class OrdersTests {
 
 	@Test
 	void orderExpires(@Autowired Orders orders, @Autowired TestKv kv) {
-		orders.open("1", "tea");
-		orders.addOne("1");
-		assertThat(orders.find("1").count()).isEqualTo(2);
+		orders.addTea("1");
+		assertThat(orders.addTea("1").count()).isEqualTo(2);
 		kv.advance(Duration.ofHours(1));
-		assertThat(orders.find("1")).isNull();
+		assertThat(orders.addTea("1").count()).isEqualTo(1);
 	}
 
 }
