@@ -57,6 +57,7 @@
 		<module>tests/kv-rate-limits</module>
 		<module>tests/kv-security</module>
 		<module>tests/kv-guide</module>
+		<module>tests/kv-snippets</module>
 		<module>sample-app</module>
 		<module>tests/kv-conformance</module>
 		<module>tests/kv-benchmarks</module>
