@@ -43,6 +43,12 @@ def on_files(files, config):
         files.append(File.generated(config, site_path(path), content=content, inclusion=inclusion))
 
 
+def on_page_markdown(_markdown, page, **_):
+    """The long pages of the reference contain most words, and would come before those that explain them."""
+    if page.url.startswith(("reference/", "contribute/")):
+        page.meta["search"] = {"boost": 0.3}
+
+
 def on_page_content(html, page, **_):
     """The theme would load Mermaid from another host if the page did not have it."""
     if 'class="mermaid"' in html:

@@ -28,8 +28,8 @@ theme:
 
 plugins:
   - search:
-      # Also finds the parts of a property or a path.
-      separator: '[\s\-.,:=/()@]+'
+      # Also finds the parts of a property or a path, but keeps a name like data-dir together.
+      separator: '(?:[\s.,;:=/()@]|--)+'
 
 markdown_extensions:
   - toc:

@@ -9,13 +9,12 @@
  * lists them, and a test fails if a metric is missing there.
  * <p>
  * A member turns its {@code AuthDeclaration} into the requests that a client would send,
- * and proposes one at a time ({@code DeclarationSteps}, {@code DeclaredAuth}). The state
- * machine knows nothing about declarations. Each step only depends on the current state,
- * so a crash or another member's step needs no special care. A single server takes all
- * steps while its engine is opened, and a member of a cluster before its
- * {@code StartGate} opens. A server without a declaration changes nothing until it serves
- * clients. The import of configuration opens such a one, since the files of profiles are
- * read later.
+ * and proposes one at a time ({@code DeclarationSteps}, {@code DeclaredAuth}). Each step
+ * only depends on the current state, so a crash or another member's step needs no special
+ * care. A single server takes all steps while its engine is opened, and a member of a
+ * cluster before its {@code StartGate} opens. A server without a declaration changes
+ * nothing until it serves clients. The import of configuration opens such a one, since
+ * the files of profiles are read later.
  * <p>
  * Each member notes a hash of its declaration, and only changes users while most of these
  * hashes match its own.
