@@ -7,6 +7,7 @@ import java.util.function.LongConsumer;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StateHash;
@@ -34,6 +35,8 @@ public final class KvSnapshotFiles {
 	 * @param changes passes the changes after the snapshot to its argument, those of each
 	 * table in order; called twice
 	 * @param revision the revision of the result, at least that of the last change
+	 * @param formatLevel the format level of the changes; the result has this one or that
+	 * of the snapshot, whichever is higher
 	 * @param history the history with which a server begins that restores the result;
 	 * {@code null} if the revision is not a {@linkplain EpochHistory#safeRevision safe}
 	 * one
@@ -42,9 +45,9 @@ public final class KvSnapshotFiles {
 	 * call; may throw to end the work
 	 * @throws IOException if the target cannot be written
 	 */
-	public static void merge(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision,
+	public static void merge(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision, int formatLevel,
 			@Nullable EpochHistory history, Path target, LongConsumer progress) throws IOException {
-		SnapshotMerge.write(snapshot, changes, revision, history, target, progress);
+		SnapshotMerge.write(snapshot, changes, revision, formatLevel, history, target, progress, Build.CURRENT);
 	}
 
 	/**
@@ -53,7 +56,7 @@ public final class KvSnapshotFiles {
 	 * @return the hash that a server with the same state has
 	 */
 	public static StateHash hash(Path merged) {
-		DatabaseImport.open(merged, 0).close();
+		DatabaseImport.open(merged, 0, Build.CURRENT).close();
 		return StateHasher.of(merged);
 	}
 

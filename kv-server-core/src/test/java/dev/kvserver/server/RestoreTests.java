@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
@@ -131,7 +132,7 @@ class RestoreTests {
 		changed[changedAt] ^= 0x41;
 		Path bad = Files.write(this.directory.resolve("changed.db"), changed);
 		try {
-			DatabaseImport.open(bad, 0).close();
+			DatabaseImport.open(bad, 0, Build.CURRENT).close();
 			return false;
 		}
 		catch (RestoreException ex) {

@@ -49,6 +49,12 @@ public interface BackupSource {
 	long leadingTerm();
 
 	/**
+	 * Returns the active format level, which covers all changes that were opened before.
+	 * @return the level, from 1; it never falls
+	 */
+	int formatLevel();
+
+	/**
 	 * Returns the current position.
 	 * @return the position
 	 */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.EpochHistory;
@@ -167,7 +168,15 @@ final class Archiver {
 	}
 
 	private @Nullable Manifest read(String name) {
-		Manifest manifest = this.repository.read(name);
+		Manifest manifest;
+		try {
+			manifest = this.repository.read(name);
+		}
+		catch (UnsupportedFormatException ex) {
+			// Each round then reads it again, and ends before it writes.
+			this.known.remove(name);
+			throw ex;
+		}
 		if (manifest != null) {
 			this.known.put(name, manifest);
 		}
@@ -301,7 +310,7 @@ final class Archiver {
 		BackupOwner owner = this.source.owner();
 		return new Manifest.Writer(owner.clusterId(), Manifest.Writer.hash(owner.token()),
 				owner.single() ? Manifest.Writer.hash(owner.name()) : "", history, rivals, this.responseTime, sequence,
-				time);
+				time, BackupFormat.of(this.source));
 	}
 
 	private void upload() throws IOException {
@@ -333,7 +342,8 @@ final class Archiver {
 				.inMillis(changes.timedPositions().get(changes.timedPositions().size() - 1));
 			BackupObject segment = new BackupObject(manifest.name(), false, after.index(), end,
 					this.repository.keys().currentId(), "");
-			return this.repository.pack(segment, workspace, (out) -> SegmentFormat.write(changes, out));
+			return this.repository.pack(segment, workspace,
+					(out) -> SegmentFormat.write(BackupFormat.of(this.source), changes, out));
 		}
 	}
 

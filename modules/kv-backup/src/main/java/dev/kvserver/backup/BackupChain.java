@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.KvSnapshotFiles;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StateHash;
@@ -57,6 +58,9 @@ final class BackupChain {
 
 	private long contentBytes;
 
+	/** The highest level of the manifest and the segments. */
+	private int formatLevel;
+
 	private BackupChain(Repository repository, Timeline timeline, BackupObject snapshot, Workspace workspace,
 			BackupProgress progress) {
 		this.repository = repository;
@@ -66,6 +70,8 @@ final class BackupChain {
 		this.snapshot = snapshot;
 		this.snapshotFile = workspace.newFile();
 		this.reached = snapshot.end();
+		Manifest manifest = timeline.manifest();
+		this.formatLevel = (manifest != null) ? manifest.writer().format().level() : Build.FIRST_LEVEL;
 	}
 
 	/**
@@ -169,10 +175,11 @@ final class BackupChain {
 	}
 
 	private void add(Repository.Packed segment, RestorePoint point) {
-		List<TimedPosition> timedPositions = read(segment, (change) -> this.contentBytes += change.key().length
+		SegmentFormat.Header header = read(segment, (change) -> this.contentBytes += change.key().length
 				+ (long) ((change.value() != null) ? change.value().length : 0));
 		this.segments.add(segment);
-		for (TimedPosition timedPosition : timedPositions) {
+		this.formatLevel = Math.max(this.formatLevel, header.format().level());
+		for (TimedPosition timedPosition : header.positions()) {
 			if (timedPosition.position().index() <= this.reached.position().index() || this.passed) {
 				continue;
 			}
@@ -193,9 +200,9 @@ final class BackupChain {
 		}
 	}
 
-	private List<TimedPosition> read(Repository.Packed segment, Consumer<StoredChange> consumer) {
+	private SegmentFormat.Header read(Repository.Packed segment, Consumer<StoredChange> consumer) {
 		try (InputStream in = this.repository.unpack(segment)) {
-			return SegmentFormat.read(in, consumer);
+			return SegmentFormat.read(segment.object().name(), in, consumer);
 		}
 		catch (IOException ex) {
 			throw unreadable(segment.object(), ex);
@@ -262,7 +269,7 @@ final class BackupChain {
 						}
 					});
 				}
-			}, newRevision, history, target, (bytes) -> {
+			}, newRevision, this.formatLevel, history, target, (bytes) -> {
 				this.workspace.worked(bytes);
 				doneBytes[0] += bytes;
 				this.progress.update("Applying the changes", doneBytes[0],

@@ -2,6 +2,8 @@ package dev.kvserver.backup;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+
 /** Thrown when backups cannot be read or written. The message is meant for users. */
 public final class BackupException extends RuntimeException {
 
@@ -27,6 +29,10 @@ public final class BackupException extends RuntimeException {
 
 	static BackupException invalid(String message) {
 		return new BackupException(Kind.INVALID, message, null);
+	}
+
+	static BackupException unsupported(UnsupportedFormatException cause) {
+		return new BackupException(Kind.INVALID, String.valueOf(cause.getMessage()).replaceFirst("\\.$", ""), cause);
 	}
 
 	/**
@@ -55,7 +61,8 @@ public final class BackupException extends RuntimeException {
 		DAMAGED,
 
 		/**
-		 * The request or the configuration cannot work, such as with wrong credentials.
+		 * The request or the configuration cannot work, such as with wrong credentials,
+		 * or a backup needs another release.
 		 */
 		INVALID
 

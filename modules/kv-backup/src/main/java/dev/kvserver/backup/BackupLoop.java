@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 
 /**
  * A thread that repeats a task. A failure is logged and reported as a problem, and the
@@ -127,11 +128,15 @@ final class BackupLoop {
 	}
 
 	private static String describe(Throwable failure) {
-		return String.valueOf((failure instanceof BackupException) ? failure.getMessage() : failure);
+		return String.valueOf(isForUsers(failure) ? failure.getMessage() : failure);
+	}
+
+	private static boolean isForUsers(Throwable failure) {
+		return failure instanceof BackupException || failure instanceof UnsupportedFormatException;
 	}
 
 	private void report(Throwable failure) {
-		boolean expected = failure instanceof BackupException || failure instanceof IOException;
+		boolean expected = isForUsers(failure) || failure instanceof IOException;
 		String text = this.failurePrefix + describe(failure);
 		if (this.problem.isEmpty() || System.nanoTime() - this.loggedNanos > LOG_NANOS) {
 			this.loggedNanos = System.nanoTime();

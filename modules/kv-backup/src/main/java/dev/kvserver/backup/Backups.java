@@ -15,6 +15,7 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.backup.TimedPosition;
 
@@ -49,7 +50,7 @@ public final class Backups implements AutoCloseable {
 	 * @return the timelines, oldest first; empty if there are no backups
 	 */
 	public List<TimelineSummary> list() {
-		return new Catalog(this.repository).timelines().stream().map(Timeline::summary).toList();
+		return catalog().timelines().stream().map(Timeline::summary).toList();
 	}
 
 	/**
@@ -59,7 +60,7 @@ public final class Backups implements AutoCloseable {
 	 * @return the state
 	 */
 	public RestoredState verify(@Nullable String timeline) {
-		Timeline found = new Catalog(this.repository).find(new RestorePoint(timeline, 0, null));
+		Timeline found = catalog().find(new RestorePoint(timeline, 0, null));
 		return inWorkspace(null, (workspace) -> {
 			List<String> faults = faults(found, workspace);
 			if (!faults.isEmpty()) {
@@ -185,8 +186,17 @@ public final class Backups implements AutoCloseable {
 		});
 	}
 
+	private Catalog catalog() {
+		try {
+			return new Catalog(this.repository);
+		}
+		catch (UnsupportedFormatException ex) {
+			throw BackupException.unsupported(ex);
+		}
+	}
+
 	private Catalog catalogFor(RestorePoint point) {
-		Catalog catalog = new Catalog(this.repository);
+		Catalog catalog = catalog();
 		if (point.time() != null && point.time().isAfter(Instant.now())) {
 			throw catalog.refusal(point.time() + " is in the future");
 		}
@@ -209,6 +219,9 @@ public final class Backups implements AutoCloseable {
 	private static <T> T inWorkspace(@Nullable Path parent, Work<T> work) {
 		try (Workspace workspace = new Workspace(parent, 0)) {
 			return work.run(workspace);
+		}
+		catch (UnsupportedFormatException ex) {
+			throw BackupException.unsupported(ex);
 		}
 		catch (IOException ex) {
 			throw new BackupException(BackupException.Kind.INVALID, "A local file cannot be written: " + ex, ex);

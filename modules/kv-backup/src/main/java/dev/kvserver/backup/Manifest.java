@@ -14,11 +14,14 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StorePosition;
@@ -47,10 +50,8 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 
 	static final String NAME = "\\d{8}T\\d{6}\\.\\d{3}Z-[0-9a-f]{8}";
 
-	private static final String FORMAT = "format=2\n";
-
-	/** The header of the first manifest format, which has no epochs. */
-	private static final String FIRST_FORMAT = "format=1\n";
+	/** These lines and the checksum are the same at all format levels. */
+	private static final Pattern HEADER = Pattern.compile("format-level=(\\d{1,9})\nversion=(.*)\n");
 
 	private static final String CHECKSUM = "checksum=";
 
@@ -94,7 +95,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 */
 	boolean succeeds(Manifest other) {
 		boolean later = this.name.compareTo(other.name) > 0;
-		// A history forgets its oldest epochs, and backups of earlier versions have none.
+		// A history forgets its oldest epochs.
 		boolean child = this.origin.parent.equals(other.name) && other.lastUse().isBefore(start());
 		if (other.writer.rivals.contains(this.name)) {
 			return false;
@@ -134,8 +135,10 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	}
 
 	String toText() {
-		StringBuilder text = new StringBuilder(FORMAT);
+		StringBuilder text = new StringBuilder();
 		BiConsumer<String, Object> line = (key, value) -> text.append(key).append('=').append(value).append('\n');
+		line.accept("format-level", this.writer.format.level());
+		line.accept("version", this.writer.format.version());
 		line.accept("epochs", history().encode());
 		line.accept("parent", this.origin.parent);
 		line.accept("restored", this.origin.restored);
@@ -166,16 +169,21 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		return CHECKSUM + Hashing.sha256().hashString(name + text, StandardCharsets.UTF_8) + "\n";
 	}
 
-	/** Returns {@code null} if the text is damaged, or belongs to another timeline. */
+	/**
+	 * Returns {@code null} if the text is damaged, or belongs to another timeline.
+	 * @throws UnsupportedFormatException if it is intact, but has another format
+	 */
 	static @Nullable Manifest parse(String name, String text) {
 		String content = text.substring(0, Math.max(0, text.lastIndexOf(CHECKSUM)));
 		if (!text.equals(content + checksumLine(name, content))) {
 			return null;
 		}
-		if (!content.startsWith(FORMAT) && !content.startsWith(FIRST_FORMAT)) {
-			throw BackupException
-				.invalid("The timeline %s was written by a later version of the server".formatted(name));
+		Matcher header = HEADER.matcher(content);
+		if (!header.lookingAt()) {
+			throw BackupFormat.missingIn(FOLDER + name);
 		}
+		BackupFormat format = new BackupFormat(Integer.parseInt(header.group(1)), header.group(2))
+			.requireSupport(FOLDER + name);
 		Map<String, String> lines = Splitter.on('\n').omitEmptyStrings().withKeyValueSeparator('=').split(content);
 		Function<String, String> value = (key) -> requireNonNull(lines.get(key), key);
 		ToLongFunction<String> number = (key) -> Long.parseLong(value.apply(key));
@@ -186,16 +194,14 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		TimedPosition end = new TimedPosition(
 				new StorePosition(number.applyAsLong("index"), number.applyAsLong("revision")),
 				Instant.parse(value.apply("time")));
-		EpochHistory history = lines.containsKey("epochs") ? EpochHistory.decode(value.apply("epochs"))
-				: EpochHistory.BLANK.then(0, end.position().revision(), 0);
+		EpochHistory history = EpochHistory.decode(value.apply("epochs"));
 		return new Manifest(name, new Origin(value.apply("parent"), Boolean.parseBoolean(value.apply("restored"))),
 				new Writer(Long.parseUnsignedLong(value.apply("cluster"), 16), value.apply("token-hash"),
-						lines.getOrDefault("name-hash", ""), history,
-						Splitter.on(',').omitEmptyStrings().splitToList(lines.getOrDefault("rivals", "")),
-						Duration.parse(lines.getOrDefault("response-time", "PT0S")), number.applyAsLong("sequence"),
-						Instant.parse(value.apply("written"))),
-				new Head(end, Instant.parse(lines.getOrDefault("complete", value.apply("time"))),
-						number.applyAsLong("bytes-until-snapshot")),
+						value.apply("name-hash"), history,
+						Splitter.on(',').omitEmptyStrings().splitToList(value.apply("rivals")),
+						Duration.parse(value.apply("response-time")), number.applyAsLong("sequence"),
+						Instant.parse(value.apply("written")), format),
+				new Head(end, Instant.parse(value.apply("complete")), number.applyAsLong("bytes-until-snapshot")),
 				snapshots,
 				lines.containsKey("verified")
 						? new Verified(Instant.parse(value.apply("verified")),
@@ -226,9 +232,10 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 * known
 	 * @param time the time of the write, but after the start of all timelines that the
 	 * writer has seen
+	 * @param format its format level and version
 	 */
 	record Writer(long clusterId, String tokenHash, String nameHash, EpochHistory history, List<String> rivals,
-			Duration responseTime, long sequence, Instant time) {
+			Duration responseTime, long sequence, Instant time, BackupFormat format) {
 
 		static String hash(String token) {
 			return Hashing.sha256().hashString(token, StandardCharsets.UTF_8).toString().substring(0, 16);

@@ -21,7 +21,8 @@ import dev.kvserver.server.backup.TimedPosition;
  * The content of a segment, in protobuf's primitive encodings:
  *
  * <pre>
- *   version, number of positions
+ *   "KVSG", format level, version of the writer (the same at all levels)
+ *   number of positions
  *   for each position: index, revision, milliseconds since 1970, whether that is exact
  *   for each change: table, index, revision, key, whether there is a value, value
  *   0
@@ -29,15 +30,16 @@ import dev.kvserver.server.backup.TimedPosition;
  */
 final class SegmentFormat {
 
-	/** In version 1, all positions count as exact. */
-	private static final int VERSION = 2;
+	private static final int MAGIC = 0x4753564b;
 
 	private SegmentFormat() {
 	}
 
-	static void write(BackupSource.Changes changes, OutputStream target) throws IOException {
+	static void write(BackupFormat format, BackupSource.Changes changes, OutputStream target) throws IOException {
 		CodedOutputStream out = CodedOutputStream.newInstance(target);
-		out.writeInt32NoTag(VERSION);
+		out.writeFixed32NoTag(MAGIC);
+		out.writeInt32NoTag(format.level());
+		out.writeStringNoTag(format.version());
 		out.writeInt32NoTag(changes.timedPositions().size());
 		for (TimedPosition timedPosition : changes.timedPositions()) {
 			out.writeInt64NoTag(timedPosition.position().index());
@@ -71,17 +73,17 @@ final class SegmentFormat {
 		}
 	}
 
-	/** Reads a whole segment, and returns its positions. */
-	static List<TimedPosition> read(InputStream source, Consumer<StoredChange> consumer) throws IOException {
+	/** Reads a whole segment. */
+	static Header read(String name, InputStream source, Consumer<StoredChange> consumer) throws IOException {
 		CodedInputStream in = CodedInputStream.newInstance(source);
-		int version = in.readInt32();
-		if (version < 1 || version > VERSION) {
-			throw new IOException("it was written by a later version of the server");
+		if (in.readFixed32() != MAGIC) {
+			throw BackupFormat.missingIn(name);
 		}
+		BackupFormat format = new BackupFormat(in.readInt32(), in.readString()).requireSupport(name);
 		List<TimedPosition> timedPositions = new ArrayList<>();
 		for (int count = in.readInt32(); count > 0; count--) {
 			timedPositions.add(new TimedPosition(new StorePosition(in.readInt64(), in.readInt64()),
-					Instant.ofEpochMilli(in.readInt64()), version == 1 || in.readBool()));
+					Instant.ofEpochMilli(in.readInt64()), in.readBool()));
 		}
 		for (int code = in.readInt32(); code != 0; code = in.readInt32()) {
 			StoredChange.Table table = StoredChange.Table.of(code);
@@ -92,7 +94,11 @@ final class SegmentFormat {
 					in.readBool() ? in.readByteArray() : null));
 			in.resetSizeCounter();
 		}
-		return timedPositions;
+		return new Header(format, timedPositions);
+	}
+
+	/** What comes before the changes. */
+	record Header(BackupFormat format, List<TimedPosition> positions) {
 	}
 
 }

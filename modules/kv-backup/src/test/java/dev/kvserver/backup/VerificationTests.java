@@ -7,17 +7,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.StoredChange;
-import dev.kvserver.server.backup.TimedPosition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -108,31 +105,13 @@ class VerificationTests extends BackupFixture {
 		Files.delete(file(segment));
 		try (Repository repository = new Repository(this.location, BackupKeys.NONE);
 				Workspace workspace = new Workspace(this.directory, 0)) {
-			repository
-				.upload(repository.pack(segment, workspace, (out) -> SegmentFormat.write(nothing(segment.end()), out)));
+			repository.upload(repository.pack(segment, workspace,
+					(out) -> SegmentFormat.write(new BackupFormat(Build.CURRENT.defaultLevel(), "test"),
+							new BackupFormatTests.Listed(List.of(segment.end()), List.of()), out)));
 		}
 		assertThat(restored(RestorePoint.LATEST).leases()).isEmpty();
 		assertThat(verifyAfter(server, Duration.ofMinutes(11)).failures()).isEqualTo(1);
 		assertThat(restored(RestorePoint.LATEST).leases()).containsOnly(7L);
-	}
-
-	private static BackupSource.Changes nothing(TimedPosition end) {
-		return new BackupSource.Changes() {
-
-			@Override
-			public List<TimedPosition> timedPositions() {
-				return List.of(end);
-			}
-
-			@Override
-			public void forEach(Consumer<StoredChange> consumer) {
-			}
-
-			@Override
-			public void close() {
-			}
-
-		};
 	}
 
 	@Test

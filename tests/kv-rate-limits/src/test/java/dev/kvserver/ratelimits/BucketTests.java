@@ -191,7 +191,7 @@ class BucketTests {
 	void slotOfALaterFormatIsNeitherResetNorReplaced() {
 		ByteBuffer value = ByteBuffer.allocate(20).put(0, (byte) 99);
 		CRC32C checksum = new CRC32C();
-		checksum.update(value.array(), 0, 16);
+		checksum.update(value.slice(0, 16));
 		this.client.put("rate-limits/0", ByteString.copyFrom(value.putInt(16, (int) checksum.getValue())));
 		long revision = this.kv.revision();
 		ProxyManager<String> manager = manager(this.client, 1);

@@ -67,16 +67,13 @@ public final class FormatFixtures {
 	}
 
 	/**
-	 * Checks a list of definitions, such as the fields of messages. It must be that of
-	 * the highest level, and contain those of the lower ones.
+	 * Checks a list of definitions, such as the fields of messages. It must contain those
+	 * of each level.
 	 */
 	public static void checkDefinitions(String name, List<String> lines) throws Exception {
 		check(name + ".txt", (level, file) -> Files.write(file, lines), (level, file) -> {
-			List<String> frozen = Files.readAllLines(file);
-			assertEquals(List.of(), without(frozen, lines), "removed or changed");
-			if (level == Build.CURRENT.maxLevel()) {
-				assertEquals(List.of(), without(lines, frozen), "added without a new level");
-			}
+			List<String> lost = Files.readAllLines(file).stream().filter((line) -> !lines.contains(line)).toList();
+			assertEquals(List.of(), lost, "removed or changed");
 		});
 	}
 
@@ -166,13 +163,13 @@ public final class FormatFixtures {
 		}
 	}
 
-	private static List<String> without(List<String> lines, List<String> others) {
-		return lines.stream().filter((line) -> !others.contains(line)).toList();
-	}
-
-	private static void copy(Path from, Path to) throws IOException {
+	/** Copies the content of a directory, without the files that describe the machine. */
+	public static void copy(Path from, Path to) throws IOException {
 		try (Stream<Path> files = Files.walk(from)) {
-			for (Path file : files.skip(1).sorted().toList()) {
+			for (Path file : files.skip(1)
+				.filter((each) -> !String.valueOf(each.getFileName()).matches("LOG.*|OPTIONS-.*"))
+				.sorted()
+				.toList()) {
 				Files.copy(file, to.resolve(from.relativize(file).toString()));
 			}
 		}

@@ -277,7 +277,7 @@ public final class Engine implements AutoCloseable {
 	/** Returns the description of this member for a snapshot. */
 	public SnapshotMember snapshotMember(KvServerOptions options, List<String> clientUrls) {
 		return new SnapshotMember(this.data.memberId(), options.name(), membership().peerUrls(), clientUrls,
-				membership().version().now().toString());
+				membership().version().now().toString(), this.data.format().build());
 	}
 
 	public SpaceQuota quota() {

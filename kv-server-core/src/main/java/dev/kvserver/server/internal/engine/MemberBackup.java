@@ -121,6 +121,11 @@ final class MemberBackup implements AutoCloseable {
 		}
 
 		@Override
+		public int formatLevel() {
+			return MemberBackup.this.data.format().active();
+		}
+
+		@Override
 		public StorePosition position() {
 			return this.journal.position();
 		}

@@ -99,7 +99,7 @@ public final class OfflineSnapshot {
 			ReplicatedState state = new StateLoader(options, data, resources).load(background);
 			replay(data, state);
 			SnapshotMember member = new SnapshotMember(data.memberId(), options.name(), options.cluster().peerUrls(),
-					List.of(), state.membership().version().now().toString());
+					List.of(), state.membership().version().now().toString(), Build.CURRENT);
 			SnapshotSave.save(data.storage(), member, target, Thread.currentThread()::isInterrupted);
 			return state.store().view().revision();
 		}

@@ -54,7 +54,7 @@ public final class SnapshotSave {
 				write(storage.pin(), member, Channels.newOutputStream(file), stopped);
 				file.force(true);
 			}
-			DatabaseImport.open(part, 0).close();
+			DatabaseImport.open(part, 0, member.build()).close();
 			Files.move(part, target);
 			new FileDisk().syncDirectory(requireNonNull(target.toAbsolutePath().getParent()));
 		}

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.RestoreException;
 
@@ -61,7 +62,8 @@ final class BackupFetch {
 			end(number, this.source.get(), "");
 		}
 		catch (Throwable ex) {
-			end(number, null, (ex instanceof RestoreException) ? String.valueOf(ex.getMessage()) : ex.toString());
+			end(number, null, (ex instanceof RestoreException || ex instanceof UnsupportedFormatException)
+					? String.valueOf(ex.getMessage()) : ex.toString());
 		}
 	}
 

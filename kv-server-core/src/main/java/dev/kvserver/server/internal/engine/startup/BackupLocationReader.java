@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.TimelineHead;
@@ -128,7 +129,10 @@ public final class BackupLocationReader {
 				owners.add(new BackupLocationView.Owner(head.name(), head.history(),
 						presence(location, head, probing, beginNanos), head.damaged()));
 			}
-			end(new BackupLocationView(false, owners));
+			end(new BackupLocationView(false, owners, null));
+		}
+		catch (UnsupportedFormatException ex) {
+			end(new BackupLocationView(false, List.of(), ex));
 		}
 		catch (Throwable ex) {
 			this.probes.clear();

@@ -2,6 +2,9 @@ package dev.kvserver.server.internal.engine.startup;
 
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.TimelineHead;
 
@@ -10,14 +13,16 @@ import dev.kvserver.server.backup.TimelineHead;
  *
  * @param pending whether the location has neither responded nor failed yet
  * @param owners its owners; none if it is empty, unreachable or not configured
+ * @param unsupported why this build cannot read it, {@code null} if it can
  */
-public record BackupLocationView(boolean pending, List<Owner> owners) {
+public record BackupLocationView(boolean pending, List<Owner> owners,
+		@Nullable UnsupportedFormatException unsupported) {
 
 	/** There is nothing to compare with. */
-	public static final BackupLocationView NONE = new BackupLocationView(false, List.of());
+	public static final BackupLocationView NONE = new BackupLocationView(false, List.of(), null);
 
 	/** The location is being read. */
-	public static final BackupLocationView PENDING = new BackupLocationView(true, List.of());
+	public static final BackupLocationView PENDING = new BackupLocationView(true, List.of(), null);
 
 	/**
 	 * A server or cluster whose history ends at the location.

@@ -109,7 +109,7 @@ public final class DataOpener implements AutoCloseable {
 	private OpenedData openInMemory(KvServerOptions options, StartParameters used, Closer closer) {
 		RestoreOptions source = used.restore();
 		if (source != null) {
-			try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision())) {
+			try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision(), build())) {
 				restored.into(this.memory);
 			}
 		}

@@ -186,7 +186,7 @@ final class DirectoryOpener {
 		if (Files.isDirectory(path)) {
 			DataDirectory.requireRestorable(this.disk, path, (wal != null && Files.isDirectory(wal)) ? wal : null);
 		}
-		try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision())) {
+		try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision(), this.build)) {
 			List<InternalRaftRequest> unsaved = restored.unsaved();
 			if (!unsaved.isEmpty() && source.bumpRevision() > 0) {
 				throw new RestoreException(

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.server.backup.EpochHistory;
 
@@ -55,6 +56,12 @@ public sealed interface StartAdmission {
 
 	/** Decides whether a new history may begin at a location. */
 	static StartAdmission ofTakeOver(BackupLocationView location) {
+		UnsupportedFormatException unsupported = location.unsupported();
+		if (unsupported != null) {
+			return new Refused(unsupported.problem() + " It may have writes that this server lacks",
+					unsupported.remedy() + " To go on without that backup, set another 'kv.backup.location' "
+							+ "(etcd: --backup-location)");
+		}
 		for (BackupLocationView.Owner owner : location.owners()) {
 			if (owner.presence() == BackupLocationView.Presence.ALIVE) {
 				return new Refused(

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -32,6 +33,7 @@ import dev.kvserver.server.internal.store.bolt.BoltFormatException;
 import dev.kvserver.server.internal.store.bolt.BoltReader;
 import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.StoredEpochs;
@@ -45,9 +47,9 @@ import dev.kvserver.server.internal.support.proto.UnknownFields;
  * of such a member, {@code member/wal}, exists, it is read as well, since after a kill it
  * contains writes that the database lacks.
  * <p>
- * Keys, history, compaction, leases, users, roles and alarms are imported unchanged. As
- * with {@code etcdutl snapshot restore}, the result is a new cluster with a new log and
- * without the members of the old one.
+ * Keys, history, compaction, leases, users, roles, alarms and the format level are
+ * imported unchanged. As with {@code etcdutl snapshot restore}, the result is a new
+ * cluster with a new log and without the members of the old one.
  * <p>
  * The file is read twice, so that it is fully checked before anything is written.
  */
@@ -81,6 +83,8 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private final long bumpRevision;
 
+	private final int formatLevel;
+
 	/** None unless the file was restored from backups. */
 	private @Nullable EpochHistory history;
 
@@ -97,7 +101,8 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private long batchBytes;
 
-	private DatabaseImport(Path path, BoltReader reader, long bumpRevision) {
+	private DatabaseImport(Path path, BoltReader reader, long bumpRevision, int formatLevel) {
+		this.formatLevel = formatLevel;
 		this.path = path;
 		this.reader = reader;
 		this.bumpRevision = bumpRevision;
@@ -108,11 +113,12 @@ public final class DatabaseImport implements AutoCloseable {
 	 * Opens a file and checks all of it. Blocks.
 	 * @param path the file
 	 * @param bumpRevision by how much to increase the revision, at least 0
+	 * @param build the build that has to support the format level of the file
 	 * @return the import, to be closed
 	 * @throws RestoreException if the file cannot be read, is damaged or not a database
 	 * of etcd, or if the revision would be too large
 	 */
-	public static DatabaseImport open(Path path, long bumpRevision) {
+	public static DatabaseImport open(Path path, long bumpRevision, Build build) {
 		if (Files.isDirectory(path)) {
 			throw new RestoreException(
 					"%s cannot be restored: it is a directory. The database of etcd is the file ".formatted(path)
@@ -125,7 +131,7 @@ public final class DatabaseImport implements AutoCloseable {
 		}
 		try {
 			logger.info("Checking {}", path);
-			return openChecked(path, bumpRevision);
+			return openChecked(path, bumpRevision, build);
 		}
 		catch (BoltFormatException ex) {
 			throw new RestoreException("Cannot restore: " + ex.getMessage(), ex);
@@ -166,7 +172,7 @@ public final class DatabaseImport implements AutoCloseable {
 		return members;
 	}
 
-	private static DatabaseImport openChecked(Path path, long bumpRevision) throws IOException {
+	private static DatabaseImport openChecked(Path path, long bumpRevision, Build build) throws IOException {
 		long size = Files.size(path);
 		boolean hasDigest = size % SECTOR_BYTES == DIGEST_BYTES;
 		BoltReader reader = BoltReader.open(path, hasDigest ? size - DIGEST_BYTES : size);
@@ -174,7 +180,8 @@ public final class DatabaseImport implements AutoCloseable {
 			if (hasDigest) {
 				checkDigest(path, size - DIGEST_BYTES);
 			}
-			DatabaseImport result = new DatabaseImport(path, reader, bumpRevision);
+			DatabaseImport result = new DatabaseImport(path, reader, bumpRevision,
+					SnapshotFormat.require(reader, path, build));
 			result.check();
 			Path log = log(path);
 			if (!hasDigest && Files.isDirectory(log)) {
@@ -317,6 +324,7 @@ public final class DatabaseImport implements AutoCloseable {
 				bump(batch, this.check.revision() + this.bumpRevision);
 			}
 			origin = this.content.putLong(this.bumpRevision).hash().asLong() | 1;
+			FormatLevel.put(batch, this.formatLevel);
 			// Restored data counts as a write, even if it only has users.
 			StoredEpochs.putOtherWrites(batch, 1);
 			StoredEpochs.put(batch,

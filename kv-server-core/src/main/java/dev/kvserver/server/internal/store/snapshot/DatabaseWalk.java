@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.internal.store.bolt.BoltWriter;
 import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
@@ -99,6 +100,8 @@ final class DatabaseWalk implements AutoCloseable {
 		}
 		else if (bucket == DatabaseBucket.META) {
 			copyMeta(entries);
+			entries.putIfAbsent(FormatLevel.NAME, bytes(Integer.toString(this.member.build().minLevel())));
+			entries.put(MetaNames.WRITER, bytes(this.member.build().version()));
 			entries.put(MetaNames.CONF_STATE, bytes(MemberJson.confState(this.member, pinned().others())));
 			if (!this.member.storageVersion().isEmpty()) {
 				entries.put(MetaNames.STORAGE_VERSION, bytes(this.member.storageVersion()));

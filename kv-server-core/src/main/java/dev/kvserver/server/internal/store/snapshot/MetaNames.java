@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.store.snapshot;
 
 import java.util.Set;
 
+import dev.kvserver.server.internal.store.storage.FormatLevel;
+
 /** The keys of etcd's bucket {@code meta}. */
 final class MetaNames {
 
@@ -20,9 +22,12 @@ final class MetaNames {
 	/** Only in a file that was restored from backups: the histories that it replaces. */
 	static final String REPLACED = "kvserverReplaced";
 
+	/** The version of KV Server that wrote the file. */
+	static final String WRITER = "kvserverVersion";
+
 	/** Keys that the store has with the same values. */
 	static final Set<String> STORED = Set.of(CONSISTENT_INDEX, TERM, SCHEDULED_COMPACT_REV, FINISHED_COMPACT_REV,
-			REPLACED);
+			REPLACED, FormatLevel.NAME);
 
 	private MetaNames() {
 	}

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import dev.kvserver.api.internal.format.Build;
+
 /**
  * The member that a snapshot belongs to. The database of etcd contains this data.
  *
@@ -12,8 +14,10 @@ import java.util.regex.Pattern;
  * @param peerUrls its peer URLs
  * @param clientUrls the advertised client URLs
  * @param version the version of its cluster, as {@code major.minor.patch}
+ * @param build the build that writes the snapshot
  */
-public record SnapshotMember(long id, String name, List<String> peerUrls, List<String> clientUrls, String version) {
+public record SnapshotMember(long id, String name, List<String> peerUrls, List<String> clientUrls, String version,
+		Build build) {
 
 	private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\..*");
 

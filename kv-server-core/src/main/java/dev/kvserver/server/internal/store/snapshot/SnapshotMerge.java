@@ -20,6 +20,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StoredChange;
 import dev.kvserver.server.internal.store.bolt.BoltLayout;
@@ -29,6 +30,7 @@ import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
@@ -46,10 +48,6 @@ import static java.util.Objects.requireNonNull;
  */
 public final class SnapshotMerge {
 
-	/** A placeholder member, which etcd's tools require and a restore ignores. */
-	private static final SnapshotMember MEMBER = new SnapshotMember(1, "default", List.of("http://localhost:2380"),
-			List.of(), "3.6.0");
-
 	private static final int BUFFER_BYTES = 1 << 20;
 
 	private final Path snapshot;
@@ -60,6 +58,8 @@ public final class SnapshotMerge {
 
 	private final LongConsumer progress;
 
+	private final Build build;
+
 	private final LastChanges last = new LastChanges();
 
 	/** The number of the current change of a key in this pass, from 1. */
@@ -67,8 +67,9 @@ public final class SnapshotMerge {
 
 	private long writtenRevision;
 
-	private SnapshotMerge(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision,
-			LongConsumer progress) {
+	private SnapshotMerge(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision, LongConsumer progress,
+			Build build) {
+		this.build = build;
 		this.snapshot = snapshot;
 		this.changes = changes;
 		this.revision = revision;
@@ -76,14 +77,15 @@ public final class SnapshotMerge {
 	}
 
 	/** See {@code KvSnapshotFiles.merge}. */
-	public static void write(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision,
-			@Nullable EpochHistory history, Path target, LongConsumer progress) throws IOException {
-		SnapshotMerge merge = new SnapshotMerge(snapshot, changes, revision, progress);
+	public static void write(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision, int formatLevel,
+			@Nullable EpochHistory history, Path target, LongConsumer progress, Build build) throws IOException {
+		SnapshotMerge merge = new SnapshotMerge(snapshot, changes, revision, progress, build);
+		int level = Math.max(formatLevel, StoredTables.formatLevel(snapshot, build));
 		try (Storage others = new MemoryStorage();
 				FileChannel file = FileChannel.open(target,
 						Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
 						FileDisk.ownerOnly())) {
-			merge.findLast(others);
+			merge.findLast(others, level);
 			if (history != null) {
 				set(others, Bucket.META, MetaNames.REPLACED.getBytes(StandardCharsets.US_ASCII),
 						history.encode().getBytes(StandardCharsets.US_ASCII));
@@ -100,7 +102,7 @@ public final class SnapshotMerge {
 	}
 
 	/** The first pass. It also collects all buckets other than that of the keys. */
-	private void findLast(Storage others) {
+	private void findLast(Storage others, int level) {
 		for (StoredChange.Table table : StoredChange.Table.values()) {
 			StoredTables.read(this.snapshot, table, (key, value) -> note(table, key, value, others));
 		}
@@ -113,6 +115,7 @@ public final class SnapshotMerge {
 		}
 		try (WriteBatch batch = others.newBatch()) {
 			AppliedIndex.put(batch, 1, 1);
+			FormatLevel.put(batch, level);
 			others.write(batch);
 		}
 	}
@@ -150,7 +153,10 @@ public final class SnapshotMerge {
 		OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
 		PageSink sink = (pages) -> write(pages, out);
 		BoltWriter writer = BoltWriter.writing(sink, BoltLayout.UNKNOWN);
-		try (Storage.Pinned pin = others.pin(); DatabaseWalk walk = new DatabaseWalk(pin, MEMBER, writer)) {
+		// A placeholder, which etcd's tools require and a restore ignores.
+		SnapshotMember member = new SnapshotMember(1, "default", List.of("http://localhost:2380"), List.of(), "3.6.0",
+				this.build);
+		try (Storage.Pinned pin = others.pin(); DatabaseWalk walk = new DatabaseWalk(pin, member, writer)) {
 			while (walk.next()) {
 				if (walk.isAtKeys()) {
 					writeKeys(writer);

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.backup.StoredChange;
 import dev.kvserver.server.failure.RestoreException;
@@ -52,10 +54,22 @@ public final class StoredTables {
 		};
 	}
 
+	/** Returns the level of a snapshot file, and fails if it is not supported. Blocks. */
+	static int formatLevel(Path file, Build build) {
+		return read(file, (reader) -> SnapshotFormat.require(reader, file, build));
+	}
+
 	/** Reads a table of a snapshot file. Blocks. */
 	static void read(Path file, StoredChange.Table table, BoltReader.Visitor visitor) {
-		try (BoltReader reader = BoltReader.open(file, Files.size(file) / SECTOR_BYTES * SECTOR_BYTES)) {
+		read(file, (reader) -> {
 			reader.read(inFile(table).bytes(), visitor);
+			return table;
+		});
+	}
+
+	private static <T> T read(Path file, Function<BoltReader, T> work) {
+		try (BoltReader reader = BoltReader.open(file, Files.size(file) / SECTOR_BYTES * SECTOR_BYTES)) {
+			return work.apply(reader);
 		}
 		catch (IOException | BoltFormatException ex) {
 			throw new RestoreException("%s cannot be read: %s".formatted(file, ex.getMessage()), ex);

@@ -14,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
@@ -192,7 +193,7 @@ class SnapshotStreamTests {
 			}
 			this.storage.write(batch);
 		}
-		SnapshotMember member = new SnapshotMember(1, "m", List.of(), List.of(), "3.7.0");
+		SnapshotMember member = new SnapshotMember(1, "m", List.of(), List.of(), "3.7.0", Build.CURRENT);
 		SnapshotStreams snapshots = new SnapshotStreams(this.storage, () -> member, this.executor, this.checks::add,
 				StoreMetrics.create().maintenance());
 		MaintenanceGrpc.MaintenanceImplBase service = new MaintenanceGrpc.MaintenanceImplBase() {

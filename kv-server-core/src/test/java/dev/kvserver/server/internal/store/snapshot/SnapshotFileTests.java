@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
@@ -30,7 +31,7 @@ class SnapshotFileTests {
 			storage.write(batch);
 		}
 		Path path = this.directory.resolve("snapshot");
-		SnapshotMember member = new SnapshotMember(1, "name", List.of(), List.of(), "3.7.0");
+		SnapshotMember member = new SnapshotMember(1, "name", List.of(), List.of(), "3.7.0", Build.CURRENT);
 		try (SnapshotFile file = SnapshotFile.open(storage, member, () -> false)) {
 			for (byte[] part = file.read(); part.length > 0; part = file.read()) {
 				Files.write(path, part, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
