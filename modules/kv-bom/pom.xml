@@ -8,7 +8,7 @@
 	<version>0.1.0-SNAPSHOT</version>
 	<packaging>pom</packaging>
 	<name>KV Server BOM</name>
-	<description>Versions of KV Server's modules and of the network libraries with which they are tested</description>
+	<description>Versions of KV Server's modules and of the network and storage libraries with which they are tested</description>
 	<url>https://kvserver.dev</url>
 	<licenses>
 		<license>
@@ -30,6 +30,7 @@
 	<properties>
 		<grpc-java.version>1.84.1</grpc-java.version>
 		<netty.version>4.2.20.Final</netty.version>
+		<rocksdb.version>11.8.1</rocksdb.version>
 	</properties>
 
 	<dependencyManagement>
@@ -108,6 +109,47 @@
 				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-spring-session</artifactId>
 				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>org.rocksdb</groupId>
+				<artifactId>rocksdbjni</artifactId>
+				<version>${rocksdb.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>org.rocksdb</groupId>
+				<artifactId>rocksdbjni</artifactId>
+				<version>${rocksdb.version}</version>
+				<classifier>linux32</classifier>
+			</dependency>
+			<dependency>
+				<groupId>org.rocksdb</groupId>
+				<artifactId>rocksdbjni</artifactId>
+				<version>${rocksdb.version}</version>
+				<classifier>linux32-musl</classifier>
+			</dependency>
+			<dependency>
+				<groupId>org.rocksdb</groupId>
+				<artifactId>rocksdbjni</artifactId>
+				<version>${rocksdb.version}</version>
+				<classifier>linux64</classifier>
+			</dependency>
+			<dependency>
+				<groupId>org.rocksdb</groupId>
+				<artifactId>rocksdbjni</artifactId>
+				<version>${rocksdb.version}</version>
+				<classifier>linux64-musl</classifier>
+			</dependency>
+			<dependency>
+				<groupId>org.rocksdb</groupId>
+				<artifactId>rocksdbjni</artifactId>
+				<version>${rocksdb.version}</version>
+				<classifier>osx</classifier>
+			</dependency>
+			<dependency>
+				<groupId>org.rocksdb</groupId>
+				<artifactId>rocksdbjni</artifactId>
+				<version>${rocksdb.version}</version>
+				<classifier>win64</classifier>
 			</dependency>
 			<dependency>
 				<groupId>io.grpc</groupId>

@@ -46,6 +46,18 @@ class TidyTests {
 	}
 
 	@Test
+	void theBomManagesTheRocksDbOfTheBuild() throws IOException {
+		Pattern version = Pattern.compile("<rocksdb.version>(.+?)<");
+		List<String> found = SourceFile.ofRepository()
+			.stream()
+			.filter((file) -> file.path().matches("(modules/kv-bom/)?pom.xml"))
+			.flatMap((file) -> version.matcher(file.text()).results())
+			.map((each) -> each.group(1))
+			.toList();
+		assertThat(found).hasSize(2).containsOnly(found.get(0));
+	}
+
+	@Test
 	void noTwoClassesOfTheProductHaveTheSameName() throws IOException {
 		assertThat(SourceFile.ofRepository()).extracting(SourceFile::path)
 			.filteredOn((path) -> path.contains("/src/main/java/") && !path.endsWith("/package-info.java"))

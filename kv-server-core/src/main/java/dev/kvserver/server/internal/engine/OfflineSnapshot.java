@@ -34,6 +34,7 @@ import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.OfflineFiles;
+import dev.kvserver.server.internal.store.storage.RocksLibrary;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
@@ -65,8 +66,8 @@ public final class OfflineSnapshot {
 	 * @throws StorageException if the files are in use, incomplete or damaged
 	 */
 	public static long save(OfflineFiles source, Path target) throws IOException {
-		MissingLibraryException.requireRocksDb();
 		DataDirectory.requireSupport(new FileDisk(), source.directory(), Build.CURRENT);
+		RocksLibrary.requireFor(DataFile.DATABASE.in(source.directory()));
 		if (Files.exists(target)) {
 			throw new FileAlreadyExistsException(target.toString(), null, "file exists");
 		}

@@ -20,6 +20,7 @@ import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.store.storage.RocksLibrary;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -67,11 +68,14 @@ public final class DataOpener implements AutoCloseable {
 		return this.disk.build();
 	}
 
-	/** Refuses a data directory that needs another release. Changes nothing. */
+	/**
+	 * Refuses a data directory that needs another release or RocksDB. Changes nothing.
+	 */
 	public void requireSupport(KvServerOptions options) {
 		Path directory = options.store().dataDirectory();
 		if (directory != null) {
 			DataDirectory.requireSupport(disk(), directory, build());
+			RocksLibrary.requireFor(DataFile.DATABASE.in(directory));
 		}
 	}
 

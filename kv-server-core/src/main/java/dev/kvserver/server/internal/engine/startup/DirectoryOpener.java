@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.membership.ClusterBootstrap;
@@ -95,7 +94,6 @@ final class DirectoryOpener {
 	}
 
 	OpenedData open() {
-		MissingLibraryException.requireRocksDb();
 		Path path = requireNonNull(this.options.store().dataDirectory());
 		return (this.startParameters.restore() != null) ? restore(this.startParameters.restore(), path)
 				: openExisting(path);

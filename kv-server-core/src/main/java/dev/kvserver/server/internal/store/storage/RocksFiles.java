@@ -3,30 +3,51 @@ package dev.kvserver.server.internal.store.storage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.ChecksumType;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.DataBlockIndexType;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RateLimiter;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Status;
 
 /**
  * An open database with its native resources, which are freed together in the right
  * order.
+ * <p>
+ * The options that decide the format of the files are set even where they are RocksDB's
+ * defaults, which change. {@link RocksVersion#OLDEST} must read what any later version
+ * writes.
  */
 final class RocksFiles implements AutoCloseable {
 
 	private static final byte[] META_FAMILY = "meta".getBytes(StandardCharsets.US_ASCII);
+
+	private static final int TABLE_FORMAT = 6;
+
+	private static final int LEVELS = 7;
+
+	/** Corruption that a format of a later version does not explain. */
+	private static final Pattern DAMAGE = Pattern.compile("checksum mismatch|size mismatch|No such file");
 
 	private static final int WRITE_BUFFERS_MAX = 4;
 
@@ -90,10 +111,49 @@ final class RocksFiles implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * Reads the manifest and the start of each table, without changing a file. RocksDB
+	 * reports most unknown formats as corruption, so this is only for files of a later
+	 * version.
+	 */
+	static boolean hasUnknownFormat(Path directory) {
+		try (RocksFiles files = new RocksFiles(directory, RocksOptions.DEFAULTS, true)) {
+			for (LiveFileMetaData table : files.db.getLiveFilesMetaData()) {
+				files.readStart(table);
+			}
+			return false;
+		}
+		catch (RocksDBException ex) {
+			return hasCode(ex, Status.Code.NotSupported)
+					|| (hasCode(ex, Status.Code.Corruption) && !DAMAGE.matcher(String.valueOf(ex.getMessage())).find());
+		}
+	}
+
+	private void readStart(LiveFileMetaData table) throws RocksDBException {
+		ColumnFamilyHandle family = Arrays.equals(table.columnFamilyName(), META_FAMILY) ? metaFamily() : keyFamily();
+		try (ReadOptions options = new ReadOptions().setMaxSkippableInternalKeys(1);
+				RocksIterator iterator = this.db.newIterator(family, options)) {
+			iterator.seek(table.smallestKey());
+			iterator.status();
+		}
+		catch (RocksDBException ex) {
+			// The read is incomplete if the table begins with deleted keys.
+			if (!hasCode(ex, Status.Code.Incomplete)) {
+				throw ex;
+			}
+		}
+	}
+
+	private static boolean hasCode(RocksDBException ex, Status.Code code) {
+		return ex.getStatus() != null && ex.getStatus().getCode() == code;
+	}
+
 	private static DBOptions dbOptions(RocksOptions options) {
 		return new DBOptions().setCreateIfMissing(true)
 			.setCreateMissingColumnFamilies(true)
 			.setAtomicFlush(true)
+			.setWriteDbidToManifest(true)
+			.setPersistStatsToDisk(false)
 			// There is one writer. This makes inserting ascending keys faster.
 			.setAllowConcurrentMemtableWrite(false)
 			.setMaxOpenFiles(options.openFilesMax())
@@ -116,9 +176,36 @@ final class RocksFiles implements AutoCloseable {
 		return new ColumnFamilyOptions().setWriteBufferSize(writeBufferBytes)
 			.setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
 			.setCompressionType(CompressionType.NO_COMPRESSION)
-			.setTableFormatConfig(new BlockBasedTableConfig().setBlockSize(BLOCK_BYTES)
+			.setBottommostCompressionType(CompressionType.NO_COMPRESSION)
+			.setEnableBlobFiles(false)
+			.setCompactionStyle(CompactionStyle.LEVEL)
+			.setNumLevels(LEVELS)
+			.setTableFormatConfig(tableFormat().setBlockSize(BLOCK_BYTES)
 				.setBlockCache(cache)
 				.setFilterPolicy(own(new BloomFilter())));
+	}
+
+	private static BlockBasedTableConfig tableFormat() {
+		BlockBasedTableConfig table = new BlockBasedTableConfig().setFormatVersion(TABLE_FORMAT)
+			.setChecksumType(ChecksumType.kXXH3)
+			.setIndexType(IndexType.kBinarySearch)
+			.setDataBlockIndexType(DataBlockIndexType.kDataBlockBinarySearch)
+			.setPartitionFilters(false)
+			.setWholeKeyFiltering(true);
+		// Whatever the format, RocksDB 11 sets flags in blocks for these, which are
+		// corruption to earlier versions.
+		setIfPresent(() -> table.setUniformCvThreshold(-1));
+		setIfPresent(() -> table.setSeparateKeyValueInDataBlock(false));
+		return table;
+	}
+
+	private static void setIfPresent(Runnable option) {
+		try {
+			option.run();
+		}
+		catch (NoSuchMethodError ex) {
+			// This version does not have the feature.
+		}
 	}
 
 	private <T extends AbstractNativeReference> T own(T reference) {

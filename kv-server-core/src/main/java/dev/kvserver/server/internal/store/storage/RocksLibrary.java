@@ -5,6 +5,9 @@ import java.net.URL;
 import java.nio.file.Path;
 import java.util.List;
 
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.NativeLibraryException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
@@ -13,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** RocksDB's native library, loaded once per JVM. */
-final class RocksLibrary {
+public final class RocksLibrary {
 
 	private static final Logger logger = LoggerFactory.getLogger(RocksLibrary.class);
 
@@ -30,8 +33,28 @@ final class RocksLibrary {
 	}
 
 	/**
+	 * Loads the library, and checks that it can read a database. Changes none of its
+	 * files. Blocks on the disk.
+	 * @param database the directory of the database, which need not exist
+	 * @throws UnsupportedFormatException if the library is too old for this build or for
+	 * the files
+	 */
+	public static void requireFor(Path database) {
+		MissingLibraryException.requireRocksDb();
+		load();
+		RocksVersion writer = RocksVersion.writerOf(database);
+		if (writer != null && RocksVersion.running().isBefore(writer) && RocksFiles.hasUnknownFormat(database)) {
+			throw new UnsupportedFormatException(
+					"RocksDB %s has written %s in a format that RocksDB %s on the class path cannot read."
+						.formatted(writer, database, RocksVersion.running()),
+					writer.remedy());
+		}
+	}
+
+	/**
 	 * Loads the library unless it is loaded.
 	 * @throws NativeLibraryException if this fails; the message says how to continue
+	 * @throws UnsupportedFormatException if it is too old
 	 */
 	static synchronized void load() {
 		if (failure != null) {
@@ -47,6 +70,19 @@ final class RocksLibrary {
 			failure = String.valueOf(ex.getMessage());
 			throw exception(ex);
 		}
+		try {
+			if (RocksVersion.running().isBefore(RocksVersion.OLDEST)) {
+				throw tooOld("RocksDB " + RocksVersion.running());
+			}
+		}
+		catch (NoSuchMethodError | NoClassDefFoundError ex) {
+			throw tooOld("one before 7.0, which does not tell its version");
+		}
+	}
+
+	private static UnsupportedFormatException tooOld(String found) {
+		return new UnsupportedFormatException("KV Server %s needs RocksDB %s or later, but the class path has %s."
+			.formatted(Build.CURRENT.version(), RocksVersion.OLDEST, found), RocksVersion.OLDEST.remedy());
 	}
 
 	private static NativeLibraryException exception(Throwable cause) {

@@ -107,7 +107,7 @@ public final class RocksStorage implements Storage {
 	 * be opened
 	 */
 	public static RocksStorage open(Path directory, RocksOptions options) {
-		RocksLibrary.load();
+		RocksLibrary.requireFor(directory);
 		try {
 			return new RocksStorage(directory, RocksFiles.open(directory, options));
 		}
@@ -124,7 +124,7 @@ public final class RocksStorage implements Storage {
 	 * @throws StorageException if a file is damaged, is missing or cannot be read
 	 */
 	public static RocksStorage openSaved(Path directory) {
-		RocksLibrary.load();
+		RocksLibrary.requireFor(directory);
 		try {
 			return new RocksStorage(directory, RocksFiles.openVerified(directory));
 		}
