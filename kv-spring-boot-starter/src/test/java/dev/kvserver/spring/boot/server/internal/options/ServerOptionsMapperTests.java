@@ -146,6 +146,7 @@ class ServerOptionsMapperTests {
 				new Case("grpc.max-request-size", "2MB", 2_097_152, port((port) -> port.limits().maxRequestBytes())),
 				new Case("grpc.max-metadata-size", "8KB", 8_192, port((port) -> port.limits().maxMetadataBytes())),
 				new Case("grpc.max-concurrent-streams", "7", 7, port((port) -> port.limits().maxConcurrentStreams())),
+				new Case("max-format-level", "2", 2, KvServerOptions::maxFormatLevel),
 				new Case("grpc.max-txn-ops", "9", 9, KvServerOptions::maxTxnOps),
 				new Case("grpc.max-resets", "8", 8, port((port) -> port.limits().maxResets())),
 				new Case("grpc.max-buffered-size", "9KB", 9_216L, port((port) -> port.limits().maxBufferedBytes())),
