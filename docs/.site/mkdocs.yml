@@ -28,8 +28,11 @@ theme:
 
 plugins:
   - search:
-      # Also finds the parts of a property or a path, but keeps a name like data-dir together.
-      separator: '(?:[\s.,;:=/()@]|--)+'
+      # Also finds the parts of a property or a path.
+      separator: '[\s\-.,;:=/()@]+'
+      # By default, one word of the query in a heading counts more than all of them in a text.
+      fields:
+        title: {boost: 4}
 
 markdown_extensions:
   - toc:
@@ -38,6 +41,7 @@ markdown_extensions:
       slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
   - pymdownx.highlight
   - pymdownx.magiclink
+  - pymdownx.saneheaders
   - pymdownx.superfences:
       custom_fences:
         - name: mermaid
