@@ -13,7 +13,7 @@
 	<packaging>pom</packaging>
 	<name>KV Server</name>
 	<description>An etcd-compatible key-value server for the JVM, embeddable in Spring Boot applications</description>
-	<url>https://kvserver.dev</url>
+	<url>${release.url}</url>
 	<licenses>
 		<license>
 			<name>Apache License, Version 2.0</name>
@@ -22,13 +22,13 @@
 	</licenses>
 	<developers>
 		<developer>
-			<name>The maintainers of KV Server</name>
-			<url>https://kvserver.dev</url>
+			<name>${release.developer}</name>
+			<url>${release.url}</url>
 		</developer>
 	</developers>
 	<scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
-		<connection>scm:git:https://kvserver.dev/kv-server.git</connection>
-		<url>https://kvserver.dev/kv-server</url>
+		<connection>scm:git:${release.scm}</connection>
+		<url>${release.scm}</url>
 	</scm>
 
 	<modules>
@@ -64,6 +64,11 @@
 	</modules>
 
 	<properties>
+		<!-- Only the publisher knows these. See docs/contribute/releasing.md -->
+		<release.url/>
+		<release.scm/>
+		<release.developer/>
+
 		<java.version>17</java.version>
 		<maven.deploy.skip>false</maven.deploy.skip>
 		<!-- The usual build only runs tests without a tag. See docs/contribute/CONTRIBUTING.md -->
@@ -355,7 +360,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Javadoc and bills of materials. "deploy" writes into a folder, see docs/contribute/CONTRIBUTING.md. -->
+			<!-- Javadoc and bills of materials. "deploy" writes into a folder, see docs/contribute/releasing.md. -->
 			<id>release</id>
 			<properties>
 				<altDeploymentRepository>folder::file:${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>
@@ -363,6 +368,62 @@
 			</properties>
 			<build>
 				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-enforcer-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>publisher</id>
+								<goals>
+									<goal>enforce</goal>
+								</goals>
+								<configuration>
+									<rules>
+										<requireProperty>
+											<property>release.url</property>
+											<regex>https://.+</regex>
+											<regexMessage>A release needs -Drelease.url=https://..., the project's home page. See docs/contribute/releasing.md</regexMessage>
+										</requireProperty>
+										<requireProperty>
+											<property>release.scm</property>
+											<regex>https://.+</regex>
+											<regexMessage>A release needs -Drelease.scm=https://..., the Git repository. See docs/contribute/releasing.md</regexMessage>
+										</requireProperty>
+										<requireProperty>
+											<property>release.developer</property>
+											<regex>\S.*</regex>
+											<regexMessage>A release needs -Drelease.developer=NAME, who publishes it. See docs/contribute/releasing.md</regexMessage>
+										</requireProperty>
+									</rules>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<!-- Maven itself would publish the POM with the placeholders of these parameters. -->
+						<groupId>org.codehaus.mojo</groupId>
+						<artifactId>flatten-maven-plugin</artifactId>
+						<version>1.7.3</version>
+						<executions>
+							<execution>
+								<id>publisher</id>
+								<phase>process-resources</phase>
+								<goals>
+									<goal>flatten</goal>
+								</goals>
+								<configuration>
+									<flattenMode>resolveCiFriendliesOnly</flattenMode>
+									<outputDirectory>${project.build.directory}</outputDirectory>
+									<updatePomFile>true</updatePomFile>
+									<pomElements>
+										<url>expand</url>
+										<developers>expand</developers>
+										<scm>expand</scm>
+									</pomElements>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
 					<plugin>
 						<groupId>org.apache.maven.plugins</groupId>
 						<artifactId>maven-javadoc-plugin</artifactId>

@@ -9,7 +9,7 @@
 	<packaging>pom</packaging>
 	<name>KV Server BOM</name>
 	<description>Versions of KV Server's modules and of the network and storage libraries with which they are tested</description>
-	<url>https://kvserver.dev</url>
+	<url>${release.url}</url>
 	<licenses>
 		<license>
 			<name>Apache License, Version 2.0</name>
@@ -18,16 +18,21 @@
 	</licenses>
 	<developers>
 		<developer>
-			<name>The maintainers of KV Server</name>
-			<url>https://kvserver.dev</url>
+			<name>${release.developer}</name>
+			<url>${release.url}</url>
 		</developer>
 	</developers>
 	<scm>
-		<connection>scm:git:https://kvserver.dev/kv-server.git</connection>
-		<url>https://kvserver.dev/kv-server</url>
+		<connection>scm:git:${release.scm}</connection>
+		<url>${release.scm}</url>
 	</scm>
 
 	<properties>
+		<!-- Only the publisher knows these. See docs/contribute/releasing.md -->
+		<release.url/>
+		<release.scm/>
+		<release.developer/>
+
 		<grpc-java.version>1.84.1</grpc-java.version>
 		<netty.version>4.2.20.Final</netty.version>
 		<rocksdb.version>11.8.1</rocksdb.version>
@@ -189,6 +194,67 @@
 				<altDeploymentRepository>folder::file:${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>
 				<maven.install.skip>true</maven.install.skip>
 			</properties>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-enforcer-plugin</artifactId>
+						<version>3.6.3</version>
+						<executions>
+							<execution>
+								<id>publisher</id>
+								<goals>
+									<goal>enforce</goal>
+								</goals>
+								<configuration>
+									<rules>
+										<requireProperty>
+											<property>release.url</property>
+											<regex>https://.+</regex>
+											<regexMessage>A release needs -Drelease.url=https://..., the project's home page. See docs/contribute/releasing.md</regexMessage>
+										</requireProperty>
+										<requireProperty>
+											<property>release.scm</property>
+											<regex>https://.+</regex>
+											<regexMessage>A release needs -Drelease.scm=https://..., the Git repository. See docs/contribute/releasing.md</regexMessage>
+										</requireProperty>
+										<requireProperty>
+											<property>release.developer</property>
+											<regex>\S.*</regex>
+											<regexMessage>A release needs -Drelease.developer=NAME, who publishes it. See docs/contribute/releasing.md</regexMessage>
+										</requireProperty>
+									</rules>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<!-- Maven itself would publish the POM with the placeholders of these parameters. -->
+						<groupId>org.codehaus.mojo</groupId>
+						<artifactId>flatten-maven-plugin</artifactId>
+						<version>1.7.3</version>
+						<executions>
+							<execution>
+								<id>publisher</id>
+								<phase>process-resources</phase>
+								<goals>
+									<goal>flatten</goal>
+								</goals>
+								<configuration>
+									<flattenMode>resolveCiFriendliesOnly</flattenMode>
+									<outputDirectory>${project.build.directory}</outputDirectory>
+									<updatePomFile>true</updatePomFile>
+									<pomElements>
+										<url>expand</url>
+										<developers>expand</developers>
+										<scm>expand</scm>
+									</pomElements>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
 		</profile>
 		<profile>
 			<id>sign</id>

@@ -22,7 +22,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- fail "replicas must be at least size" }}
 {{- end }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
-{{- $voters := int (dig "metadata" "annotations" "kvserver.dev/size" "0" $running) }}
+{{- $voters := int (dig "metadata" "annotations" "kv-cluster-size" "0" $running) }}
 {{- if lt $replicas $voters }}
 {{- fail (printf "%d pods vote. Lower size first, and replicas when that is rolled out" $voters) }}
 {{- end }}

@@ -15,7 +15,7 @@ metadata:
   labels:
     {{- include "kv-etcd.labels" . | nindent 4 }}
   annotations:
-    kvserver.dev/size: {{ .Values.size | quote }}
+    kv-cluster-size: {{ .Values.size | quote }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ .Values.replicas }}
