@@ -40,6 +40,8 @@ import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
+import dev.kvserver.server.internal.support.metrics.FormatMetrics;
+import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -98,10 +100,14 @@ public final class KvServer implements AutoCloseable {
 	/** The services for gRPC servers of the application. */
 	private final List<AttachedServices> grpcServices = new CopyOnWriteArrayList<>();
 
+	/** The metrics of a replica that is not a member. */
+	private final MetricRegistry replicaMetrics = new MetricRegistry();
+
 	private KvServer(KvServerOptions options, DiskOptions disk) {
 		this.options = options;
 		this.engine = new CurrentEngine(() -> this.options, disk, new Ports(), this.lock);
 		this.store = new CurrentKvStore(this.engine, this.callbacks);
+		FormatMetrics.register(this.replicaMetrics, this.engine::formats);
 	}
 
 	/**
@@ -445,7 +451,7 @@ public final class KvServer implements AutoCloseable {
 	public @Nullable MetricFamily metric(String name) {
 		Optional<MetricFamily> family = this.engine
 			.read((current) -> Optional.ofNullable(current.metrics().registry().gather(name)), Optional.empty());
-		return family.orElse(null);
+		return (family.isEmpty() && health().readable()) ? this.replicaMetrics.gather(name) : family.orElse(null);
 	}
 
 	/**

@@ -49,6 +49,9 @@ class OperationTests {
 					Tab ofFollower = new Tab(ConsoleServer.addConsole(cluster.server(follower)))) {
 				expect(ofLeader.show("live").main()).containsText("Waiting for changes");
 				expect(ofFollower.show("overview").row("member" + leader)).containsText("leader");
+				expect(ofFollower.row("member" + leader))
+					.containsText(cluster.server(leader).formats().build().version() + " level");
+				expect(ofFollower.main()).containsText("format level 1");
 				cluster.stop(leader);
 				expect(ofLeader.main()).containsText("The connection is lost");
 				expect(ofFollower.row("member" + cluster.leader())).containsText("leader");

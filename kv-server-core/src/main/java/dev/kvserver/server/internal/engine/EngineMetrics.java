@@ -15,6 +15,7 @@ import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException
 import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.support.metrics.FormatMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.metrics.SampleSink;
@@ -81,6 +82,7 @@ public final class EngineMetrics {
 			.register(this.registry);
 		engine.membership().metrics().register(this.registry);
 		identity(options.version());
+		FormatMetrics.register(this.registry, () -> StatusReader.formats(engine));
 		leadership();
 		proposals();
 		store(options.store().quotaBytes());

@@ -67,6 +67,7 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
@@ -448,6 +449,12 @@ class ForwardingTests {
 		await().untilAsserted(() -> {
 			assertThat(http(CLIENT, "/version", "")).isEqualTo(http(0, "/version", "").toList());
 			assertThat(http(0, "/metrics", "")).contains("kvserver_cluster_failures_tolerated 1");
+			for (int replica : List.of(0, CLIENT)) {
+				assertThat(http(replica, "/metrics", "")).contains("kvserver_format_level 1")
+					.anyMatch((line) -> line.startsWith("kvserver_build{") && line.contains(Build.CURRENT.version()));
+				assertThat(this.cluster.get(replica).metric("kvserver_build")).isNotNull();
+				assertThat(this.cluster.get(replica).formats().members()).hasSize(3);
+			}
 			assertThat(http(CLIENT, "/metrics", "")).contains("kvserver_cluster_failures_tolerated 1")
 				.anyMatch((line) -> line.startsWith("go_memstats_alloc_bytes "))
 				.anyMatch((line) -> line.matches("grpc_server_started_total.*\"Put\".* [1-9]\\d*"));

@@ -1,6 +1,5 @@
 package dev.kvserver.conformance.metrics;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -148,7 +147,8 @@ class MetricsCasesTests {
 		assertThat(missing).containsExactly("etcd_server_request_duration_seconds");
 		Set<String> added = new TreeSet<>(this.freshCandidate.families().keySet());
 		added.removeAll(this.freshReference.families().keySet());
-		assertThat(added).allMatch((name) -> name.startsWith("jvm_"));
+		assertThat(added).filteredOn((name) -> !name.startsWith("jvm_"))
+			.containsOnly("kvserver_build", "kvserver_format_level");
 	}
 
 	@Test

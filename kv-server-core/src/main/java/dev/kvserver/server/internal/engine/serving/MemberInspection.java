@@ -152,7 +152,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 			.addAllAlarms(status.alarms())
 			.setMaxTxnOps(this.options.maxTxnOps())
 			.setMaxRequestBytes(this.options.port().limits().maxRequestBytes());
-		MemberStates.describe(status, hasAutopilot, response);
+		MemberStates.describe(status, hasAutopilot, StatusReader.formats(this.engine), response);
 		describeKeys(caller, response);
 		if (caller.root()) {
 			DeclarationMetadata declared = new DeclarationMetadata(this.engine.auth().store().state(),

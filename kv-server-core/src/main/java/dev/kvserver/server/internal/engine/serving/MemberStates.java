@@ -7,8 +7,10 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.inspectpb.MemberState;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
+import dev.kvserver.server.report.KvBuild;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerStatus;
 
 /**
@@ -23,11 +25,21 @@ final class MemberStates {
 	/**
 	 * Sets the fields about the cluster; {@code hasAutopilot} is null without autopilot.
 	 */
-	static void describe(KvServerStatus status, @Nullable KvClusterStatus hasAutopilot,
+	static void describe(KvServerStatus status, @Nullable KvClusterStatus hasAutopilot, KvFormatStatus formats,
 			OverviewResponse.Builder response) {
-		response.setClusterId(status.clusterId()).setLeaderId(status.leaderId()).setTerm(status.term());
+		response.setClusterId(status.clusterId())
+			.setLeaderId(status.leaderId())
+			.setTerm(status.term())
+			.setFormatLevel(formats.level());
 		for (Member member : status.members()) {
 			MemberState.Builder state = (hasAutopilot != null) ? polled(member, hasAutopilot) : known(member, status);
+			KvBuild build = formats.members().get(member.getID());
+			if (build != null) {
+				state.setBuild(build.version())
+					.setMinLevel(build.minLevel())
+					.setTargetLevel(build.targetLevel())
+					.setMaxLevel(build.maxLevel());
+			}
 			response.addMembers((member.getID() == status.memberId()) ? state.setRevision(status.revision()) : state);
 		}
 		if (status.leaderId() == 0) {

@@ -28,6 +28,7 @@ import dev.kvserver.server.internal.engine.autopilot.MemberRouter;
 import dev.kvserver.server.internal.engine.autopilot.MemberRouter.Route;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.support.metrics.FormatMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
@@ -123,6 +124,7 @@ final class ReplicaBackend implements PortBackend {
 			ScrapeMetrics scrapes = ScrapeMetrics.create();
 			ServerMetrics.register(registry, this.calls, checks, scrapes);
 			this.autopilot.register(registry);
+			FormatMetrics.register(registry, this.autopilot::formats);
 			routes.add(MetricsRoute.of(registry, scrapes, wanted.openMetrics(), this.workers.scrapes()));
 		}
 		if (wanted.pprof()) {

@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Test;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.inspectpb.MemberState;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
+import dev.kvserver.server.report.KvBuild;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.WatchStats;
 
@@ -21,6 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** What member 1 says about the voters 1 to 3 and the learner 4. */
 class MemberStatesTests {
+
+	private static final KvFormatStatus FORMATS = new KvFormatStatus(1, new KvBuild("1.0", 1, 1, 1), Map.of());
 
 	@Test
 	void leaderKnowsAllMembers() {
@@ -43,14 +47,14 @@ class MemberStatesTests {
 
 		assertThat(describe(status(2, Map.of(), Set.of()), hasAutopilot)).isEqualTo("0: true 60, true 0, false ?, ? ?");
 		OverviewResponse.Builder response = OverviewResponse.newBuilder();
-		MemberStates.describe(status(2, Map.of(), Set.of()), hasAutopilot, response);
+		MemberStates.describe(status(2, Map.of(), Set.of()), hasAutopilot, FORMATS, response);
 		assertThat(response.getMembersList()).extracting(MemberState::getRevision).containsExactly(1L, 50L, 0L, 0L);
 	}
 
 	/** The failures tolerated, then health and lag of each member. */
 	private static String describe(KvServerStatus status, @Nullable KvClusterStatus hasAutopilot) {
 		OverviewResponse.Builder response = OverviewResponse.newBuilder();
-		MemberStates.describe(status, hasAutopilot, response);
+		MemberStates.describe(status, hasAutopilot, FORMATS, response);
 		return response.getMembersList()
 			.stream()
 			.map((state) -> text(state.hasHealthy(), state.getHealthy()) + " " + text(state.hasLag(), state.getLag()))

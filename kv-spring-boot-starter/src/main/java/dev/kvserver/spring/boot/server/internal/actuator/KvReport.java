@@ -7,10 +7,13 @@ import java.util.Locale;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvBackupStatus;
+import dev.kvserver.server.report.KvBuild;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status state of the member
  * @param cluster state of the cluster, {@code null} without autopilot
+ * @param formatLevel the active format level, 0 if it is not known
+ * @param build the release of KV Server that this replica runs
  * @param members the members of the cluster
  * @param alarms the alarms that are active
  * @param leases number of leases
@@ -37,33 +42,36 @@ import org.jspecify.annotations.Nullable;
  * @param refusedConfiguration configuration in the store that this instance does not use
  * @param interceptors names of the interceptors of the client port, in their order
  */
-public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow> members, List<Alarm> alarms,
-		int leases, Watches watches, Space space, KvMemoryStatus memory, @Nullable KvBackupStatus backup,
-		@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration,
-		List<String> interceptors) {
+public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel, KvBuild build,
+		List<MemberRow> members, List<Alarm> alarms, int leases, Watches watches, Space space, KvMemoryStatus memory,
+		@Nullable KvBackupStatus backup, @Nullable CoordinationReport coordination,
+		List<KvConfigRefusal> refusedConfiguration, List<String> interceptors) {
 
 	private static final int KEY_CHARACTERS_MAX = 100;
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
-			List<SlowWatcher> slowest, Space space, KvMemoryStatus memory, @Nullable KvBackupStatus backup,
-			Application application) {
-		return new KvReport(Status.of(status, health), Cluster.of(cluster),
-				status.members().stream().map((member) -> MemberRow.of(member, status, cluster)).toList(),
+			List<SlowWatcher> slowest, Space space, KvServer server, Application application) {
+		KvFormatStatus formats = server.formats();
+		return new KvReport(Status.of(status, health), Cluster.of(cluster), formats.level(), formats.build(),
+				status.members().stream().map((member) -> MemberRow.of(member, status, cluster, formats)).toList(),
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
-				memory, backup, application.coordination(), application.refusals(), application.interceptors());
+				server.memory(), server.backupStatus(), application.coordination(), application.refusals(),
+				application.interceptors());
 	}
 
 	/** Returns the report of a replica that has no data, or cannot read it. */
-	static KvReport withoutData(KvServerOptions options, KvServerHealth health, @Nullable KvClusterStatus cluster,
-			KvMemoryStatus memory, Application application) {
+	static KvReport withoutData(KvServer server, KvServerHealth health, @Nullable KvClusterStatus cluster,
+			Application application) {
+		KvServerOptions options = server.options();
+		KvFormatStatus formats = server.formats();
 		long leaderId = (cluster != null) ? cluster.leaderId() : 0;
 		Status status = new Status(health.up() && leaderId != 0, health.reason().isEmpty() ? null : health.reason(),
 				options.name(), options.version(), hex((cluster != null) ? cluster.clusterId() : 0), null,
 				hex(leaderId), 0, 0, 0, 0, 0, 0);
 		List<MemberStatus> members = (cluster != null) ? cluster.members() : List.of();
-		return new KvReport(status, Cluster.of(cluster),
-				members.stream().map((member) -> MemberRow.of(member, leaderId)).toList(), List.of(), 0,
-				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), memory, null,
+		return new KvReport(status, Cluster.of(cluster), formats.level(), formats.build(),
+				members.stream().map((member) -> MemberRow.of(member, leaderId, formats)).toList(), List.of(), 0,
+				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), server.memory(), null,
 				application.coordination(), application.refusals(), application.interceptors());
 	}
 
@@ -143,12 +151,14 @@ public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow>
 	 * leader; {@code null} without autopilot
 	 * @param revision the revision of its data, {@code null} if this is not known:
 	 * without autopilot, a member only knows its own
+	 * @param build the release that it runs, {@code null} if it is not connected
 	 */
 	public record MemberRow(String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
 			boolean leader, @Nullable Long lag, @Nullable Boolean responding, @Nullable Boolean healthy,
-			@Nullable Long revision) {
+			@Nullable Long revision, @Nullable KvBuild build) {
 
-		static MemberRow of(Member member, KvServerStatus status, @Nullable KvClusterStatus cluster) {
+		static MemberRow of(Member member, KvServerStatus status, @Nullable KvClusterStatus cluster,
+				KvFormatStatus formats) {
 			Boolean healthy = (cluster != null)
 					? cluster.members().stream().anyMatch((each) -> each.id() == member.getID() && each.healthy())
 					: null;
@@ -156,12 +166,13 @@ public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow>
 					List.copyOf(member.getPeerURLsList()), List.copyOf(member.getClientURLsList()),
 					member.getIsLearner(), member.getID() == status.leaderId(), status.lags().get(member.getID()),
 					status.responding().isEmpty() ? null : status.responding().contains(member.getID()), healthy,
-					revisionOf(member.getID(), status, cluster));
+					revisionOf(member.getID(), status, cluster), formats.members().get(member.getID()));
 		}
 
-		static MemberRow of(MemberStatus member, long leaderId) {
+		static MemberRow of(MemberStatus member, long leaderId, KvFormatStatus formats) {
 			return new MemberRow(Long.toHexString(member.id()), member.name(), member.peerUrls(), member.clientUrls(),
-					member.learner(), member.id() == leaderId, null, null, member.healthy(), revisionOf(member));
+					member.learner(), member.id() == leaderId, null, null, member.healthy(), revisionOf(member),
+					formats.members().get(member.id()));
 		}
 
 		private static @Nullable Long revisionOf(long id, KvServerStatus status, @Nullable KvClusterStatus cluster) {

@@ -57,10 +57,8 @@ public final class KvServerEndpoint {
 		KvClientEndpoint.ClientReport own = this.client.kv();
 		Application application = new Application(own.coordination(), own.refusedConfiguration(),
 				this.interceptors.get());
-		return (status != null)
-				? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()),
-						this.server.memory(), this.server.backupStatus(), application)
-				: KvReport.withoutData(this.server.options(), health, cluster, this.server.memory(), application);
+		return (status != null) ? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()),
+				this.server, application) : KvReport.withoutData(this.server, health, cluster, application);
 	}
 
 	/** Returns {@code null} on a replica without a member. */

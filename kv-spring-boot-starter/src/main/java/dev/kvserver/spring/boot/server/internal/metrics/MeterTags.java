@@ -28,6 +28,7 @@ final class MeterTags {
 				case "grpc_service", "grpc_method", "grpc_type" -> tags.and(label.substring("grpc_".length()), value);
 				case "To", "From", "Remote" -> tags.and("peer", value);
 				case "Local", "server_id" -> tags.and("member", value);
+				case "min_level", "target_level", "max_level" -> tags.and(label.replace('_', '.'), value);
 				case "alarm_type" -> tags.and("type", value);
 				case "server_version", "cluster_version", "client_api_version" -> tags.and("version", value);
 				default -> tags.and(label.toLowerCase(Locale.ROOT), value);

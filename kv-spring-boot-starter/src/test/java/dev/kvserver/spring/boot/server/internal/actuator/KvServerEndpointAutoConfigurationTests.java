@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.server.KvServer;
@@ -63,6 +64,16 @@ class KvServerEndpointAutoConfigurationTests {
 					"kv.server.interceptors.read-only=true", "kv.server.interceptors.order=read-only")
 			.run((context) -> assertThat(context.getBean(KvServerEndpoint.class).kv().interceptors())
 				.containsExactly("read-only", "audit"));
+	}
+
+	@Test
+	void reportHasTheBuildsAndTheFormatLevel() {
+		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=kv").run((context) -> {
+			KvReport report = context.getBean(KvServerEndpoint.class).kv();
+			assertThat(report.formatLevel()).isEqualTo(Build.CURRENT.defaultLevel());
+			assertThat(report.build().version()).isEqualTo(Build.CURRENT.version());
+			assertThat(report.members()).extracting(KvReport.MemberRow::build).containsExactly(report.build());
+		});
 	}
 
 	@Test

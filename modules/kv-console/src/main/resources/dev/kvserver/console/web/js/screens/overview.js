@@ -22,14 +22,14 @@ const LATENCIES = [
 	{ label: 'p99', color: '--series-2', dash: [3, 3], of: (sample) => sample.writeLatency?.p99_micros },
 ];
 
-const MEMBER_COLUMNS = ['Name', 'Role', 'State', numeric('Revision'), numeric('Lag'), 'Clients', 'Id'];
+const MEMBER_COLUMNS = ['Name', 'Role', 'State', numeric('Revision'), numeric('Lag'), 'Release', 'Clients', 'Id'];
 
 class Overview extends Screen {
 	render() {
 		const { overview } = session;
 		return html`
 			${heading('Overview', `Cluster ${hex(overview.cluster_id)}, etcd ${overview.release}, `
-				+ `data ${overview.durable ? 'on disk' : 'in memory'}`)}
+				+ `format level ${overview.format_level}, data ${overview.durable ? 'on disk' : 'in memory'}`)}
 			${(overview.alarms ?? []).map(alarm)}
 			${overview.warnings ? warnings(overview) : nothing}
 			${backupProblems(overview)}
@@ -96,10 +96,10 @@ function positions(overview) {
 
 function backupRow({ archived_revision: revision, problems }) {
 	const state = html`<span class="state bad"><i></i>failing</span>`;
-	return [html`<b>Backup</b>`, '', problems ? state : '', revision ? integer(revision) : '–', '', '', ''];
+	return [html`<b>Backup</b>`, '', problems ? state : '', revision ? integer(revision) : '–', '', '', '', ''];
 }
 
-function memberRow({ member, revision, lag, healthy }) {
+function memberRow({ member, revision, lag, healthy, ...rest }) {
 	const { leader_id: leader, member_id: self } = session.overview;
 	const role = member.isLearner ? 'learner' : 'follower';
 	const state = html`<span class="state ${healthy ? 'good' : 'bad'}"><i></i>${healthy ? 'up' : 'down'}</span>`;
@@ -110,9 +110,15 @@ function memberRow({ member, revision, lag, healthy }) {
 		healthy === undefined ? '–' : state,
 		revision ? integer(revision) : '–',
 		lag === undefined ? '–' : integer(lag),
+		release(rest),
 		html`<span class="key">${printableName(member.clientURLs?.join(', '))}</span>`,
 		html`<code class="muted">${hex(member.ID)}</code>`,
 	];
+}
+
+function release({ build, min_level: min, target_level: target, max_level: max }) {
+	const levels = min === max ? `level ${max}` : `levels ${min} to ${max}, activates ${target}`;
+	return build ? html`${printableName(build)} <small>${levels}</small>` : '–';
 }
 
 function space(resources) {
