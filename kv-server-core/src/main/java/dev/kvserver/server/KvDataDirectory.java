@@ -58,6 +58,15 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 		return kind() == DirectoryState.Kind.WAITING;
 	}
 
+	/**
+	 * Returns the format level that a release needs to open the directory. Unlike the
+	 * other methods, this works for all levels.
+	 * @return the level, from 1; 0 if the directory is new, or its level cannot be read
+	 */
+	public int formatLevel() {
+		return DataDirectory.level(new FileDisk(), this.dataDirectory);
+	}
+
 	private DirectoryState.Kind kind() {
 		DataDirectory.requireSupport(new FileDisk(), this.dataDirectory, Build.CURRENT);
 		return DataOpener.files(new FileDisk(), DataLayout.of(this.dataDirectory, this.walDirectory)).read().kind();

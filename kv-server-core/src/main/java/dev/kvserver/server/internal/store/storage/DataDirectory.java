@@ -105,6 +105,11 @@ public final class DataDirectory implements AutoCloseable {
 		MetaFile.requireSupport(disk, DataFile.META.in(directory.toAbsolutePath().normalize()), build);
 	}
 
+	/** Returns the format level of a directory, 0 if it states none. Takes no lock. */
+	public static int level(Disk disk, Path directory) {
+		return MetaFile.level(disk, DataFile.META.in(directory));
+	}
+
 	private static DataDirectory open(Disk disk, Path directory, @Nullable Path walDirectory, MemberIdentity computed,
 			Build build, boolean restoring) {
 		Path absolute = directory.toAbsolutePath().normalize();

@@ -86,6 +86,13 @@ final class MetaFile {
 		return parse(file, content);
 	}
 
+	/** Returns the level, 0 if the file is missing or damaged. */
+	static int level(Disk disk, Path file) {
+		String content = contentOrNothing(disk, file);
+		Matcher head = HEAD.matcher(content);
+		return (isIntact(content) && head.lookingAt()) ? Integer.parseInt(head.group(1)) : 0;
+	}
+
 	/** Whether a file exists and has the first line of a meta file. */
 	static boolean isOne(Disk disk, Path file) {
 		return contentOrNothing(disk, file).startsWith(FIRST_LINE);

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.backup.KvBackup;
@@ -103,9 +104,9 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		properties.getAuth().setRoles(Map.of());
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		String name = binder.bind("spring.application.name", String.class).orElse("");
-		KvServerOptions options = ServerOptionsMapper
-			.builder(properties, cluster, name.isEmpty() ? "default" : name, bundles, null)
-			.build();
+		KvServerOptions options = withoutFormatRise(
+				ServerOptionsMapper.builder(properties, cluster, name.isEmpty() ? "default" : name, bundles, null),
+				Build.CURRENT);
 		PeerSecurity.requireProtection(options, users);
 		KvBackup backup = BackupOptionsMapper
 			.addTo(options, binder.bindOrCreate("kv.backup", KvBackupProperties.class), null)
@@ -125,6 +126,20 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		boolean empty = alone && fresh && !restores;
 		return new DefaultBootstrapServer(empty ? KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build()
 				: options.withBackup(deferred), backup, fresh, cluster.getStartTimeout());
+	}
+
+	/**
+	 * Keeps the format level of the data, since a profile or a customizer can still limit
+	 * it, and a rise cannot be undone. If the final options allow one, they differ from
+	 * these, so the server is opened again.
+	 */
+	static KvServerOptions withoutFormatRise(KvServerOptions.Builder builder, Build build) {
+		KvServerOptions options = builder.build();
+		Path data = options.store().dataDirectory();
+		int stored = (data != null) ? new KvDataDirectory(data, options.store().walDirectory()).formatLevel() : 0;
+		int level = Math.max(stored, build.minLevel());
+		boolean rises = build.limitedTo(options.maxFormatLevel()).defaultLevel() > level;
+		return rises ? builder.maxFormatLevel(level).build() : options;
 	}
 
 	@Override
