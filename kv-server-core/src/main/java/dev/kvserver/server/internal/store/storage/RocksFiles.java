@@ -47,7 +47,8 @@ final class RocksFiles implements AutoCloseable {
 	private static final int LEVELS = 7;
 
 	/** Corruption that a format of a later version does not explain. */
-	private static final Pattern DAMAGE = Pattern.compile("checksum mismatch|size mismatch|No such file");
+	private static final Pattern DAMAGE = Pattern
+		.compile("checksum mismatch|size mismatch|No such file|Bad table magic number|CURRENT file|entry in MANIFEST");
 
 	private static final int WRITE_BUFFERS_MAX = 4;
 

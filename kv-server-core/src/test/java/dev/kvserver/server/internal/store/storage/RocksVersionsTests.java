@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.Options;
@@ -66,6 +68,21 @@ class RocksVersionsTests {
 		assertThatExceptionOfType(StorageException.class)
 			.isThrownBy(() -> RocksStorage.open(database, RocksOptions.DEFAULTS))
 			.withMessageContaining("damaged");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "*.sst", "MANIFEST-*", "CURRENT" })
+	void zerosInTheFilesOfALaterWriterAreDamage(String names) throws IOException {
+		Round.play(this.directory, 0);
+		Path database = this.directory.resolve("db");
+		setWriter(database);
+		try (DirectoryStream<Path> files = Files.newDirectoryStream(database, names)) {
+			for (Path file : files) {
+				Files.write(file, new byte[(int) Files.size(file)]);
+			}
+		}
+		assertThatExceptionOfType(StorageException.class)
+			.isThrownBy(() -> RocksStorage.open(database, RocksOptions.DEFAULTS));
 	}
 
 	@Test
