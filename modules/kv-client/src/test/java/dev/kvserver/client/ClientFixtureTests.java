@@ -68,6 +68,7 @@ class ClientFixtureTests {
 		List.of("failed", "claimed", "retried", "queued").forEach(written::add);
 		written.add("delayed", DAY.multipliedBy(2));
 		written.take().close();
+		await("the end of the claim").until(() -> this.client.getAll("queues/mails%2Fout/claims/").isEmpty());
 		assertThat(written.take().value()).isEqualTo("claimed");
 		mails(this.client, 3, DAY).take().close();
 		await("the delay of the retry").until(() -> written.statistics().delayed() == 2);
