@@ -31,6 +31,8 @@ jobs:
           mkdir -p "$HOME/.m2"
           ln -s "$HOME/.m2" /root/.m2
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the stage "upgrade" builds an earlier commit
       - uses: mamba-org/setup-micromamba@v2
       - uses: actions/cache@v4
         with:

@@ -60,6 +60,9 @@ final class Container {
 				this.wasReady = true;
 			}
 		});
+	}
+
+	void startLoad() {
 		repeat(() -> this.status = askForStatus());
 		repeat(this::use);
 	}
@@ -141,6 +144,16 @@ final class Container {
 				throw new IOException(String.join(" ", lines));
 			}
 			return lines.subList(0, lines.size() - 1);
+		}
+	}
+
+	/** Whether the application takes requests, which can be later than its readiness. */
+	boolean responds() {
+		try {
+			return !ask("read").isEmpty();
+		}
+		catch (IOException ex) {
+			return false;
 		}
 	}
 

@@ -57,7 +57,7 @@ final class Manifest {
 	private static PodSpec spec(Object set, Class<?> main, List<String> arguments) {
 		assertThat(text(set, CONTAINER + "readinessProbe.httpGet.path")).isEqualTo("/readyz");
 		String port = text(set, CONTAINER + "startupProbe.tcpSocket.port");
-		return new PodSpec(main, arguments, port.isEmpty() ? PodSpec.PROBE_PORT : Integer.parseInt(port),
+		return new PodSpec(List.of(), main, arguments, port.isEmpty() ? PodSpec.PROBE_PORT : Integer.parseInt(port),
 				list(set, "spec.volumeClaimTemplates").isEmpty(), list(set, CONTAINER + "envFrom").stream()
 					.anyMatch((each) -> text(each, "configMapRef.name").equals("app-recovery")));
 	}

@@ -82,6 +82,7 @@ final class Pod {
 				List.of("nsenter", "--target", Long.toString(this.sandbox.pid()), "--net", "--uts", "--mount"));
 		command.addAll(this.node.java());
 		PodSpec spec = this.template.spec();
+		command.addAll(spec.options());
 		command.add(spec.main().getName());
 		spec.arguments().forEach((each) -> command.add(each.replace(PodSpec.NAME, this.name)));
 		ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
@@ -97,8 +98,11 @@ final class Pod {
 			.forEach((key, value) -> builder.environment().put(key, value.replace(PodSpec.NAME, this.name)));
 		Container started = new Container(this.name, this.address, spec.startupPort(), builder.start(),
 				this.node.history());
-		if (spec.main().equals(WebApplication.class)) {
-			this.node.service().add(started);
+		if (!this.template.isCopy()) {
+			started.startLoad();
+			if (spec.startupPort() == WebApplication.PORT) {
+				this.node.service().add(started);
+			}
 		}
 		return started;
 	}

@@ -28,6 +28,7 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -61,10 +62,13 @@ final class PodApplication {
 
 	private final Environment environment;
 
-	PodApplication(KvClient client, KvServer server, Environment environment) {
+	private final ObjectProvider<Requests> further;
+
+	PodApplication(KvClient client, KvServer server, Environment environment, ObjectProvider<Requests> further) {
 		this.client = client;
 		this.server = server;
 		this.environment = environment;
+		this.further = further;
 	}
 
 	public static void main(String[] arguments) throws IOException {
@@ -97,13 +101,13 @@ final class PodApplication {
 			String[] words = request.split(" ", 2);
 			return String.join("\n", execute(words[0], words[words.length - 1])) + "\n" + DONE;
 		}
-		catch (IOException | RuntimeException ex) {
+		catch (IOException | InterruptedException | RuntimeException ex) {
 			logger.info("The request '{}' has failed: {}", request, ex.toString());
 			return ex.toString();
 		}
 	}
 
-	private List<String> execute(String name, String argument) throws IOException {
+	private List<String> execute(String name, String argument) throws IOException, InterruptedException {
 		return switch (name) {
 			case "write" -> List.of(argument + " " + write(argument));
 			case "read" -> {
@@ -123,7 +127,7 @@ final class PodApplication {
 			case "votes" -> List.of(Boolean.toString(votes(this.server.status())));
 			case "lead" -> List.of(Long.toString(this.server.admin().moveLeader(argument)));
 			case "save" -> List.of(Long.toString(this.server.saveSnapshot(Path.of(argument)).revision()));
-			default -> throw new IllegalArgumentException(name);
+			default -> this.further.getObject().execute(name, argument);
 		};
 	}
 
@@ -150,6 +154,13 @@ final class PodApplication {
 			return this.client.putAsync("ballast/" + number + "/" + part, ByteString.copyFrom(value));
 		}).toList();
 		return puts.stream().map((put) -> put.join().toString()).toList();
+	}
+
+	/** A bean that executes further requests. */
+	interface Requests {
+
+		List<String> execute(String name, String argument) throws InterruptedException;
+
 	}
 
 }

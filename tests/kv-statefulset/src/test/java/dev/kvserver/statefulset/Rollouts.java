@@ -45,7 +45,7 @@ final class Rollouts {
 	void withoutVolumes(int updates) throws IOException {
 		Manifest manifest = new Manifest("no-volumes", this.node);
 		assertThat(manifest.application().spec().emptyDir()).isTrue();
-		start(manifest.application(), manifest.replicas());
+		start(manifest.application().withShortLog(), manifest.replicas());
 		for (int update = 1; update <= updates; update++) {
 			roll(update);
 		}
@@ -70,7 +70,7 @@ final class Rollouts {
 	void withTwoReplicas(int updates) throws IOException {
 		Manifest manifest = new Manifest("two-replicas", this.node);
 		this.set.addVoter(withTimeouts(manifest.voter()));
-		start(manifest.application(), manifest.replicas());
+		start(manifest.application().withShortLog(), manifest.replicas());
 		for (int update = 1; update <= updates; update++) {
 			this.set.ask("app-0", "lead " + ((update % 2 == 1) ? "app-1" : StatefulSet.VOTER));
 			roll(update);
@@ -85,12 +85,16 @@ final class Rollouts {
 
 	/** Starts the pods, and then the visitor. */
 	void start(Template template, int replicas) {
-		this.set.update(withTimeouts(template).withShortLog().with(LeaderJob.FILE, this.job));
+		this.set.update(withTimeouts(template).with(LeaderJob.FILE, this.job));
 		this.set.scale(replicas);
 		this.voters = this.set.settle();
 		this.node.history().takeFailures();
 		this.visitor.start();
 		awaitWork();
+	}
+
+	Visitor visitor() {
+		return this.visitor;
 	}
 
 	private Template withTimeouts(Template template) {
@@ -157,7 +161,7 @@ final class Rollouts {
 	 * Waits until the writes so far are archived, without asking for that.
 	 * @return what excuses the loss of later writes
 	 */
-	private Runnable awaitBackup() {
+	Runnable awaitBackup() {
 		Visitor.Counts counts = this.visitor.last();
 		long revision = this.set.number("app-0", "configure archived");
 		this.set.await("the backup of revision " + revision,
@@ -187,7 +191,7 @@ final class Rollouts {
 	}
 
 	/** Checks the writes and the job, and returns the requests that have failed. */
-	private List<String> verify(String step) throws IOException {
+	List<String> verify(String step) throws IOException {
 		awaitWork();
 		int operations = StatefulSet.names(this.set.replicas()).stream().mapToInt(this.set::verify).max().orElseThrow();
 		List<String> runs = Files.readAllLines(this.job);

@@ -46,6 +46,7 @@ final class Scenarios {
 				case "replace" -> scenarios.replace(Integer.parseInt(arguments[2]), Boolean.parseBoolean(arguments[3]));
 				case "no-volumes" -> scenarios.rollouts(arguments[3]).withoutVolumes(Integer.parseInt(arguments[2]));
 				case "two-replicas" -> scenarios.rollouts(arguments[3]).withTwoReplicas(Integer.parseInt(arguments[2]));
+				case "upgrade" -> new Upgrade(scenarios.node, scenarios.set).run(arguments[2], arguments[3]);
 				default -> throw new IllegalArgumentException(arguments[1]);
 			}
 			Runtime.getRuntime().halt(0);
@@ -74,7 +75,7 @@ final class Scenarios {
 	/** Runs a pod until it has loaded most classes, which its JVM saves at the end. */
 	private void archive() throws IOException {
 		new Rollouts(this.node, this.set, false)
-			.start(new Manifest("no-volumes", this.node).application().with(Template.SIZE, 2), 2);
+			.start(new Manifest("no-volumes", this.node).application().withShortLog().with(Template.SIZE, 2), 2);
 		this.set.ask("app-0", "list");
 		this.set.setPending(StatefulSet.names(2));
 		this.set.pod("app-0").delete();

@@ -47,7 +47,6 @@ final class Simulation {
 
 	private final Path security;
 
-	/** Prepares the classes with an archive, which halves the time of a start. */
 	Simulation(Path directory) throws IOException {
 		Node.delete(directory);
 		this.directory = directory;
@@ -55,6 +54,10 @@ final class Simulation {
 		this.archive = directory.resolve("image").resolve("classes.jsa");
 		this.security = Files.write(this.archive.resolveSibling("java.security"), DNS_DEFAULTS ? List.of()
 				: List.of("networkaddress.cache.ttl=1", "networkaddress.cache.negative.ttl=1"));
+	}
+
+	/** Creates an archive of the classes, which halves the time of later starts. */
+	void archiveClasses() throws IOException {
 		run("archive", List.of("archive", "", ""), "-XX:ArchiveClassesAtExit=" + this.archive);
 	}
 
@@ -85,7 +88,7 @@ final class Simulation {
 	 */
 	void run(String name, List<String> scenario) {
 		try {
-			run(name, scenario, "-XX:SharedArchiveFile=" + this.archive);
+			run(name, scenario, Files.exists(this.archive) ? "-XX:SharedArchiveFile=" + this.archive : "-Xshare:auto");
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
@@ -138,7 +141,8 @@ final class Simulation {
 		int level = (System.getProperty("kv.pods.megabytes") != null) ? 4 : 1;
 		return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
 				"-XX:TieredStopAtLevel=" + level, "-XX:+UseSerialGC", "-XX:-UsePerfData",
-				"-Dkeystore.pkcs12.keyPbeIterationCount=1", "-Xms128m", "-Xmx512m", "-cp", this.classPath);
+				"-XX:+UseTransparentHugePages", "-XX:MetaspaceSize=256m", "-Dkeystore.pkcs12.keyPbeIterationCount=1",
+				"-Xms128m", "-Xmx512m", "-cp", this.classPath);
 	}
 
 }

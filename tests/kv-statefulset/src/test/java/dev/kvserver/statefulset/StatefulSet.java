@@ -53,6 +53,8 @@ final class StatefulSet {
 
 	private int replicas;
 
+	private int partition;
+
 	private boolean ordered;
 
 	private boolean deployment;
@@ -80,6 +82,11 @@ final class StatefulSet {
 	/** Begins a rolling update. */
 	void update(Template next) {
 		this.template = next;
+	}
+
+	/** Holds a rolling update back from the pods below an ordinal. */
+	void setPartition(int ordinal) {
+		this.partition = ordinal;
 	}
 
 	int replicas() {
@@ -230,7 +237,7 @@ final class StatefulSet {
 	private boolean isRolledOut() {
 		return this.kills.isEmpty()
 				&& this.pods.size() == this.replicas + (this.deployment ? 1 : 0) + ((this.voter != null) ? 1 : 0)
-				&& names(this.replicas).stream().allMatch(this::isUpdated);
+				&& names(this.replicas).stream().skip(this.partition).allMatch(this::isUpdated);
 	}
 
 	boolean isUpdated(String name) {
@@ -305,7 +312,7 @@ final class StatefulSet {
 
 	/** Replaces the last pod that is out of date, if those after it are ready. */
 	private void roll() {
-		for (int ordinal = this.replicas - 1; ordinal >= 0; ordinal--) {
+		for (int ordinal = this.replicas - 1; ordinal >= this.partition; ordinal--) {
 			String name = name(ordinal);
 			if (this.pods.containsKey(name) && !isUpdated(name) && !pod(name).container().isStopped()) {
 				pod(name).delete();

@@ -47,6 +47,7 @@ class StatefulSetTests {
 
 	StatefulSetTests() throws IOException {
 		this.simulation = new Simulation(Path.of("target", "simulation-" + SEED).toAbsolutePath());
+		this.simulation.archiveClasses();
 	}
 
 	/** The clusters run side by side, with consecutive seeds. */

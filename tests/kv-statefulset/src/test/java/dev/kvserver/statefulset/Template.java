@@ -19,6 +19,8 @@ record Template(PodSpec spec, Map<String, String> properties) {
 
 	static final String RESTORE = "kv.server.store.restore-from";
 
+	static final String RESTORE_BACKUP = "kv.backup.restore";
+
 	static final String IMPORT = "spring.config.import";
 
 	/** Any value of a Secret. It is also valid as the key of backups. */
@@ -48,6 +50,11 @@ record Template(PodSpec spec, Map<String, String> properties) {
 	Template withLongTimeouts() {
 		return this.spec.main().equals(Main.class) ? with("etcd.election.timeout", 8000)
 				: with("kv.cluster.election-timeout", "8s").with("kv.client.request-timeout", "60s");
+	}
+
+	/** Whether the pod only runs on a backup of the cluster, and so gets no load. */
+	boolean isCopy() {
+		return "read-only".equals(this.properties.get(RESTORE_BACKUP));
 	}
 
 	boolean has(String name) {

@@ -50,7 +50,10 @@ final class Visitor {
 
 	private synchronized void visit() {
 		try {
-			HttpResponse<String> response = this.node.service().route(this::send);
+			HttpResponse<String> response = this.node.service().route((pod) -> {
+				this.requests++;
+				return send(pod);
+			});
 			if (response.statusCode() == HttpURLConnection.HTTP_UNAUTHORIZED) {
 				this.violations.add("The visitor is logged out at " + response.uri());
 			}
@@ -70,8 +73,8 @@ final class Visitor {
 		}
 	}
 
-	private HttpResponse<String> send(InetAddress pod) {
-		this.requests++;
+	/** Sends a request with the session to a pod, without checking the response. */
+	synchronized HttpResponse<String> send(InetAddress pod) {
 		URI uri = URI.create("http://%s:%d/%s".formatted(pod.getHostAddress(), WebApplication.PORT,
 				this.cookie.isEmpty() ? "login" : "visit"));
 		HttpRequest request = HttpRequest.newBuilder(uri)

@@ -1,0 +1,66 @@
+package dev.kvserver.statefulset;
+
+import java.io.IOException;
+import java.util.List;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+
+import dev.kvserver.client.queue.KvClaim;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvBuild;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
+import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
+import dev.kvserver.spring.cache.KvCacheAutoConfiguration;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Adds a cache, a queue and the Actuator's endpoint to the web application. These classes
+ * also run on the previous build, so they can only use what that has.
+ */
+@EnableCaching
+@Import(WebApplication.class)
+@ImportAutoConfiguration({ KvCacheAutoConfiguration.class, KvServerEndpointAutoConfiguration.class })
+final class UpgradeApplication {
+
+	public static void main(String[] arguments) throws IOException {
+		PodApplication.run(UpgradeApplication.class, WebApplicationType.SERVLET);
+	}
+
+	@Bean
+	PodApplication.Requests requests(KvServer server, KvServerEndpoint endpoint, CacheManager caches, KvQueues queues) {
+		Cache cache = requireNonNull(caches.getCache("notes"));
+		KvQueue<String> queue = queues.queue("notes", KvCodec.text());
+		return (name, argument) -> switch (name) {
+			case "note" -> {
+				cache.put("last", argument);
+				yield List.of(queue.add(argument));
+			}
+			case "cached" -> List.of(String.valueOf(cache.get("last", String.class)));
+			case "take" -> {
+				try (KvClaim<String> claim = queue.take()) {
+					yield List.of(claim.acknowledge() ? claim.value() : "The claim is lost");
+				}
+			}
+			case "back-up" -> List.of(Long.toString(server.admin().backUp()));
+			case "builds" -> endpoint.kv().members().stream().map(UpgradeApplication::describe).toList();
+			default -> throw new IllegalArgumentException(name);
+		};
+	}
+
+	private static String describe(KvReport.MemberRow member) {
+		KvBuild build = member.build();
+		return member.name() + " " + ((build != null) ? build.version() : "unknown");
+	}
+
+}
