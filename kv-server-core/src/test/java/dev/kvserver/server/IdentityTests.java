@@ -1,7 +1,6 @@
 package dev.kvserver.server;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 import dev.kvserver.server.options.ClusterOptions;
@@ -15,8 +14,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 /** The ids of cluster and member, and their persistence in the data directory. */
 class IdentityTests {
-
-	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
 	private static final ClusterOptions OTHER = new ClusterOptions(List.of("http://b:2380", "http://a:2380"), "other");
 

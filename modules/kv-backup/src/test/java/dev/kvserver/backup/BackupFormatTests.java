@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import org.junit.jupiter.api.Test;
 
@@ -85,7 +84,7 @@ class BackupFormatTests extends BackupFixture {
 		try (KvServer server = startVerified(null)) {
 			archive(server, "a", "1");
 		}
-		BackupObject segment = Iterables.getLast(objects());
+		BackupObject segment = objects().get(objects().size() - 1);
 		Files.delete(file(segment));
 		try (Repository repository = new Repository(this.location, BackupKeys.NONE);
 				Workspace workspace = new Workspace(this.directory, 0)) {
