@@ -272,6 +272,10 @@ final class ClusterReport {
 		if (newest == null || !conflict().isEmpty()) {
 			return "";
 		}
+		if (!newest.getRunning() && !newest.getVacant() && newest.getLastIndex() == 0) {
+			// It restores a backup, with which it will be the only voter.
+			return newest.getPlace().getName() + " is opening its data";
+		}
 		return ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). "
 				+ (this.view.isMajorityLost() ? "The majority has lost its data. Unless its volumes can return, set "
 						+ "'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and restart it"

@@ -71,6 +71,20 @@ class ClusterViewTests {
 	}
 
 	@Test
+	void forcingIsNotAdvisedDuringARestore() {
+		ReplicaState empty = ReplicaState.newBuilder()
+			.setPlace(place("b", "b"))
+			.addVoters(place("a", "a"))
+			.addVoters(place("b", "b"))
+			.setVacant(true)
+			.setLastRead(true)
+			.build();
+		ReplicaState.Builder opening = empty.toBuilder().setPlace(place("a", "a")).setVacant(false).setHasData(true);
+		assertThat(warnings(empty, opening.build())).contains("a is opening its data").doesNotContain("force");
+		assertThat(warnings(empty, opening.setLastIndex(9).build())).contains("force-new-cluster=a");
+	}
+
+	@Test
 	void twoVotersAreOnlyReportedIfTheyAreMeantToStay() {
 		assertThat(warnings(leaderOf(2, 2))).contains("has two voters");
 		assertThat(List.of(leaderOf(2, 3), leaderOf(2, 1), leaderOf(1, 1), leaderOf(3, 3)))
