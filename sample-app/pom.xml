@@ -190,7 +190,7 @@
 -XX:G1PeriodicGCInterval=25000 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:MaxGCPauseMillis=50
 -XX:SharedArchiveFile=classes.jsa -jar ${project.build.finalName}.jar</echo>
 										<exec executable="java" dir="${app}" failonerror="true">
-											<arg line="-XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit=classes.jsa -Dspring.aot.enabled=true" />
+											<arg line="-XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit=classes.jsa -Xlog:cds=error -Dspring.aot.enabled=true" />
 											<arg line="-Dspring.context.exit=onRefresh -jar ${project.build.finalName}.jar" />
 											<arg line="--server.port=0 --kv.server.listen.addresses=localhost:0" />
 										</exec>
