@@ -657,6 +657,22 @@
 			<properties>
 				<lint>-Xlint:all,-processing,-this-escape</lint>
 			</properties>
+			<build>
+				<pluginManagement>
+					<plugins>
+						<plugin>
+							<groupId>org.apache.maven.plugins</groupId>
+							<artifactId>maven-surefire-plugin</artifactId>
+							<configuration>
+								<systemPropertyVariables>
+									<!-- Tests block in CompletableFuture.runAsync, which has one thread on JDK 25 and two cores. -->
+									<java.util.concurrent.ForkJoinPool.common.parallelism>16</java.util.concurrent.ForkJoinPool.common.parallelism>
+								</systemPropertyVariables>
+							</configuration>
+						</plugin>
+					</plugins>
+				</pluginManagement>
+			</build>
 		</profile>
 	</profiles>
 </project>

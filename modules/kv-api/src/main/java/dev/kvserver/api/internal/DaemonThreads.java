@@ -1,5 +1,6 @@
 package dev.kvserver.api.internal;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -9,6 +10,13 @@ import java.util.concurrent.TimeUnit;
 
 /** Creates named daemon threads, and pools whose threads end when they are idle. */
 public final class DaemonThreads {
+
+	/**
+	 * Takes the place of the default executor of {@code CompletableFuture}. That is the
+	 * common pool, which the application can occupy: on JDK 25 and two cores, with one
+	 * task.
+	 */
+	public static final Executor ASYNC = cachedPool("kv-async");
 
 	private static final long IDLE_SECONDS = 10;
 

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.spi.KvTimer;
@@ -200,7 +201,7 @@ final class CacheLoads {
 				else {
 					limit(lock, beginNanos);
 				}
-			});
+			}, DaemonThreads.ASYNC);
 		}, WAIT_CHECK_INTERVAL);
 		var unused = lock.whenComplete((hold, failure) -> cancel.run());
 	}

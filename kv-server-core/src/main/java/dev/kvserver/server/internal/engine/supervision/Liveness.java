@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.DaemonThreads;
+
 /**
  * Whether a server is live: up, or not down for too long. It stays live while it only
  * waits for free space on its disk, since reads still work and a restart would not help.
@@ -71,7 +73,7 @@ public final class Liveness {
 	}
 
 	private void checkLater(int outage) {
-		CompletableFuture.delayedExecutor(this.recoveryTimeout.toNanos(), TimeUnit.NANOSECONDS)
+		CompletableFuture.delayedExecutor(this.recoveryTimeout.toNanos(), TimeUnit.NANOSECONDS, DaemonThreads.ASYNC)
 			.execute(() -> check(outage));
 	}
 

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.store.snapshot.SnapshotFile;
@@ -48,7 +49,8 @@ public final class SnapshotStreams {
 	 */
 	public SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor,
 			MaintenanceMetrics metrics) {
-		this(storage, member, executor, CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS), metrics);
+		this(storage, member, executor,
+				CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, DaemonThreads.ASYNC), metrics);
 	}
 
 	/** The second executor runs tasks after a delay. */

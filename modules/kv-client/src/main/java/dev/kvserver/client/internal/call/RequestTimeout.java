@@ -7,6 +7,7 @@ import java.util.concurrent.TimeoutException;
 
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 
 /** Applies the request timeout to futures, and waits for them. */
@@ -79,7 +80,7 @@ public final class RequestTimeout {
 	private <T> CompletableFuture<T> expiredLater() {
 		return CompletableFuture.supplyAsync(() -> {
 			throw new KvTimeoutException("No response within " + this.timeout.toMillis() + " ms");
-		});
+		}, DaemonThreads.ASYNC);
 	}
 
 }

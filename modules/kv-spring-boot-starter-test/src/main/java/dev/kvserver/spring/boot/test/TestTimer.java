@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.spi.KvTimer;
 
 /**
@@ -49,7 +50,7 @@ final class TestTimer implements KvTimer {
 			}
 		};
 		Runnable cancel = this.clock.schedule(delay, once);
-		CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS).execute(() -> {
+		CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, DaemonThreads.ASYNC).execute(() -> {
 			cancel.run();
 			once.run();
 		});

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.failure.MembershipException;
@@ -29,7 +30,8 @@ import org.springframework.context.event.ContextRefreshedEvent;
  */
 public final class MajorityWait implements AutoCloseable {
 
-	private static final Executor LATER = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+	private static final Executor LATER = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS,
+			DaemonThreads.ASYNC);
 
 	private final KvServer server;
 
