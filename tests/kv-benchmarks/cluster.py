@@ -6,9 +6,10 @@ import time
 from contextlib import ExitStack, closing
 
 import outages
-from common import COMMAND, ETCD, ONE_KEY, PUT, build_command, grpc, pin
+from common import COMMAND, ETCD, ONE_KEY, PUT, build_command, calls_table, grpc, medians, pin, print_lines
 from members import ALL_PROCESSORS, Cluster
 
+PROGRAMS = {'etcd': ETCD, 'here': COMMAND}
 AWAY_WRITES = 100_000
 LOADS = {256: (32, 8), 64: (8, 8), 1: (1, 1)}  # calls at once: streams, connections
 
@@ -18,7 +19,7 @@ def revision(member):
 
 
 def calls(cluster, member, what, seconds):
-    """Calls a second, the 99th percentile in ms, and the CPU milliseconds of all members for 1,000 calls."""
+    """Calls a second, the 99th percentile in ms, and the CPU time of all members for a call in µs."""
     written, cpu = revision(member), cluster.cpu_seconds()
     done, rate, p99 = what.run(member, seconds / 10)
     cpu = (cluster.cpu_seconds() - cpu) * 1e6 / done
@@ -74,24 +75,23 @@ def cost_of_third_member(cluster):
     return 1 - with_three / with_two
 
 
-def compare_calls(clusters, given):
-    """The results of each cluster by the names of the calls: medians of several rounds, in which they take turns."""
-    results = {cluster.name: {} for cluster in clusters}
-    for cluster in clusters:
-        cluster.start()
-    members = [cluster.leader_first() for cluster in clusters]
-    for number, place in enumerate(('the leader', 'a follower')):
-        # A JVM is warm for few calls at once after many.
-        loads = {f'put through {place}, {at_once} at once': grpc('Put', PUT, *LOADS[at_once]) for at_once in LOADS}
-        loads[f'get through {place}, 64 at once'] = grpc('Range', ONE_KEY, *LOADS[64])
-        for name, what in loads.items():
-            for each in members:
-                what.run(each[number], given.warm_up / 10)
-            rounds = [[calls(cluster, each[number], what, given.seconds) for cluster, each in zip(clusters, members)]
-                      for _ in range(given.rounds)]
-            for cluster, own in zip(clusters, zip(*rounds)):
-                results[cluster.name][name] = [statistics.median(values) for values in zip(*own)]
-    return results
+def rows(given):
+    """Yields a row for each kind of call: medians of several rounds, in which the clusters take turns."""
+    with ExitStack() as opened:
+        clusters = [opened.enter_context(closing(Cluster(name, program))) for name, program in PROGRAMS.items()]
+        for cluster in clusters:
+            cluster.start()
+        for number, place in enumerate(('the leader', 'a follower')):
+            # A JVM is warm for few calls at once after many.
+            loads = {f'put through {place}, {at_once} at once': grpc('Put', PUT, *LOADS[at_once]) for at_once in LOADS}
+            loads[f'get through {place}, 64 at once'] = grpc('Range', ONE_KEY, *LOADS[64])
+            for name, what in loads.items():
+                targets = [(cluster, cluster.leader_first()[number]) for cluster in clusters]
+                for cluster, member in targets:
+                    # etcd has no compiler to wait for.
+                    what.run(member, (given.seconds if cluster.name == 'etcd' else given.warm_up) / 10)
+                rounds = [[calls(*target, what, given.seconds) for target in targets] for _ in range(given.rounds)]
+                yield name, *map(medians, zip(*rounds))
 
 
 def returns(cluster, given):
@@ -119,16 +119,14 @@ def add_options(options):
                          help=f'how many writes a member misses ({AWAY_WRITES:,})')
     options.add_argument('--only', choices=['calls', 'failures', 'returns'], help='only one of the tables')
     options.add_argument('--fault', default='', help='only the failures that match this expression')
-    options.add_argument('--cluster', choices=['etcd', 'here'], help='only one of the clusters')
+    options.add_argument('--cluster', choices=['etcd', 'here'], help='only one of the clusters in failures and returns')
 
 
 def run(given):
     build_command()
-    programs = {name: program for name, program in (('etcd', ETCD), ('here', COMMAND)) if given.cluster in (None, name)}
+    programs = {name: program for name, program in PROGRAMS.items() if given.cluster in (None, name)}
     if given.only in (None, 'calls'):
-        with ExitStack() as opened:
-            report_calls(compare_calls([opened.enter_context(closing(Cluster(name, program)))
-                                        for name, program in programs.items()], given))
+        print_lines(calls_table(rows(given)))
     if given.only in (None, 'failures'):
         outages.report(programs, given)
     if given.only in (None, 'returns'):
@@ -137,16 +135,6 @@ def run(given):
             with closing(Cluster(name, program)) as cluster:
                 results[name] = returns(cluster, given)
         report_returns(results)
-
-
-def report_calls(columns):
-    heads = [f'{name}{unit}' for unit in ('/s', ', p99', ', CPU') for name in columns]
-    print('| Calls |', ' | '.join(heads), '|\n|' + '---|' * (len(heads) + 1))
-    for name in next(iter(columns.values())):
-        results = [results[name] for results in columns.values()]
-        print(f'| {name} |', ' | '.join([f'{rate:,.0f}' for rate, _, _ in results]
-                                        + [f'{p99:.1f} ms' for _, p99, _ in results]
-                                        + [f'{cpu:,.0f} ms' for _, _, cpu in results]), '|', flush=True)
 
 
 def report_returns(columns):

@@ -4,6 +4,7 @@ import os
 import re
 import socket
 import ssl
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -92,6 +93,25 @@ def timed(row):
     begin = time.monotonic()
     yield
     print(f'| {row} | {time.monotonic() - begin:.1f} s |', flush=True)
+
+
+def medians(rounds):
+    """The median of each figure."""
+    return [statistics.median(figure) for figure in zip(*rounds)]
+
+
+def calls_table(rows):
+    """Yields the lines of a table. A row is a name, and the rate, p99 and CPU time of etcd and of this server."""
+    yield '| Operation | etcd | KV Server | Ratio | p99, etcd | p99, KV Server | CPU, etcd | CPU, KV Server |'
+    yield '|---|' + '---:|' * 7
+    for name, etcd, ours in rows:
+        yield (f'| {name} | {etcd[0]:,.0f}/s | {ours[0]:,.0f}/s | {ours[0] / etcd[0]:,.1f} | {etcd[1]:,.1f} ms '
+               f'| {ours[1]:,.1f} ms | {etcd[2]:,.0f} µs | {ours[2]:,.0f} µs |')
+
+
+def print_lines(lines):
+    for line in lines:
+        print(line, flush=True)
 
 
 def load(member, operation, **flags):

@@ -3,15 +3,14 @@ import base64
 import os
 import re
 import shutil
-import statistics
 import subprocess
 import sys
 import tempfile
 import time
 from contextlib import ExitStack, closing
 
-from common import (ETCD, GO, KEY, ONE_KEY, PUT, ROOT, TARGET, H2load, cpu_seconds, field, free_port, grpc, open_url,
-                    output, package, post)
+from common import (ETCD, GO, KEY, ONE_KEY, PUT, ROOT, TARGET, H2load, calls_table, cpu_seconds, field, free_port, grpc,
+                    medians, open_url, output, package, post, print_lines)
 
 KEYS = 100_000
 CLIENTS = ['--conns=8', '--clients=256']
@@ -157,7 +156,7 @@ def sample_app(java):
 
 
 def measure(server, what, scale):
-    """Operations per second, the 99th percentile in ms, and the CPU time of 1,000 operations in ms."""
+    """Operations per second, the 99th percentile in ms, and the CPU time of an operation in µs."""
     what.run(server, scale)
     failed = server.failed_calls()
     before = cpu_seconds(server.process)
@@ -168,26 +167,25 @@ def measure(server, what, scale):
     return rate, p99, cpu * 1e6 / done
 
 
-def row(name, rounds):
-    """Medians of all rounds, each a pair of etcd and this server. Ratios are computed for each round."""
-    etcd, ours = ([statistics.median(column) for column in zip(*(pair[i] for pair in rounds))] for i in (0, 1))
-    rate_ratio = statistics.median(pair[1][0] / pair[0][0] for pair in rounds)
-    cpu_ratio = statistics.median(pair[0][2] / pair[1][2] for pair in rounds)
-    return (f'| {name} | {etcd[0]:,.0f} | {ours[0]:,.0f} | {rate_ratio:.1f} | {etcd[1]:.1f} | {ours[1]:.1f} '
-            f'| {etcd[2]:,.1f} | {ours[2]:,.1f} | 1/{cpu_ratio:.1f} |')
-
-
 def compare(commands, names, secure, given):
-    """Starts etcd and the other servers, and prints a row for each measure and each other server."""
+    """Starts etcd and the other servers, and yields a row for each measure and each other server."""
     with ExitStack() as stack:
         servers = [stack.enter_context(closing(Server(name, command, secure))) for name, command in commands.items()]
         for server in servers:
             server.prepare()
         for name in names:
             rounds = [[measure(server, MEASURES[name], given.scale) for server in servers] for _ in range(given.rounds)]
-            for i, server in enumerate(servers[1:], 1):
-                title = name + (SECURE if secure else '') + (f' ({server.name})' if given.command else '')
-                print(row(title, [(each[0], each[i]) for each in rounds]), flush=True)
+            etcd, *others = map(medians, zip(*rounds))
+            for server, figures in zip(servers[1:], others):
+                yield name + (SECURE if secure else '') + (f' ({server.name})' if others[1:] else ''), etcd, figures
+
+
+def rows(commands, given, names=MEASURES, only=''):
+    """Yields the rows without TLS, and then those with it."""
+    for secure, selected in ((False, [name for name in names if only in name]),
+                             (True, [name for name in BASIC if only in name + SECURE])):
+        if selected:
+            yield from compare(commands, selected, secure, given)
 
 
 def add_options(options):
@@ -206,11 +204,4 @@ def run(given):
         commands.update((program, with_flags(program)) for program in given.command)
     else:
         commands['this server'] = sample_app(given.java)
-    print('| Operation | etcd/s | this server/s | ratio | p99 ms, etcd | here | CPU ms per 1,000, etcd | here | ratio |')
-    print('|---|---|---|---|---|---|---|---|---|')
-    plain = [name for name in (BASIC if given.basic else MEASURES) if given.only in name]
-    if plain:
-        compare(commands, plain, False, given)
-    secure = [name for name in BASIC if given.only in name + SECURE]
-    if secure:
-        compare(commands, secure, True, given)
+    print_lines(calls_table(rows(commands, given, BASIC if given.basic else MEASURES, given.only)))

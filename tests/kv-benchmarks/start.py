@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import time
 
-from common import COMMAND, ETCD, build_command, cpu_seconds, megabytes
+from common import COMMAND, ETCD, build_command, cpu_seconds, megabytes, print_lines
 
 PORT = 23790
 
@@ -73,10 +73,16 @@ def add_options(options):
     options.add_argument('--keys', type=int, default=100_000, help='the number of keys in the store (100,000)')
 
 
+def table(rounds, keys):
+    """Yields the lines of the table."""
+    etcd, ours = (measure(program, rounds, keys) for program in (ETCD, COMMAND))
+    yield "| Until the first put | etcd | KV Server | CPU, etcd | CPU, KV Server | Memory, etcd | Memory, KV Server |"
+    yield "|---|" + "---:|" * 6
+    for name, first in ("first start", 0), (f"restart with {keys:,} keys", 3):
+        figures = [server[first + i] for i in range(3) for server in (etcd, ours)]
+        yield "| {} | {:.2f} s | {:.2f} s | {:.2f} s | {:.2f} s | {:.0f} MB | {:.0f} MB |".format(name, *figures)
+
+
 def run(given):
     build_command()
-    print(f"| | first put | CPU | memory | restart, {given.keys:,} keys | CPU | memory |")
-    print("|---|---|---|---|---|---|---|")
-    for name, program in (("etcd", ETCD), ("this server", COMMAND)):
-        values = measure(program, given.rounds, given.keys)
-        print("| {} | {:.2f} s | {:.2f} s | {:.0f} MB | {:.2f} s | {:.2f} s | {:.0f} MB |".format(name, *values))
+    print_lines(table(given.rounds, given.keys))
