@@ -242,8 +242,13 @@ class RaftMemberTests {
 
 	private void shortenLog(ToyMember leader) {
 		long before = leader.snapshotIndex();
-		this.cluster.proposeAll(leader, ToyMember.SNAPSHOT_ENTRIES + 10);
-		await("a shorter log").until(() -> leader.snapshotIndex() > before);
+		// After an election, no snapshot is taken until the next proposal.
+		do {
+			long term = term();
+			this.cluster.proposeAll(leader, ToyMember.SNAPSHOT_ENTRIES + 10);
+			await("a shorter log").until(() -> leader.snapshotIndex() > before || term() != term);
+		}
+		while (leader.snapshotIndex() == before);
 	}
 
 	private static void awaitSnapshot(ToyMember member) {
