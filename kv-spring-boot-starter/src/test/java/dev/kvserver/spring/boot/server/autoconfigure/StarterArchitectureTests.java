@@ -1,10 +1,15 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+import com.tngtech.archunit.core.domain.AccessTarget.MethodCallTarget;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -55,6 +60,26 @@ class StarterArchitectureTests {
 			.haveNameNotMatching(
 					".*(AutoConfiguration|Condition|ImportFilter|FailureAnalyzer|RuntimeHints|package-info)")
 			.check(CLASSES);
+	}
+
+	/**
+	 * The default is the common pool, which the application can occupy. This covers all
+	 * modules that the starter depends on.
+	 */
+	@Test
+	void futuresDoNotUseTheDefaultExecutor() {
+		JavaClasses modules = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
+			.withImportOption((location) -> !location.contains("/kv-proto") && !location.contains("/testing/"))
+			.importPackages("dev.kvserver");
+		noClasses().should()
+			.callMethodWhere(describe("the executor is missing", (call) -> lacksExecutor(call.getTarget())))
+			.check(modules);
+	}
+
+	private static boolean lacksExecutor(MethodCallTarget method) {
+		return method.getName().matches(".*Async|delayedExecutor")
+				&& method.getOwner().isAssignableTo(CompletionStage.class)
+				&& method.getRawParameterTypes().stream().noneMatch((type) -> type.isEquivalentTo(Executor.class));
 	}
 
 }
