@@ -52,6 +52,8 @@ class OperationTests {
 				expect(ofFollower.row("member" + leader))
 					.containsText(cluster.server(leader).formats().build().version() + " level");
 				expect(ofFollower.main()).containsText("format level 1");
+				Locator url = ofFollower.row("member" + follower).locator(".key");
+				assertThat(url.evaluate("(text) => text.getClientRects().length")).as("lines").isEqualTo(1);
 				cluster.stop(leader);
 				expect(ofLeader.main()).containsText("The connection is lost");
 				expect(ofFollower.row("member" + cluster.leader())).containsText("leader");

@@ -38,10 +38,8 @@ class Overview extends Screen {
 				${card('Operations per second', html`<kv-chart .series=${RATES} .format=${short}></kv-chart>`)}
 				${card('Latency', html`<kv-chart .series=${LATENCIES} .format=${latency}></kv-chart>`)}
 			</div>` : nothing}
-			<div class=${overview.resources ? 'columns uneven' : ''}>
-				${card('Members', table(MEMBER_COLUMNS, positions(overview)))}
-				${overview.resources ? card('Space', space(overview.resources)) : nothing}
-			</div>
+			${card('Members', table(MEMBER_COLUMNS, positions(overview)))}
+			${overview.resources ? card('Space', space(overview.resources)) : nothing}
 			${overview.backup ? backupCard(overview) : nothing}`;
 	}
 }
