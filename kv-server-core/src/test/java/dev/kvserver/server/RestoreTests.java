@@ -63,6 +63,15 @@ class RestoreTests {
 	}
 
 	@Test
+	void smallRestoreLogsOneLineOfProgress() throws Exception {
+		Path snapshot = snapshot();
+		try (Logged log = new Logged(DatabaseImport.class.getName())) {
+			open("data", snapshot).close();
+			assertThat(log.lines()).filteredOn((line) -> line.startsWith("Restored ")).hasSize(1);
+		}
+	}
+
+	@Test
 	void databaseWithoutChecksumIsRestoredToo() throws Exception {
 		byte[] file = Files.readAllBytes(snapshot());
 		Path database = Files.write(this.directory.resolve("db"), Arrays.copyOf(file, file.length - TAIL_BYTES));

@@ -70,6 +70,8 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private static final int PROGRESS_LINES = 10;
 
+	private static final int PROGRESS_ENTRIES_MIN = 10_000;
+
 	/** The field of a request of the API v2. */
 	private static final int V2_FIELD = 2;
 
@@ -396,7 +398,7 @@ public final class DatabaseImport implements AutoCloseable {
 	}
 
 	private void logProgress() {
-		long line = Math.max(1, this.check.entries() / PROGRESS_LINES);
+		long line = Math.max(PROGRESS_ENTRIES_MIN, this.check.entries() / PROGRESS_LINES);
 		if (this.written % line == 0 || this.written == this.check.entries()) {
 			logger.info("Restored {} of {} entries", this.written, this.check.entries());
 		}
