@@ -81,6 +81,13 @@ class SharedStoreCheckTests {
 	}
 
 	@Test
+	void adviceNamesTheMissingModuleForClusters() {
+		String advice = "A cluster: add 'dev.kvserver:kv-server-raft' and set 'kv.cluster.secret'";
+		deploy(this.pod.withBean(Job.class),
+				(context) -> assertThat(context).getFailure().hasStackTraceContaining(advice));
+	}
+
+	@Test
 	void registrationIsDeclared() {
 		assertRejected(this.pod.withPropertyValues("kv.registration.enabled=true"));
 	}

@@ -55,6 +55,12 @@ class PrivateStoreAdviceTests {
 	}
 
 	@Test
+	void moduleThatIsPresentIsNotAdvised(CapturedOutput output) {
+		assertThatException().isThrownBy(() -> deploy());
+		assertThat(output).contains("1. A cluster: set 'kv.cluster.secret'");
+	}
+
+	@Test
 	void standaloneServerStartsAndServesAsAnExternalOne(CapturedOutput output) {
 		try (ConfigurableApplicationContext server = deploy("kv.server.mode=standalone");
 				ConfigurableApplicationContext client = deploy("kv.server.mode=external",

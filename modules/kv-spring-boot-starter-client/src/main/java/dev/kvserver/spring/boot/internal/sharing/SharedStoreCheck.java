@@ -11,6 +11,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
@@ -39,13 +40,17 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	private static final Pattern LOOPBACK = Pattern
 		.compile("(?i)(\\w+://)?(localhost|127(\\.\\d+){3}|0\\.0\\.0\\.0|\\[[0:]+1?])([:/].*)?");
 
+	private static final boolean RAFT_PRESENT = ClassUtils.isPresent("dev.kvserver.raft.internal.RaftProvider",
+			SharedStoreCheck.class.getClassLoader());
+
 	private static final String CHOICES = """
 			Choose one (see docs/operate/deployment.md):
-			1. A cluster: add 'dev.kvserver:kv-server-raft' and set 'kv.cluster.secret'. Run a StatefulSet with \
+			1. A cluster: %sset 'kv.cluster.secret'. Run a StatefulSet with \
 			a volume at /var/lib/kv, or set 'kv.cluster.members', 'kv.cluster.name' and 'kv.server.store.data-dir'. \
 			A pod that has the data of a single server also needs 'kv.cluster.size'.
 			2. An external server: set 'kv.server.mode=external' and 'kv.client.endpoints'.
-			3. Only one instance at a time, also during updates: set 'kv.server.mode=standalone'.""";
+			3. Only one instance at a time, also during updates: set 'kv.server.mode=standalone'."""
+		.formatted(RAFT_PRESENT ? "" : "add 'dev.kvserver:kv-server-raft' and ");
 
 	private final ConfigurableListableBeanFactory factory;
 
