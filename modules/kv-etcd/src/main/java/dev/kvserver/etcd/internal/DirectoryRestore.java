@@ -80,22 +80,29 @@ record DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
 		Path data = work.resolve("data");
 		RestoredState state = backups.restore(point, snapshot, false);
 		this.progress.update("Writing the data directory", 0, 0);
-		// The quota of the later server is not known, and an alarm would stay.
-		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(data, null)
-			.withRestore(RestoreOptions.of(snapshot))
-			.withQuotaBytes(-1);
-		KvServer
-			.open(KvServerOptions.builder()
-				.store(store)
-				.memoryBytes(MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
-				.build())
-			.close();
+		KvServer.open(importOptions(snapshot, data)).close();
 		this.progress.requireRunning();
 		Files.move(data, this.target.member());
 		try (FileChannel channel = FileChannel.open(this.target.directory())) {
 			channel.force(true);
 		}
 		return state;
+	}
+
+	/**
+	 * Keeps the format level of the snapshot, since the later server can have a limit or
+	 * an older release, and a rise cannot be undone.
+	 */
+	static KvServerOptions importOptions(Path snapshot, Path data) {
+		// The quota of the later server is not known, and an alarm would stay.
+		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(data, null)
+			.withRestore(RestoreOptions.of(snapshot))
+			.withQuotaBytes(-1);
+		return KvServerOptions.builder()
+			.store(store)
+			.memoryBytes(MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
+			.maxFormatLevel(1)
+			.build();
 	}
 
 }

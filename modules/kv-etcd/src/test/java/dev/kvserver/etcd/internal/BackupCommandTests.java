@@ -23,6 +23,7 @@ import dev.kvserver.backup.Backups;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.NextRelease;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -102,6 +103,17 @@ class BackupCommandTests {
 		try (KvServer server = start()) {
 			assertThat(server.store().get("a/1", TIMEOUT)).isEqualTo(NEW);
 			assertThat(server.status().revision()).isGreaterThan(1_000_000_000);
+		}
+	}
+
+	@Test
+	void aDirectoryThatALaterReleaseHasRestoredKeepsItsFormatLevel() throws Exception {
+		output("restore --output @/a.db");
+		Path data = this.directory.resolve("next/member");
+		NextRelease.open(DirectoryRestore.importOptions(this.directory.resolve("a.db"), data)).close();
+
+		try (KvServer server = start()) {
+			assertThat(server.store().get("a/1", TIMEOUT)).isEqualTo(NEW);
 		}
 	}
 
