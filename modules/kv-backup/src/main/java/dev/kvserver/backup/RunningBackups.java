@@ -87,7 +87,7 @@ final class RunningBackups implements KvBackup.Running {
 
 	private void archive(boolean last, boolean retry) throws IOException {
 		if (this.source.history() == null) {
-			if (!last && isDue(null)) {
+			if (!last && (retry || isDue(null))) {
 				this.roundNanos = System.nanoTime();
 				Parts waiting = open();
 				waiting.repository().store().prepare();

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -164,6 +165,23 @@ class ClusterBackupTests extends BackupFixture {
 		kill(0);
 		startMembers(0);
 		assertThat(archive(member(awaitVoters()), "b", "1")).isGreaterThan(token);
+	}
+
+	@Test
+	void aWaitingMemberReportsAProblemUntilItHasEnded() {
+		this.options = this.options.withRestore(BackupOptions.Restore.IF_EMPTY);
+		this.reachable = false;
+		startMembers(1);
+		awaitStatus(member(1), (status) -> status.failures() > 0);
+		List<KvBackupStatus> beforeAttempts = new CopyOnWriteArrayList<>();
+		location(1).before = (operation, name) -> {
+			beforeAttempts.add(status(member(1)));
+			throw FaultyLocation.outage();
+		};
+		location(1).awaitRounds(3);
+		assertThat(beforeAttempts).isNotEmpty().noneMatch((status) -> status.problems().isEmpty());
+		location(1).recover();
+		awaitStatus(member(1), (status) -> status.problems().isEmpty());
 	}
 
 	@Test
