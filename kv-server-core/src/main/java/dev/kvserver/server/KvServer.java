@@ -374,7 +374,8 @@ public final class KvServer implements AutoCloseable {
 	/**
 	 * Checks that this member of a cluster did not have to leave it, for example because
 	 * another process has its identity. This can only be known when the members have
-	 * connected.
+	 * connected. A release that does not support the format level of the cluster is
+	 * refused with an exception that names both releases.
 	 * @throws dev.kvserver.server.failure.MembershipException if it had to; the server
 	 * then rejects all calls until it is closed
 	 */

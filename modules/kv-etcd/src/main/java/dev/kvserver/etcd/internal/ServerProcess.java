@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.console.KvConsole;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
@@ -27,6 +28,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.HistoryConflictException;
+import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
@@ -95,11 +97,14 @@ final class ServerProcess {
 	 * Waits until a member has joined its cluster, for which it needs a majority. Then
 	 * logs the messages that scripts and tests of etcd wait for, and notifies systemd.
 	 * @param server the running server
+	 * @throws FatalException if the cluster needs another release
 	 */
-	void awaitReady(KvServer server) {
+	void awaitReady(KvServer server) throws FatalException {
 		while (!hasJoined(server)) {
+			requireSupport(server);
 			LockSupport.parkNanos(JOIN_PAUSE_NANOS);
 		}
+		requireSupport(server);
 		List<EtcdUrl> http = this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS);
 		this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS)
 			.forEach((url) -> reportReady(url, http.isEmpty() ? "grpc+http" : "grpc"));
@@ -108,6 +113,19 @@ final class ServerProcess {
 			logger.info("joined the cluster of the application");
 		}
 		notifySystemd();
+	}
+
+	/** A replica without data only learns the format level when there is a leader. */
+	private static void requireSupport(KvServer server) throws FatalException {
+		try {
+			server.requireMember();
+		}
+		catch (UnsupportedFormatException ex) {
+			throw failure(ex, FAILED);
+		}
+		catch (MembershipException ex) {
+			// The server ends the process, with an exit code that depends on the reason.
+		}
 	}
 
 	private KvServer open(EtcdDirectories directories, boolean initialized) throws FatalException {

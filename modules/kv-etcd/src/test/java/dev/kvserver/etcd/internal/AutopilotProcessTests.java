@@ -19,6 +19,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.NextRelease;
 import dev.kvserver.server.report.KvClusterStatus.Role;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -62,7 +63,9 @@ class AutopilotProcessTests {
 			start(name);
 		}
 		assertThat(awaitReady("client")).isEqualTo(Role.CLIENT);
-		this.ports.keySet().forEach((name) -> assertThat(awaitReady(name)).isEqualTo(Role.VOTER));
+		for (String name : this.ports.keySet()) {
+			assertThat(awaitReady(name)).isEqualTo(Role.VOTER);
+		}
 		await().ignoreExceptions().untilAsserted(() -> server("client").store().put("key", VALUE, TIMEOUT));
 
 		long lost = server("c").status().memberId();
@@ -85,17 +88,35 @@ class AutopilotProcessTests {
 			.satisfies((failure) -> assertThat(failure.value()).contains("which has data in"));
 	}
 
+	@Test
+	void replicaThatStartsBeforeAClusterOfALaterReleaseIsRefused() throws Exception {
+		this.ports.put("a", MemberFlags.freePort());
+		start("client");
+		FlagValues flags = flags("a");
+		try (KvServer later = NextRelease.open(ServerOptions.of(flags, EtcdDirectories.of(flags), null))) {
+			later.listen();
+			await().until(() -> server("client").health().reason().contains("too old"));
+
+			assertThatExceptionOfType(FatalException.class).isThrownBy(() -> awaitReady("client"))
+				.satisfies((failure) -> assertThat(failure.value()).contains("too old"));
+		}
+	}
+
 	private void start(String name) throws Exception {
+		ServerProcess process = new ServerProcess(flags(name), Map.of());
+		this.replicas.put(name, new Running(process, process.start()));
+	}
+
+	private FlagValues flags(String name) throws Exception {
 		FlagValues flags = MemberFlags.of(this.directory, name, this.ports.getOrDefault(name, MemberFlags.freePort()));
 		flags.set(EtcdFlag.AUTOPILOT, "true");
-		flags.set(EtcdFlag.CLUSTER_SIZE, "3");
+		flags.set(EtcdFlag.CLUSTER_SIZE, Integer.toString(this.ports.size()));
 		flags.set(EtcdFlag.INITIAL_CLUSTER,
 				this.ports.entrySet()
 					.stream()
 					.map((each) -> each.getKey() + "=http://127.0.0.1:" + each.getValue())
 					.collect(Collectors.joining(",")));
-		ServerProcess process = new ServerProcess(flags, Map.of());
-		this.replicas.put(name, new Running(process, process.start()));
+		return flags;
 	}
 
 	private String remove(long id) throws IOException, InterruptedException {
@@ -110,7 +131,7 @@ class AutopilotProcessTests {
 		return requireNonNull(this.replicas.get(name)).server();
 	}
 
-	private Role awaitReady(String name) {
+	private Role awaitReady(String name) throws FatalException {
 		requireNonNull(this.replicas.get(name)).process().awaitReady(server(name));
 		return requireNonNull(server(name).cluster()).role();
 	}

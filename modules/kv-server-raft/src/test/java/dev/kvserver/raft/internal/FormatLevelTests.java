@@ -76,6 +76,7 @@ class FormatLevelTests {
 			await("level 2")
 				.until(() -> Stream.of(0, 1, 2, 3).allMatch((each) -> cluster.get(each).formats().level() == 2));
 			await("the old replica is not ready").until(() -> cluster.get(3).health().reason().contains("too old"));
+			assertThatThrownBy(cluster.get(3)::requireMember).isInstanceOf(UnsupportedFormatException.class);
 
 			cluster.stop(2, 3);
 			assertRefused(cluster.directory(2), () -> start(cluster, Release.FIRST, 2), "THIRD", "FIRST", "too old");

@@ -419,6 +419,9 @@ public final class CurrentEngine implements AutoCloseable {
 		if (current != null && current.failure().cause() instanceof UnsupportedFormatException reason) {
 			throw reason;
 		}
+		if (this.autopilot != null) {
+			this.autopilot.requireSupport();
+		}
 	}
 
 	public Liveness liveness() {
