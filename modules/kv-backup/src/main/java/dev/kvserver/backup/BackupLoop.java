@@ -107,7 +107,8 @@ final class BackupLoop {
 		Request next = (asked != null) ? asked : new Request(this.task, new CompletableFuture<>());
 		try {
 			next.work().run(last, !this.problem.isEmpty());
-			if (!this.problem.isEmpty()) {
+			// The last attempt can skip the work that has failed.
+			if (!last && !this.problem.isEmpty()) {
 				logger.info("This problem has ended: {}", this.problem);
 				this.problem = "";
 			}
