@@ -269,7 +269,9 @@ class SmallHeapTests {
 				ByteString own = key.concat(ByteString.copyFromUtf8("/" + i));
 				watch.create(WatchCreateRequest.newBuilder().setKey(own).build());
 			}
-			assertThat(watch.await((response) -> response.getCreated(), 94, Duration.ofSeconds(60))).isNotNull();
+			assertThat(watch.await((response) -> response.getCreated(), 94, Duration.ofSeconds(60)))
+				.as(() -> "the last response of a stream with the status " + watch.end())
+				.isNotNull();
 			assertThat(watch.take((response) -> response.getCanceled())).hasSize(90)
 				.allMatch((response) -> response.getCancelReason()
 					.equals("kvserver: the watches of this stream would take too much memory"));

@@ -40,7 +40,7 @@ public interface WatchSink {
 	}
 
 	/**
-	 * Called after requests were handled, so that the sink may accept as many new ones.
+	 * Called after requests were handled, so that the sink may accept new ones.
 	 * @param requests the number of requests, above 0
 	 */
 	void handled(int requests);

@@ -33,7 +33,7 @@ public final class WatchStream {
 
 	private final LongSupplier revision;
 
-	/** Limited by the sink, which accepts a new request for each one that was handled. */
+	/** Limited by the sink, which stops reading while too much waits. */
 	private final Queue<Received> inbox = new ConcurrentLinkedQueue<>();
 
 	private final AtomicBoolean signalled = new AtomicBoolean();

@@ -19,7 +19,8 @@ import dev.kvserver.server.internal.transport.http2.EventLoopTask;
 /**
  * A call as its service and the interceptors see it. As gRPC requires, any thread may use
  * it, but only one at a time. All operations are performed on the event loop in their
- * order, and ignored after the end of the call.
+ * order, and ignored after the end of the call. Only {@link #request} may be called
+ * concurrently, and can overtake others.
  *
  * @param <Q> the request
  * @param <S> the response
@@ -69,7 +70,15 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Call
 
 	@Override
 	public final void request(int messages) {
-		perform(() -> this.stream.request(messages), 0);
+		Runnable operation = () -> this.stream.request(messages);
+		if (this.stream.isOnEventLoop()) {
+			// Does not wait for queued responses, or later calls of the connection would
+			// overtake the next message.
+			performNow(operation);
+		}
+		else {
+			performLater(operation, 0);
+		}
 	}
 
 	/** Encodes the message on the thread of the service, unless that is cheap. */

@@ -37,9 +37,6 @@ import dev.kvserver.server.internal.service.watch.WatchStream;
  */
 final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchSink, PartSink {
 
-	/** The maximum number of requests that wait to be handled. */
-	private static final int REQUESTS_WAITING_MAX = 8;
-
 	/**
 	 * The call is not ready while more bytes are queued. Enough for one event for a
 	 * thousand watchers.
@@ -51,6 +48,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	private final WatchService service;
 
 	private final WatchStream stream;
+
+	private final WaitingRequests waiting = new WaitingRequests();
 
 	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
 
@@ -78,7 +77,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 		this.takesParts = headers.containsKey(ReplicaLink.OF_REPLICA) ? this.wrapsParts
 				: ResponseParts.areTakenBy(call);
 		this.stream = loop.open(this, authorizer);
-		call.request(REQUESTS_WAITING_MAX);
+		call.request(1);
 	}
 
 	/** Ends the call with a status. Any thread. */
@@ -89,7 +88,12 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	@Override
 	public void onMessage(WatchRequest request) {
-		this.stream.request(UnknownFields.without(request));
+		WatchRequest known = UnknownFields.without(request);
+		boolean more = this.waiting.add(known.getSerializedSize());
+		this.stream.request(known);
+		if (more) {
+			this.call.request(1);
+		}
 	}
 
 	@Override
@@ -130,7 +134,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	@Override
 	public void handled(int requests) {
-		this.call.request(requests);
+		if (this.waiting.remove(requests)) {
+			this.call.request(1);
+		}
 	}
 
 	@Override

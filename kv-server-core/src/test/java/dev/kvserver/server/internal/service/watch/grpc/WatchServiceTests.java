@@ -2,11 +2,14 @@ package dev.kvserver.server.internal.service.watch.grpc;
 
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -15,6 +18,7 @@ import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -141,6 +145,31 @@ class WatchServiceTests {
 		}
 	}
 
+	/** Waiting requests count toward the limit above which their stream is evicted. */
+	@ParameterizedTest
+	@CsvSource({ "10, 8", "500000, 1" })
+	void requestsWaitInTheClientWhileTheLoopIsBusy(int keyBytes, int accepted) throws InterruptedException {
+		LoopBlocker blocker = new LoopBlocker();
+		try (WatchServer server = WatchServer.overTcp(blocker)) {
+			WatchClient client = server.client();
+			try {
+				client.send(WatchClient.watch("first"));
+				await("the loop is blocked").until(blocker.gate::hasQueuedThreads);
+				for (int i = 1; i <= 10; i++) {
+					client.send(WatchClient.watch("k".repeat(keyBytes)).setWatchId(i));
+				}
+				await("the server reads no more").until(() -> blocker.received.get() == blocker.requested.get());
+				assertThat(blocker.received).hasValue(1 + accepted);
+			}
+			finally {
+				blocker.gate.release();
+			}
+			for (int i = 0; i <= 10; i++) {
+				assertThat(client.next().getWatchId()).isEqualTo(i);
+			}
+		}
+	}
+
 	/**
 	 * The client's window may grow to 8 MiB. Beyond that, only a limited amount may be
 	 * queued.
@@ -173,6 +202,49 @@ class WatchServiceTests {
 	private static void assertStopped(Status status) {
 		assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
 		assertThat(status.getDescription()).isEqualTo("etcdserver: server stopped");
+	}
+
+	/** Blocks the loop before its first response, and counts requests. */
+	private static final class LoopBlocker implements ServerInterceptor {
+
+		private final Semaphore gate = new Semaphore(0);
+
+		private final AtomicInteger requested = new AtomicInteger();
+
+		private final AtomicInteger received = new AtomicInteger();
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			return new SimpleForwardingServerCallListener<>(next.startCall(blocking(call), headers)) {
+
+				@Override
+				public void onMessage(Q message) {
+					super.onMessage(message);
+					LoopBlocker.this.received.incrementAndGet();
+				}
+
+			};
+		}
+
+		private <Q, A> ServerCall<Q, A> blocking(ServerCall<Q, A> call) {
+			return new SimpleForwardingServerCall<>(call) {
+
+				@Override
+				public void request(int messages) {
+					LoopBlocker.this.requested.addAndGet(messages);
+					super.request(messages);
+				}
+
+				@Override
+				public void sendHeaders(Metadata headers) {
+					LoopBlocker.this.gate.acquireUninterruptibly();
+					super.sendHeaders(headers);
+				}
+
+			};
+		}
+
 	}
 
 	/** Records the status of each call. */

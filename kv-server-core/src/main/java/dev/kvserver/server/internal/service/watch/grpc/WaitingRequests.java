@@ -1,0 +1,36 @@
+package dev.kvserver.server.internal.service.watch.grpc;
+
+import dev.kvserver.server.internal.support.memory.RequestMemory;
+
+/**
+ * Limits the requests of a call that wait for the watch loop. The call stops reading
+ * after a few small requests or a large one, until all are handled. Further requests wait
+ * in the client, so they do not count toward the limit above which the call is evicted.
+ * Thread-safe.
+ */
+final class WaitingRequests {
+
+	private static final int COUNT_MAX = 8;
+
+	private int count;
+
+	private boolean paused;
+
+	/** Counts a received request; returns whether the call may read the next one. */
+	synchronized boolean add(int encodedBytes) {
+		this.count++;
+		this.paused = this.count >= COUNT_MAX || encodedBytes > RequestMemory.SMALL_BYTES;
+		return !this.paused;
+	}
+
+	/** Removes handled requests; returns whether the call must resume reading. */
+	synchronized boolean remove(int handled) {
+		this.count -= handled;
+		if (!this.paused || this.count > 0) {
+			return false;
+		}
+		this.paused = false;
+		return true;
+	}
+
+}
