@@ -32,8 +32,10 @@ final class DeferredCallListener<Q> extends Listener<Q> {
 
 	private synchronized void begin(Supplier<Listener<Q>> start) {
 		Listener<Q> started = start.get();
-		this.pending.forEach((event) -> event.accept(started));
-		this.pending.clear();
+		// In an in-process call, an event can cause the next one on this thread.
+		while (!this.pending.isEmpty()) {
+			this.pending.remove().accept(started);
+		}
 		this.delegate = started;
 	}
 

@@ -1,11 +1,22 @@
 package dev.kvserver.spring.boot.test;
 
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.inprocess.InProcessChannelBuilder;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -13,6 +24,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.util.ClassUtils;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -46,6 +58,35 @@ class AutoConfigureTestKvTests {
 	@Test
 	void inProcessNameIsUnique() {
 		assertThat(this.options.inProcessName()).isNotNull().isNotEqualTo("kv");
+	}
+
+	@Test
+	void heldInProcessStreamReceivesAllItsRequests() throws InterruptedException {
+		ManagedChannel channel = InProcessChannelBuilder.forName(requireNonNull(this.options.inProcessName()))
+			.directExecutor()
+			.build();
+		try (HeldCall held = this.kv.delay(KvMethod.WATCH)) {
+			CountDownLatch created = new CountDownLatch(3);
+			ClientCall<WatchRequest, WatchResponse> call = channel.newCall(WatchGrpc.getWatchMethod(),
+					CallOptions.DEFAULT);
+			call.start(new ClientCall.Listener<>() {
+
+				@Override
+				public void onMessage(WatchResponse response) {
+					created.countDown();
+				}
+
+			}, new Metadata());
+			call.request(3);
+			for (int i = 0; i < 3; i++) {
+				call.sendMessage(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()).build());
+			}
+			held.awaitArrival().release();
+			assertThat(created.await(60, TimeUnit.SECONDS)).isTrue();
+		}
+		finally {
+			channel.shutdownNow();
+		}
 	}
 
 	@Test
