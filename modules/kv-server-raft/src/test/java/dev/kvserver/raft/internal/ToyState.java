@@ -213,9 +213,12 @@ final class ToyState implements StateMachine {
 		return !this.known.test(memberId) || Optional.empty().equals(this.changed.get(memberId));
 	}
 
+	/** Keeps the first failure like a server, since it causes the later ones. */
 	@Override
-	public void failed(Throwable cause) {
-		this.failure = cause;
+	public synchronized void failed(Throwable cause) {
+		if (this.failure == null) {
+			this.failure = cause;
+		}
 	}
 
 	/** The failure, {@code null} if there is none. */
