@@ -1,6 +1,7 @@
 package dev.kvserver.raft.internal;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -230,7 +231,9 @@ class VotersTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void oneOfTwoContinuesWithoutTheOtherOneThatStopsAtOnce(boolean leaderStops) {
-		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
+		// The removed member only has one election timeout to learn of its removal.
+		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2,
+				(options) -> options.electionTimeout(Duration.ofSeconds(3)))) {
 			ToyMember leader = two.leader();
 			ToyMember removed = leaderStops ? leader : two.follower();
 			ToyMember other = leaderStops ? two.follower() : leader;
