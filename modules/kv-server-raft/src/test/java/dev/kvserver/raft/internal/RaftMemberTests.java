@@ -157,14 +157,13 @@ class RaftMemberTests {
 		member.state().flush();
 		Path file = this.directory.resolve("m" + member.id()).resolve("state");
 		byte[] older = Files.readAllBytes(file);
-		this.cluster.proposeAll(member, ToyMember.SNAPSHOT_ENTRIES + 10);
-		await("a snapshot").until(() -> member.snapshotIndex() > 0);
+		shortenLog(member);
 		member.stop();
 		Files.write(file, older);
 		member.start(false);
 		this.cluster.proposeAll(member, 10);
 		this.cluster.awaitSameState();
-		assertThat(member.applied().count()).isEqualTo(ToyMember.SNAPSHOT_ENTRIES + 30);
+		assertThat(member.applied().count()).isEqualTo(this.cluster.proposed());
 	}
 
 	@Test
@@ -201,8 +200,7 @@ class RaftMemberTests {
 	@Test
 	void memberThatCannotBeOpenedHasNoOpenFiles() throws IOException {
 		ToyMember member = this.cluster.follower();
-		this.cluster.proposeAll(member, ToyMember.SNAPSHOT_ENTRIES + 10);
-		await("a snapshot").until(() -> member.snapshotIndex() > 0);
+		shortenLog(member);
 		member.stop();
 		Files.write(this.directory.resolve("m" + member.id()).resolve("snapshot").resolve("mark"), new byte[3]);
 		long before = openFiles();
@@ -240,15 +238,16 @@ class RaftMemberTests {
 		}
 	}
 
-	private void shortenLog(ToyMember leader) {
-		long before = leader.snapshotIndex();
+	private void shortenLog(ToyMember member) {
+		long before = member.snapshotIndex();
+		this.cluster.proposeAll(member, ToyMember.SNAPSHOT_ENTRIES + 10);
 		// After an election, no snapshot is taken until the next proposal.
 		do {
 			long term = term();
-			this.cluster.proposeAll(leader, ToyMember.SNAPSHOT_ENTRIES + 10);
-			await("a shorter log").until(() -> leader.snapshotIndex() > before || term() != term);
+			this.cluster.proposeAll(member, 1);
+			await("a shorter log").until(() -> member.snapshotIndex() > before || term() != term);
 		}
-		while (leader.snapshotIndex() == before);
+		while (member.snapshotIndex() == before);
 	}
 
 	private static void awaitSnapshot(ToyMember member) {
@@ -325,20 +324,22 @@ class RaftMemberTests {
 		assertThat(behind.applied().count()).isGreaterThan(10);
 		this.cluster.proposeAll(behind, 10);
 		this.cluster.awaitSameState();
-		assertThat(behind.applied().count()).isEqualTo(4 * (ToyMember.SNAPSHOT_ENTRIES + 10) + 20);
+		assertThat(behind.applied().count()).isEqualTo(this.cluster.proposed());
 	}
 
 	@Test
 	void memberRefusesADamagedStateAndReceivesThatOfTheNextLeader() {
 		ToyMember behind = this.cluster.follower();
 		fallBehind(behind);
-		ToyMember damaged = this.cluster.leader();
-		damaged.state().damage();
+		// Either of the others can lead when the member starts.
+		this.cluster.running().forEach((member) -> member.state().setDamaged(true));
 		try (LogMessages messages = new LogMessages("dev.kvserver.raft.internal.snapshot")) {
 			behind.start(false);
 			await("a refusal").until(() -> messages.contain("keeps its own data") || behind.state().failure() != null);
 		}
 		assertThat(behind.state().failure()).isNull();
+		ToyMember damaged = this.cluster.leader();
+		this.cluster.running().forEach((member) -> member.state().setDamaged(member == damaged));
 		damaged.stop();
 		awaitSnapshot(behind);
 		behind.reopenIfFailed();

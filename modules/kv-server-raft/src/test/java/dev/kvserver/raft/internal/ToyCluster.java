@@ -21,6 +21,7 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.options.PeerOptions;
@@ -108,7 +109,9 @@ final class ToyCluster implements AutoCloseable {
 
 	ToyMember leader() {
 		await("a leader that all members know").until(() -> {
+			// A member that has received a state knows no leader until it is reopened.
 			List<Long> leaders = running().stream()
+				.filter((member) -> !(member.state().failure() instanceof NewerSnapshotException))
 				.map((member) -> member.consensus().leadership().leaderId())
 				.distinct()
 				.toList();
@@ -142,6 +145,11 @@ final class ToyCluster implements AutoCloseable {
 
 	void advance(Duration time) {
 		this.aheadNanos.addAndGet(time.toNanos());
+	}
+
+	/** The number of requests that {@link #propose(ToyMember)} has sent. */
+	int proposed() {
+		return this.lastNumber.get();
 	}
 
 	/** Proposes a request without waiting. */

@@ -154,9 +154,9 @@ final class ToyState implements StateMachine {
 		}
 	}
 
-	/** From now on, saved states lack their file. */
-	void damage() {
-		this.damaged = true;
+	/** Sets whether saved states lack their file. */
+	void setDamaged(boolean value) {
+		this.damaged = value;
 	}
 
 	@Override
