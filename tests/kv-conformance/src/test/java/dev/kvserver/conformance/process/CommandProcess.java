@@ -1,11 +1,14 @@
 package dev.kvserver.conformance.process;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import static dev.kvserver.testing.Waiting.await;
 
@@ -72,6 +75,23 @@ public final class CommandProcess extends RestartableProcess {
 	/** Blocks until the log has this text. */
 	public void awaitLog(String text) {
 		await(text).until(() -> String.join("\n", output()), (log) -> log.contains(text));
+	}
+
+	/** Returns the number of its sockets, including those that listen. Needs Linux. */
+	public long openSockets() throws IOException {
+		try (Stream<Path> files = Files.list(Path.of("/proc", Long.toString(process().pid()), "fd"))) {
+			return files.filter(CommandProcess::isSocket).count();
+		}
+	}
+
+	private static boolean isSocket(Path descriptor) {
+		try {
+			return Files.readSymbolicLink(descriptor).toString().startsWith("socket:");
+		}
+		catch (IOException ex) {
+			// It was closed meanwhile.
+			return false;
+		}
 	}
 
 	/** Kills the server, and deletes its data. */
