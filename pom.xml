@@ -58,9 +58,9 @@
 		<module>tests/kv-security</module>
 		<module>tests/kv-guide</module>
 		<module>tests/kv-snippets</module>
-		<module>sample-app</module>
 		<module>tests/kv-conformance</module>
 		<module>tests/kv-benchmarks</module>
+		<module>sample-app</module>
 	</modules>
 
 	<properties>
@@ -76,6 +76,11 @@
 		<maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 		<!-- The class archive of the command takes half a minute. -->
 		<class-archive.skip>true</class-archive.skip>
+		<!--
+		"./mvnw spring-boot:run" compiles all modules, and only starts the sample. Maven would warn for each module that
+		this goal is not marked as thread-safe, so .mvn/jvm.config turns that warning off.
+		-->
+		<spring-boot.run.skip>true</spring-boot.run.skip>
 
 		<archunit.version>1.4.1</archunit.version>
 		<bucket4j.version>8.21.0</bucket4j.version>
@@ -83,12 +88,14 @@
 		<bcrypt.version>0.10.2</bcrypt.version>
 		<disruptor.version>4.0.0</disruptor.version>
 		<errorprone.version>2.42.0</errorprone.version>
+		<grpc-java.version>1.84.1</grpc-java.version>
 		<jacoco.version>0.8.16</jacoco.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<jmh.version>1.37</jmh.version>
 		<jqwik.version>1.9.3</jqwik.version>
 		<jraft.version>1.4.1</jraft.version>
 		<net-devh.version>3.1.0.RELEASE</net-devh.version>
+		<netty.version>4.2.20.Final</netty.version>
 		<nullaway.version>0.14.3</nullaway.version>
 		<opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
@@ -100,8 +107,8 @@
 		<tink.version>1.24.0</tink.version>
 		<zstd.version>1.5.7-28</zstd.version>
 
-		<!-- Test JVMs end before the second JIT compiler saves time. -->
-		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+		<!-- Test JVMs end before the second JIT compiler saves time. Huge pages, which only Linux has, speed up their start. -->
+		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine>
 
 		<!-- "processing" is left out: with Error Prone's processor path, javac warns about annotations without a processor. -->
 		<lint>-Xlint:all,-processing</lint>
@@ -111,12 +118,81 @@
 
 	<dependencyManagement>
 		<dependencies>
+			<!-- As in kv-bom. With an import of it, Maven could only read this POM together with its modules. -->
 			<dependency>
 				<groupId>dev.kvserver</groupId>
-				<artifactId>kv-bom</artifactId>
+				<artifactId>kv-proto</artifactId>
 				<version>${project.version}</version>
-				<type>pom</type>
-				<scope>import</scope>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-api</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-server-core</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-server-raft</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-client</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-backup</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-backup-s3</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-console</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-v2</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-boot-starter</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-boot-starter-client</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-boot-starter-test</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-cache</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-cloud</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-session</artifactId>
+				<version>${project.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>dev.kvserver</groupId>
@@ -192,6 +268,7 @@
 	</dependencyManagement>
 
 	<build>
+		<defaultGoal>verify</defaultGoal>
 		<pluginManagement>
 			<plugins>
 				<plugin>
@@ -360,7 +437,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Javadoc and bills of materials. "deploy" writes into a folder, see docs/contribute/releasing.md. -->
+			<!-- Javadoc, bills of materials and signatures. "deploy" writes into a folder, see docs/contribute/releasing.md. -->
 			<id>release</id>
 			<properties>
 				<altDeploymentRepository>folder::file:${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>
@@ -483,27 +560,8 @@
 							</execution>
 						</executions>
 					</plugin>
-				</plugins>
-			</build>
-		</profile>
-		<profile>
-			<!-- Only the bills of materials that the command needs. Each one takes long to hash the jar of RocksDB. -->
-			<id>few-bills</id>
-			<properties>
-				<cyclonedx.skip>true</cyclonedx.skip>
-			</properties>
-		</profile>
-		<profile>
-			<!-- Signs what is published, with the OpenPGP key in this variable. -->
-			<id>sign</id>
-			<activation>
-				<property>
-					<name>env.MAVEN_GPG_KEY</name>
-				</property>
-			</activation>
-			<build>
-				<plugins>
 					<plugin>
+						<!-- Signs with the OpenPGP key in the variable MAVEN_GPG_KEY. -->
 						<groupId>org.apache.maven.plugins</groupId>
 						<artifactId>maven-gpg-plugin</artifactId>
 						<version>3.2.8</version>
@@ -523,39 +581,15 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- Also runs the tests of the starter with the oldest supported Spring Boot. -->
-			<id>oldest-boot</id>
-			<modules>
-				<module>tests/kv-oldest-boot</module>
-				<module>tests/kv-oldest-cloud</module>
-			</modules>
-		</profile>
-		<profile>
-			<!-- Also builds the comparison with Redis and Hazelcast. -->
-			<id>comparison</id>
-			<modules>
-				<module>tests/kv-comparison</module>
-			</modules>
-		</profile>
-		<profile>
-			<!-- Also builds an ordinary application with JPA and Spring Security, and tests it on KV Server. -->
-			<id>drop-in</id>
-			<modules>
-				<module>tests/kv-drop-in</module>
-			</modules>
-		</profile>
-		<profile>
-			<!-- Also builds the simulated StatefulSet, which needs the namespaces of Linux. -->
-			<id>statefulset</id>
-			<modules>
-				<module>tests/kv-statefulset</module>
-			</modules>
-		</profile>
-		<profile>
-			<!-- Also builds the tests of the console, which need Chromium. -->
-			<id>browser</id>
+			<!-- Adds the modules whose tests need other programs, such as Chromium or Redis, or other versions of Spring. -->
+			<id>all-modules</id>
 			<modules>
 				<module>tests/kv-browser</module>
+				<module>tests/kv-comparison</module>
+				<module>tests/kv-drop-in</module>
+				<module>tests/kv-oldest-boot</module>
+				<module>tests/kv-oldest-cloud</module>
+				<module>tests/kv-statefulset</module>
 			</modules>
 		</profile>
 		<profile>
@@ -567,7 +601,7 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- A test that is named with -Dtest runs whatever its tag is. -->
+			<!-- A test that is named with -Dtest runs whatever its tag is. The modules that it needs have no such test. -->
 			<id>named-tests</id>
 			<activation>
 				<property>
@@ -577,6 +611,7 @@
 			<properties>
 				<groups/>
 				<skipITs>true</skipITs>
+				<surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
 			</properties>
 		</profile>
 		<profile>
@@ -590,18 +625,6 @@
 			<properties>
 				<error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
 				<class-archive.skip>false</class-archive.skip>
-			</properties>
-		</profile>
-		<profile>
-			<!-- Saves a tenth of the time in which test JVMs start. Only Linux has the option. -->
-			<id>huge-pages</id>
-			<activation>
-				<file>
-					<exists>/sys/kernel/mm/transparent_hugepage</exists>
-				</file>
-			</activation>
-			<properties>
-				<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:MetaspaceSize=256m -Xlog:pagesize=off</argLine>
 			</properties>
 		</profile>
 		<profile>
@@ -650,7 +673,7 @@
 		</profile>
 		<profile>
 			<!-- A lint that JDK 17 does not know and that flags every non-final constructor calling a method. -->
-			<id>newer-jdk</id>
+			<id>jdk-21-or-later</id>
 			<activation>
 				<jdk>[21,)</jdk>
 			</activation>

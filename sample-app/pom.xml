@@ -14,6 +14,7 @@
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<!-- Scripts and tests run the only jar in the target directory. -->
 		<maven.source.skip>true</maven.source.skip>
+		<spring-boot.run.skip>false</spring-boot.run.skip>
 	</properties>
 
 	<dependencies>
@@ -116,6 +117,12 @@
 			<plugin>
 				<groupId>org.springframework.boot</groupId>
 				<artifactId>spring-boot-maven-plugin</artifactId>
+				<configuration>
+					<systemPropertyVariables>
+						<!-- Maven starts one instance, so a store that no other one shares needs no warning. -->
+						<kv.server.mode>standalone</kv.server.mode>
+					</systemPropertyVariables>
+				</configuration>
 			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>

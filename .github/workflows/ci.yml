@@ -4,18 +4,21 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch: # before a release
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   stages:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180
     # The stages install Debian's packages, and create network namespaces.
     container:
       image: debian:12
@@ -44,6 +47,9 @@ jobs:
           restore-keys: libraries-
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
+        if: github.event_name == 'push' || github.event_name == 'pull_request'
+      - run: .ci/run --all
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

@@ -176,7 +176,15 @@
 	<build>
 		<pluginManagement>
 			<plugins>
-				<!-- "./mvnw spring-javaformat:apply" needs to find the plugin in every module. -->
+				<!-- "./mvnw spring-boot:run" and "./mvnw spring-javaformat:apply" need to find their plugins in every module. -->
+				<plugin>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-maven-plugin</artifactId>
+					<version>4.2.0</version>
+					<configuration>
+						<skip>true</skip>
+					</configuration>
+				</plugin>
 				<plugin>
 					<groupId>io.spring.javaformat</groupId>
 					<artifactId>spring-javaformat-maven-plugin</artifactId>
@@ -253,19 +261,8 @@
 							</execution>
 						</executions>
 					</plugin>
-				</plugins>
-			</build>
-		</profile>
-		<profile>
-			<id>sign</id>
-			<activation>
-				<property>
-					<name>env.MAVEN_GPG_KEY</name>
-				</property>
-			</activation>
-			<build>
-				<plugins>
 					<plugin>
+						<!-- Signs with the OpenPGP key in the variable MAVEN_GPG_KEY. -->
 						<groupId>org.apache.maven.plugins</groupId>
 						<artifactId>maven-gpg-plugin</artifactId>
 						<version>3.2.8</version>

@@ -292,7 +292,6 @@
 		<profile>
 			<id>release</id>
 			<properties>
-				<cyclonedx.skip>false</cyclonedx.skip>
 				<!-- In the bill of materials. -->
 				<projectType>application</projectType>
 			</properties>

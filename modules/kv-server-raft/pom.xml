@@ -307,9 +307,6 @@
 	<profiles>
 		<profile>
 			<id>release</id>
-			<properties>
-				<cyclonedx.skip>false</cyclonedx.skip>
-			</properties>
 			<build>
 				<plugins>
 					<plugin>

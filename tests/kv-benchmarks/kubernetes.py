@@ -1,4 +1,4 @@
-"""A real kube-apiserver on one member, with client certificates. Needs the programs of .ci/run tools."""
+"""A real kube-apiserver on one member, with client certificates. Needs the programs of .ci/run more-tools."""
 import json
 import os
 import re

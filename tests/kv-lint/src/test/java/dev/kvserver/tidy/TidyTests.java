@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,9 +47,10 @@ class TidyTests {
 			.allMatch((name) -> script.text().contains("tagged " + name));
 	}
 
-	@Test
-	void theBomManagesTheRocksDbOfTheBuild() throws IOException {
-		Pattern version = Pattern.compile("<rocksdb.version>(.+?)<");
+	@ParameterizedTest
+	@ValueSource(strings = { "grpc-java", "netty", "rocksdb" })
+	void theBomManagesTheLibrariesOfTheBuild(String library) throws IOException {
+		Pattern version = Pattern.compile("<" + library + ".version>(.+?)<");
 		List<String> found = SourceFile.ofRepository()
 			.stream()
 			.filter((file) -> file.path().matches("(modules/kv-bom/)?pom.xml"))
