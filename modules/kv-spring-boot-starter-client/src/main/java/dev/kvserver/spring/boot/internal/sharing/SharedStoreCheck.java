@@ -52,6 +52,10 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 			3. Only one instance at a time, also during updates: set 'kv.server.mode=standalone'."""
 		.formatted(RAFT_PRESENT ? "" : "add 'dev.kvserver:kv-server-raft' and ");
 
+	/** Takes the place of the choices in a warning, mostly on a developer's machine. */
+	private static final String HINT = "See docs/operate/deployment.md to share it, "
+			+ "or set 'kv.server.mode=standalone' for a single instance";
+
 	private final ConfigurableListableBeanFactory factory;
 
 	private final DeclaredBeans beans;
@@ -159,7 +163,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 
 	private static void warn(Sharing sharing, String features) {
 		if (sharing == Sharing.PRIVATE) {
-			logger.warn(problem(features) + " " + CHOICES.replace('\n', ' '));
+			logger.warn(problem(features) + " " + HINT);
 		}
 		else {
 			logger.warn("The application uses " + features + " with a KV server on localhost. Unless that is a proxy "

@@ -1,0 +1,53 @@
+package dev.kvserver.sample;
+
+import java.nio.file.Path;
+
+import dev.kvserver.server.KvServer;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.stereotype.Component;
+
+/** Ends the log of the start with the addresses, and with the place of the data. */
+@Component
+class Greeting {
+
+	private static final Log logger = LogFactory.getLog(Greeting.class);
+
+	/** Empty if the application uses an external server. */
+	private final ObjectProvider<KvServer> server;
+
+	private final Environment environment;
+
+	Greeting(ObjectProvider<KvServer> server, Environment environment) {
+		this.server = server;
+		this.environment = environment;
+	}
+
+	@EventListener(ApplicationReadyEvent.class)
+	void greet() {
+		String webPort = this.environment.getProperty("local.server.port");
+		String kvPort = this.environment.getProperty("local.kv.server.port");
+		if (webPort == null || kvPort == null) {
+			return;
+		}
+		logger.info("""
+				Ready
+
+				  The sample:   http://localhost:%1$s
+				  The console:  http://localhost:%2$s
+				  etcd clients: localhost:%2$s
+				  %3$s
+				""".formatted(webPort, kvPort, store()));
+	}
+
+	private String store() {
+		Path directory = this.server.getObject().options().store().dataDirectory();
+		return (directory != null) ? "The store is in " + directory.toAbsolutePath()
+				: "The store is in memory, so its data ends with this process.";
+	}
+
+}
