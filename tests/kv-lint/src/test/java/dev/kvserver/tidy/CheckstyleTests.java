@@ -13,6 +13,7 @@ import com.puppycrawl.tools.checkstyle.ConfigurationLoader;
 import com.puppycrawl.tools.checkstyle.DefaultLogger;
 import com.puppycrawl.tools.checkstyle.PropertiesExpander;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,10 +31,20 @@ class CheckstyleTests {
 
 	private static final String JAVA = "src/main/A.java";
 
+	/** Shared, since its configuration takes longer than the check of a file. */
+	private static final Checker CHECKER = new Checker();
+
 	private final Path directory;
 
 	CheckstyleTests(@TempDir Path directory) {
 		this.directory = directory;
+	}
+
+	@BeforeAll
+	static void configure() throws Exception {
+		CHECKER.setModuleClassLoader(Checker.class.getClassLoader());
+		CHECKER.configure(ConfigurationLoader.loadConfiguration("checkstyle.xml",
+				new PropertiesExpander(System.getProperties())));
 	}
 
 	@Test
@@ -114,20 +125,12 @@ class CheckstyleTests {
 			.toList();
 	}
 
-	private static Checker checker() throws Exception {
-		Checker checker = new Checker();
-		checker.setModuleClassLoader(Checker.class.getClassLoader());
-		checker.configure(ConfigurationLoader.loadConfiguration("checkstyle.xml",
-				new PropertiesExpander(System.getProperties())));
-		return checker;
-	}
-
 	private static List<String> violations(List<File> files) throws Exception {
-		Checker checker = checker();
 		ByteArrayOutputStream report = new ByteArrayOutputStream();
-		checker.addListener(new DefaultLogger(report, OutputStreamOptions.CLOSE));
-		checker.process(files);
-		checker.destroy();
+		DefaultLogger listener = new DefaultLogger(report, OutputStreamOptions.CLOSE);
+		CHECKER.addListener(listener);
+		CHECKER.process(files);
+		CHECKER.removeListener(listener);
 		return report.toString(StandardCharsets.UTF_8).lines().filter((line) -> line.startsWith("[")).toList();
 	}
 
