@@ -162,8 +162,8 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
-					<!-- Many tests wait, and no other module is built at the same time. -->
-					<forkCount>3</forkCount>
+					<!-- No other module is built at the same time. A third JVM costs more warm-up than it saves. -->
+					<forkCount>2</forkCount>
 					<properties>
 						<configurationParameters>
 								jqwik.database = target/jqwik-database-${surefire.forkNumber}

@@ -19,6 +19,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.util.Objects.requireNonNull;
@@ -65,6 +66,7 @@ class AccessMatrixTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void callsAreAllowedExactlyWithTheirPermissions() throws Exception {
 		List<String> wrong = new ArrayList<>();
 		for (AccessCell cell : this.cells) {

@@ -16,6 +16,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import dev.kvserver.server.internal.service.kv.KvRequests;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The rules for dependencies between packages. Each package only uses packages after it
  * in a list, so there are no cycles.
  */
+@Tag("integration")
 class ArchitectureTests {
 
 	private static final String ROOT = "dev.kvserver.server";

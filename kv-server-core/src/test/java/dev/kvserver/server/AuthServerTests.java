@@ -48,6 +48,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -176,6 +177,7 @@ class AuthServerTests {
 
 	/** Uses each token only once, since this extends its time. */
 	@Test
+	@Tag("integration")
 	void unusedTokenExpires() throws Exception {
 		try (AuthServer server = AuthServer.open(new AuthOptions("simple", Duration.ofSeconds(1), 4))) {
 			server.enable();

@@ -18,6 +18,8 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.store.storage.SimulatedCrash;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.internal.store.storage.SimulatedStorage;
+import dev.kvserver.testing.Share;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +39,17 @@ class CrashSimulationTests {
 
 	@Test
 	void nothingAcknowledgedIsLostAtAnyDiskCall() {
-		int histories = Simulations.run(10, (seed) -> this.points += crashEverywhere(seed));
+		nothingAcknowledgedIsLostAtAnyDiskCall(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void nothingAcknowledgedIsLostAtAnyDiskCallInFull() {
+		nothingAcknowledgedIsLostAtAnyDiskCall(Share.FULL);
+	}
+
+	private void nothingAcknowledgedIsLostAtAnyDiskCall(Share share) {
+		int histories = Simulations.run(share, 10, (seed) -> this.points += crashEverywhere(seed));
 		assertThat(this.points).as("crash points").isGreaterThan(histories * 50);
 		assertThat(this.checkpointsUsed).as("checkpoints used").isGreaterThan(histories * 25);
 	}
@@ -48,12 +60,22 @@ class CrashSimulationTests {
 	 */
 	@Test
 	void logThatIsSyncedLaterOnlyLosesItsEnd() {
-		Simulations.run(5, CrashSimulationTests::crashBetweenSyncs);
+		logThatIsSyncedLaterOnlyLosesItsEnd(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void logThatIsSyncedLaterOnlyLosesItsEndInFull() {
+		logThatIsSyncedLaterOnlyLosesItsEnd(Share.FULL);
+	}
+
+	private void logThatIsSyncedLaterOnlyLosesItsEnd(Share share) {
+		Simulations.run(share, 5, CrashSimulationTests::crashBetweenSyncs);
 	}
 
 	private static void crashBetweenSyncs(long seed) {
 		History history = new History(seed);
-		List<String> expected = history.statesWithoutCrash();
+		List<SimulatedServer.Dump> expected = history.statesWithoutCrash();
 		SimulatedDisk whole = new SimulatedDisk();
 		history.run(new SimulatedServer(whole, new SimulatedStorage(), true, true));
 		for (int call = 1; call <= whole.calls(); call++) {
@@ -61,7 +83,7 @@ class CrashSimulationTests {
 		}
 	}
 
-	private static void crashBetweenSyncs(History history, int call, List<String> expected, long seed) {
+	private static void crashBetweenSyncs(History history, int call, List<SimulatedServer.Dump> expected, long seed) {
 		SplittableRandom random = new SplittableRandom(seed * 31 + call);
 		SimulatedDisk disk = new SimulatedDisk();
 		SimulatedStorage storage = new SimulatedStorage();
@@ -94,7 +116,7 @@ class CrashSimulationTests {
 
 	private int crashEverywhere(long seed) {
 		History history = new History(seed);
-		List<String> expected = history.statesWithoutCrash();
+		List<SimulatedServer.Dump> expected = history.statesWithoutCrash();
 		SimulatedDisk whole = new SimulatedDisk();
 		SimulatedServer reference = new SimulatedServer(whole, new SimulatedStorage(), true);
 		history.run(reference);
@@ -105,7 +127,7 @@ class CrashSimulationTests {
 		return calls;
 	}
 
-	private void crash(History history, int call, List<String> expected, long seed) {
+	private void crash(History history, int call, List<SimulatedServer.Dump> expected, long seed) {
 		SplittableRandom random = new SplittableRandom(seed * 31 + call);
 		SimulatedDisk disk = new SimulatedDisk();
 		SimulatedStorage storage = new SimulatedStorage();
@@ -188,10 +210,10 @@ class CrashSimulationTests {
 		}
 
 		/** Returns the state after each proposal, beginning with the initial state. */
-		List<String> statesWithoutCrash() {
+		List<SimulatedServer.Dump> statesWithoutCrash() {
 			SimulatedDisk disk = new SimulatedDisk();
 			SimulatedServer server = new SimulatedServer(disk, new SimulatedStorage(), true);
-			List<String> states = new ArrayList<>();
+			List<SimulatedServer.Dump> states = new ArrayList<>();
 			states.add(server.dump());
 			this.revisions.add(1L);
 			for (InternalRaftRequest proposal : this.proposals) {

@@ -42,6 +42,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -196,6 +197,7 @@ class DeclaredUsersTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void snapshotHasNoPasswordAndFollowsTheDeclarationOfItsRestore() throws IOException {
 		Path file = this.directory.resolve("snapshot.db");
 		AuthServer server = start(APP.withUser("old", user("plain-secret")));

@@ -29,6 +29,7 @@ import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.MetricSample;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ class DurabilityOptionsTests {
 
 	@ParameterizedTest
 	@CsvSource({ "3.7.0, false, 700", "3.5.9, true, 700", "3.5.9, false, 1000", "3.6.0, false, 700" })
+	@Tag("integration")
 	void remainingTimeOfLeasesSurvivesARestart(String version, boolean persist, long expected) throws Exception {
 		KvServerOptions.Builder options = options().version(version)
 			.lease(LeaseOptions.DEFAULTS.withCheckpoint(true).withCheckpointPersist(persist));

@@ -18,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ class ExpensiveTxnTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void allComparesCanNameAllKeys() {
 		assertThat(this.store.txn(compares(128, EXIST).addSuccess(PUT).build()).join().getSucceeded()).isTrue();
 	}

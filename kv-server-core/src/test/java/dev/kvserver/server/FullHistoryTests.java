@@ -16,6 +16,7 @@ import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ class FullHistoryTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
+	@Tag("integration")
 	void historyDoesNotFillTheQuota(boolean durable) {
 		try (KvServer server = KvServer.open((durable ? durable() : inMemory()).build())) {
 			for (int i = 0; i < 40; i++) {

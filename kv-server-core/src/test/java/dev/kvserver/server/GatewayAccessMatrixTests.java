@@ -27,6 +27,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.util.Objects.requireNonNull;
@@ -76,6 +77,7 @@ class GatewayAccessMatrixTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void callsAreAllowedExactlyWithTheirPermissions() throws Exception {
 		List<String> wrong = new ArrayList<>();
 		int asked = 0;

@@ -34,6 +34,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,7 @@ class KvServerDiskFailureTests {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("integration")
 	void allCallsCompleteAndNoAcknowledgedWriteIsLost(Fault fault) throws Exception {
 		try (KvServer server = open(new DiskOptions(this.disk, SEGMENT_BYTES))) {
 			server.listen();

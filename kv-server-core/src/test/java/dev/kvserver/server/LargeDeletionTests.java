@@ -7,6 +7,7 @@ import java.util.Iterator;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ class LargeDeletionTests {
 
 	/** The clock stands still, so the compaction waits for any time. */
 	@Test
+	@Tag("integration")
 	void theCompactionThatADeletionCausesWaitsForItsWatcher() {
 		KvServerOptions options = KvServerOptions.builder()
 			.memoryBytes(MemoryPlan.SMALL_BYTES)
@@ -66,6 +68,7 @@ class LargeDeletionTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
+	@Tag("integration")
 	void writesReturnAfterTheKeysThatFilledTheHeapAreDeletedAtOnce(boolean onDisk, @TempDir Path directory) {
 		KvServerOptions.Builder options = KvServerOptions.builder()
 			.memoryBytes(MemoryPlan.SMALL_BYTES)

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ class PendingWritesTests {
 
 	@ParameterizedTest
 	@CsvSource({ "true, true", "true, false", "false, true", "false, false" })
+	@Tag("integration")
 	void copiesStayWithinTheQuota(boolean onDisk, boolean valueIsStored, @TempDir Path directory) {
 		try (KvServer server = KvServer.open((onDisk ? options().dataDirectory(directory) : options()).build())) {
 			KvStore store = server.store();

@@ -32,6 +32,7 @@ import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ class RestoreTests {
 	 * A single changed byte is detected or harmless, and never causes another exception.
 	 */
 	@Test
+	@Tag("integration")
 	void databaseWithAChangedByteIsRejectedOrRestored() throws Exception {
 		byte[] file = Files.readAllBytes(snapshot());
 		byte[] database = Arrays.copyOf(file, file.length - TAIL_BYTES);

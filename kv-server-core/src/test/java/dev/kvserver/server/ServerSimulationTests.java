@@ -1,6 +1,9 @@
 package dev.kvserver.server;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import dev.kvserver.testing.Share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +16,17 @@ class ServerSimulationTests {
 
 	@Test
 	void allClientsReceiveTheSameHistoryDespiteCrashes() {
-		int runs = Simulations.run(100, (seed) -> this.crashes += new ServerSimulation(seed).run());
+		allClientsReceiveTheSameHistoryDespiteCrashes(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void allClientsReceiveTheSameHistoryDespiteCrashesInFull() {
+		allClientsReceiveTheSameHistoryDespiteCrashes(Share.FULL);
+	}
+
+	private void allClientsReceiveTheSameHistoryDespiteCrashes(Share share) {
+		int runs = Simulations.run(share, 100, (seed) -> this.crashes += new ServerSimulation(seed).run());
 		assertThat(this.crashes).isGreaterThanOrEqualTo(runs);
 	}
 

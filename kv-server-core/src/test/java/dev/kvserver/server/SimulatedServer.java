@@ -231,8 +231,8 @@ final class SimulatedServer {
 		return this.store.view().appliedIndex();
 	}
 
-	/** Returns everything that clients can read, as text. */
-	String dump() {
+	/** Returns everything that clients can read. */
+	Dump dump() {
 		List<String> leases = new ArrayList<>();
 		for (long id : this.lessor.idsByRemaining(0)) {
 			leases.add(id + "=" + requireNonNull(this.lessor.find(id)).keys().size());
@@ -240,13 +240,14 @@ final class SimulatedServer {
 		leases.sort(null);
 		// Uses a new store, since this one can have cached the hash of a compaction.
 		KvHash hash = Fixtures.openStore(this.storage, Fixtures.MVCC_OPTIONS).hash(0);
-		StringBuilder dump = new StringBuilder("revision " + hash.currentRevision() + ", compacted "
-				+ hash.compactRevision() + ", hash " + hash.hash() + ", leases " + leases + ", " + range(0, false));
+		String summary = "revision " + hash.currentRevision() + ", compacted " + hash.compactRevision() + ", hash "
+				+ hash.hash() + ", leases " + leases;
+		List<RangeResponse> history = new ArrayList<>();
 		long last = this.store.view().revision();
 		for (long revision = Math.max(1, this.store.view().compactRevision()); revision <= last; revision++) {
-			dump.append(revision).append(": ").append(range(revision, true));
+			history.add(range(revision, true));
 		}
-		return dump.toString();
+		return new Dump(summary, range(0, false), history);
 	}
 
 	private RangeResponse range(long revision, boolean keysOnly) {
@@ -274,6 +275,10 @@ final class SimulatedServer {
 			}
 		}
 
+	}
+
+	/** The current keys with their values, and the keys of each kept revision. */
+	record Dump(String summary, RangeResponse current, List<RangeResponse> history) {
 	}
 
 }

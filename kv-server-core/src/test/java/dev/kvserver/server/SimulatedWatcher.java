@@ -120,7 +120,7 @@ final class SimulatedWatcher implements WatchSink {
 			this.from = this.next;
 		}
 		if (response.getCanceled()) {
-			assertThat(response.getCompactRevision()).as(response.toString()).isGreaterThan(this.next);
+			assertThat(response.getCompactRevision()).as(response::toString).isGreaterThan(this.next);
 			endStretch();
 			this.from = response.getCompactRevision();
 			this.next = this.from;
@@ -128,7 +128,7 @@ final class SimulatedWatcher implements WatchSink {
 			return;
 		}
 		for (Event event : response.getEventsList()) {
-			assertThat(event.getKv().getModRevision()).as(response.toString()).isGreaterThanOrEqualTo(this.next);
+			assertThat(event.getKv().getModRevision()).as(response::toString).isGreaterThanOrEqualTo(this.next);
 			this.seen.add(event);
 		}
 		if (response.getEventsCount() > 0) {

@@ -6,6 +6,8 @@ import java.util.stream.LongStream;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.testing.Share;
+
 /**
  * Runs simulations with random seeds. Each build runs the same ones, so that it is
  * repeatable. {@code -Dkv.simulations=N} runs N times as many, and different ones each
@@ -23,13 +25,16 @@ public final class Simulations {
 
 	/**
 	 * Runs a simulation with several seeds.
-	 * @param count the number of seeds in the build
+	 * @param share how many of them run. A small share always has the same seeds, since
+	 * so few random ones might miss the cases that a test has to cover
+	 * @param count the number of all seeds in the build
 	 * @param simulation is called with each seed
 	 * @return the number of seeds
 	 * @throws AssertionError if a simulation fails. The message contains the seed
 	 */
-	public static int run(int count, LongConsumer simulation) {
-		long[] seeds = seeds(count).toArray();
+	public static int run(Share share, int count, LongConsumer simulation) {
+		boolean fixed = share == Share.SMALL && ONLY == null;
+		long[] seeds = (fixed ? LongStream.rangeClosed(1, share.of(count)) : seeds(count)).toArray();
 		for (long seed : seeds) {
 			try {
 				simulation.accept(seed);

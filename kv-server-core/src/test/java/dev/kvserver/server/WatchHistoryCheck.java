@@ -42,11 +42,11 @@ final class WatchHistoryCheck {
 		KeyValue previous = this.state.getOrDefault(kv.getKey(), KeyValue.getDefaultInstance());
 		this.before.add(previous);
 		if (event.getType() == Event.EventType.DELETE) {
-			assertThat(this.state.remove(kv.getKey())).as(event.toString()).isNotNull();
+			assertThat(this.state.remove(kv.getKey())).as(event::toString).isNotNull();
 			return;
 		}
-		assertThat(kv.getVersion()).as(event.toString()).isEqualTo(previous.getVersion() + 1);
-		assertThat(kv.getCreateRevision()).as(event.toString())
+		assertThat(kv.getVersion()).as(event::toString).isEqualTo(previous.getVersion() + 1);
+		assertThat(kv.getCreateRevision()).as(event::toString)
 			.isEqualTo((previous.getVersion() > 0) ? previous.getCreateRevision() : kv.getModRevision());
 		this.state.put(kv.getKey(), kv);
 	}

@@ -17,6 +17,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The server without RocksDB on the class path. */
 @Timeout(300)
+@Tag("integration")
 class WithoutRocksDbTests {
 
 	@Test

@@ -8,12 +8,10 @@ import java.security.interfaces.ECPrivateKey;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import javax.net.ssl.X509ExtendedKeyManager;
 
-import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
@@ -21,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.tls.TlsContext;
+import dev.kvserver.testing.RsaKeys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -72,7 +71,7 @@ class PemFilesTests {
 				info.getPrivateKeyAlgorithm().getParameters().toASN1Primitive().getEncoded());
 		PrivateKey read = loaded(files(ec, parameters + pem("EC PRIVATE KEY", withCurve)));
 		assertThat(((ECPrivateKey) read).getS()).isEqualTo(((ECPrivateKey) ecKey).getS());
-		X509Bundle rsa = CERTIFICATES.issue("CN=rsa", (builder) -> builder.rsa2048());
+		X509Bundle rsa = CERTIFICATES.issue("CN=rsa", (builder) -> builder.rsa2048().keyPair(RsaKeys.FIRST));
 		PrivateKey rsaKey = rsa.getKeyPair().getPrivate();
 		byte[] withoutAlgorithm = PrivateKeyInfo.getInstance(rsaKey.getEncoded())
 			.parsePrivateKey()
@@ -83,10 +82,11 @@ class PemFilesTests {
 
 	@Test
 	void aKeyOfAnotherCertificateIsRejected() throws IOException {
-		UnaryOperator<CertificateBuilder> rsa = (builder) -> builder.rsa2048();
-		for (UnaryOperator<CertificateBuilder> type : List.of(UnaryOperator.<CertificateBuilder>identity(), rsa)) {
-			X509Bundle server = CERTIFICATES.issue("CN=server", type);
-			X509Bundle other = CERTIFICATES.issue("CN=other", type);
+		for (boolean rsa : List.of(false, true)) {
+			X509Bundle server = CERTIFICATES.issue("CN=server",
+					(builder) -> rsa ? builder.rsa2048().keyPair(RsaKeys.FIRST) : builder);
+			X509Bundle other = CERTIFICATES.issue("CN=other",
+					(builder) -> rsa ? builder.rsa2048().keyPair(RsaKeys.SECOND) : builder);
 			assertThatCode(() -> TlsContext.open(TlsOptions.builder(files(server, server.getPrivateKeyPEM())).build()))
 				.doesNotThrowAnyException();
 			assertThatExceptionOfType(TlsException.class).isThrownBy(files(server, other.getPrivateKeyPEM())::load)

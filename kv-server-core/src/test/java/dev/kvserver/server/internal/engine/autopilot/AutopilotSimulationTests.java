@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.Simulations;
 import dev.kvserver.server.internal.engine.autopilot.ClusterSimulation.Shape;
+import dev.kvserver.testing.Share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,18 +40,40 @@ class AutopilotSimulationTests {
 
 	@Test
 	void noStepDiscardsWritesAndTheAdviceLeadsToOneCluster() {
-		Simulations.run(400, (seed) -> simulate(seed, Shape.VOLUMES));
+		noStepDiscardsWritesAndTheAdviceLeadsToOneCluster(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void noStepDiscardsWritesAndTheAdviceLeadsToOneClusterInFull() {
+		noStepDiscardsWritesAndTheAdviceLeadsToOneCluster(Share.FULL);
+	}
+
+	private void noStepDiscardsWritesAndTheAdviceLeadsToOneCluster(Share share) {
+		Simulations.run(share, 400, (seed) -> simulate(seed, Shape.VOLUMES));
 	}
 
 	@ParameterizedTest
 	@EnumSource(names = { "NO_VOLUMES", "TWO_REPLICAS" })
 	void rollingUpdatesAndSingleKillsNeedNoDecision(Shape shape) {
-		Simulations.run(100, (seed) -> simulate(seed, shape));
+		rollingUpdatesAndSingleKillsNeedNoDecision(shape, Share.SMALL);
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "NO_VOLUMES", "TWO_REPLICAS" })
+	@Tag("integration")
+	void rollingUpdatesAndSingleKillsNeedNoDecisionInFull(Shape shape) {
+		rollingUpdatesAndSingleKillsNeedNoDecision(shape, Share.FULL);
+	}
+
+	private void rollingUpdatesAndSingleKillsNeedNoDecision(Shape shape, Share share) {
+		Simulations.run(share, 100, (seed) -> simulate(seed, shape));
 	}
 
 	/** Each of them has found a fault. */
 	@ParameterizedTest
 	@ValueSource(longs = { 6834, 7051, 9286, 9325, 9707, 13278, 18435, 23838 })
+	@Tag("integration")
 	void rareRunsEndWell(long seed) {
 		simulate(seed, Shape.VOLUMES);
 	}
@@ -64,7 +88,7 @@ class AutopilotSimulationTests {
 
 	@Test
 	void aSeedRepeatsARun() {
-		Simulations.run(2, (seed) -> assertThat(trace(seed)).isEqualTo(trace(seed)));
+		Simulations.run(Share.FULL, 2, (seed) -> assertThat(trace(seed)).isEqualTo(trace(seed)));
 	}
 
 	private static List<String> trace(long seed) {

@@ -102,7 +102,7 @@ class MemberInspectionTests {
 				.name("m1")
 				.port(Loopback.PORT)
 				.clock(this.clock)
-				.auth(AuthOptions.DEFAULTS.withDeclaration(users)))
+				.auth(AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(users)))
 			.build();
 		this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
 		});

@@ -10,6 +10,7 @@ import java.util.stream.LongStream;
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.inspectpb.Period;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,6 +143,7 @@ class RevisionTimesTests implements Clock {
 	}
 
 	@Test
+	@Tag("integration")
 	void ageIsNeverOverestimatedAndRemainsPreciseAfterAYear() {
 		RevisionTimes times = open(1);
 		// Each revision is the second of its write: one per hour, and then one per

@@ -8,7 +8,9 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.SimulatedCrash;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
+import dev.kvserver.testing.Share;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +33,17 @@ class LogCrashTests {
 
 	@Test
 	void powerLossDuringEveryCallLosesNothingAcknowledged() {
-		int histories = Simulations.run(HISTORIES, (seed) -> {
+		powerLossDuringEveryCallLosesNothingAcknowledged(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void powerLossDuringEveryCallLosesNothingAcknowledgedInFull() {
+		powerLossDuringEveryCallLosesNothingAcknowledged(Share.FULL);
+	}
+
+	private void powerLossDuringEveryCallLosesNothingAcknowledged(Share share) {
+		int histories = Simulations.run(share, HISTORIES, (seed) -> {
 			int calls = callsOfAWholeRun(seed);
 			for (int call = 1; call <= calls; call++) {
 				History history = new History(seed);
@@ -50,7 +62,17 @@ class LogCrashTests {
 
 	@Test
 	void powerLossDuringRecoveryLosesNothingAcknowledged() {
-		int histories = Simulations.run(HISTORIES, (seed) -> {
+		powerLossDuringRecoveryLosesNothingAcknowledged(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void powerLossDuringRecoveryLosesNothingAcknowledgedInFull() {
+		powerLossDuringRecoveryLosesNothingAcknowledged(Share.FULL);
+	}
+
+	private void powerLossDuringRecoveryLosesNothingAcknowledged(Share share) {
+		int histories = Simulations.run(share, HISTORIES, (seed) -> {
 			int calls = callsOfAWholeRun(seed);
 			for (int point = 0; point < 40; point++) {
 				History history = new History(seed);
@@ -69,7 +91,17 @@ class LogCrashTests {
 
 	@Test
 	void recoveredEntriesSurviveALaterPowerLoss() {
-		Simulations.run(HISTORIES, (seed) -> {
+		recoveredEntriesSurviveALaterPowerLoss(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void recoveredEntriesSurviveALaterPowerLossInFull() {
+		recoveredEntriesSurviveALaterPowerLoss(Share.FULL);
+	}
+
+	private void recoveredEntriesSurviveALaterPowerLoss(Share share) {
+		Simulations.run(share, HISTORIES, (seed) -> {
 			int calls = callsOfAWholeRun(seed);
 			for (int point = 0; point < 40; point++) {
 				History history = new History(seed);
@@ -91,7 +123,17 @@ class LogCrashTests {
 
 	@Test
 	void failureOfAnyCallIsFinalAndLosesNothingAcknowledged() {
-		Simulations.run(HISTORIES, (seed) -> {
+		failureOfAnyCallIsFinalAndLosesNothingAcknowledged(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void failureOfAnyCallIsFinalAndLosesNothingAcknowledgedInFull() {
+		failureOfAnyCallIsFinalAndLosesNothingAcknowledged(Share.FULL);
+	}
+
+	private void failureOfAnyCallIsFinalAndLosesNothingAcknowledged(Share share) {
+		Simulations.run(share, HISTORIES, (seed) -> {
 			int calls = callsOfAWholeRun(seed);
 			for (int call = 1; call <= calls; call++) {
 				History history = new History(seed);
@@ -110,7 +152,7 @@ class LogCrashTests {
 
 	@Test
 	void fullDiskLosesNothingAndTheLogContinuesOnceThereIsSpace() {
-		Simulations.run(HISTORIES, (seed) -> {
+		Simulations.run(Share.FULL, HISTORIES, (seed) -> {
 			for (int segments = 0; segments < 5; segments++) {
 				History history = new History(seed);
 				history.disk.fillUpAt(segments * LogFixture.SEGMENT_BYTES + history.random.nextInt(512));

@@ -10,8 +10,10 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
+import dev.kvserver.testing.Share;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -92,11 +94,21 @@ class LogDamageTests {
 
 	@Test
 	void byteChangedAnywhereIsRefusedOrLosesNothing() {
+		byteChangedAnywhereIsRefusedOrLosesNothing(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void byteChangedAnywhereIsRefusedOrLosesNothingInFull() {
+		byteChangedAnywhereIsRefusedOrLosesNothing(Share.FULL);
+	}
+
+	private void byteChangedAnywhereIsRefusedOrLosesNothing(Share share) {
 		int refused = 0;
 		int accepted = 0;
 		for (Path segment : this.segments) {
 			byte[] content = this.intact.content(segment);
-			for (int offset = 0; offset < content.length; offset++) {
+			for (int offset = 0; offset < content.length; offset += share.step()) {
 				for (byte changed : changes(content[offset])) {
 					if (isRefused(segment, content, offset, changed)) {
 						refused++;
@@ -108,7 +120,7 @@ class LogDamageTests {
 				}
 			}
 		}
-		assertThat(refused).isGreaterThan(10_000);
+		assertThat(refused).isGreaterThan(share.of(10_000));
 		assertThat(accepted).isPositive();
 	}
 
@@ -149,9 +161,19 @@ class LogDamageTests {
 
 	@Test
 	void lastSegmentTruncatedAfterItsHeaderIsRepaired() {
+		lastSegmentTruncatedAfterItsHeaderIsRepaired(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void lastSegmentTruncatedAfterItsHeaderIsRepairedInFull() {
+		lastSegmentTruncatedAfterItsHeaderIsRepaired(Share.FULL);
+	}
+
+	private void lastSegmentTruncatedAfterItsHeaderIsRepaired(Share share) {
 		Path segment = this.segments.get(2);
 		byte[] content = this.intact.content(segment);
-		for (int length = SECTOR; length < content.length; length++) {
+		for (int length = SECTOR; length < content.length; length += share.step()) {
 			SimulatedDisk disk = this.intact.copy();
 			disk.damage(segment, Arrays.copyOf(content, length));
 			assertThat(recover(disk)).as("length %d", length).isBetween(indexBefore(length), indexUpTo(length));
@@ -219,6 +241,16 @@ class LogDamageTests {
 
 	@Test
 	void lastFrameTornAtAnyByteIsRemoved() {
+		lastFrameTornAtAnyByteIsRemoved(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void lastFrameTornAtAnyByteIsRemovedInFull() {
+		lastFrameTornAtAnyByteIsRemoved(Share.FULL);
+	}
+
+	private void lastFrameTornAtAnyByteIsRemoved(Share share) {
 		SimulatedDisk complete = LogFixture.newDisk();
 		SegmentLog log = open(complete, true);
 		LogFixture.append(log, 1);
@@ -228,7 +260,7 @@ class LogDamageTests {
 		log.append(last);
 		byte[] after = complete.content(segment);
 		int from = firstDifference(before, after);
-		for (int cut = from; cut <= from + 4 * SECTOR; cut++) {
+		for (int cut = from; cut <= from + 4 * SECTOR; cut += share.step()) {
 			SimulatedDisk disk = complete.copy();
 			byte[] torn = after.clone();
 			System.arraycopy(before, cut, torn, cut, after.length - cut);
@@ -270,12 +302,22 @@ class LogDamageTests {
 
 	@Test
 	void byteChangedInALastFrameFullOfZerosIsRefused() {
+		byteChangedInALastFrameFullOfZerosIsRefused(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void byteChangedInALastFrameFullOfZerosIsRefusedInFull() {
+		byteChangedInALastFrameFullOfZerosIsRefused(Share.FULL);
+	}
+
+	private void byteChangedInALastFrameFullOfZerosIsRefused(Share share) {
 		SimulatedDisk complete = LogFixture.newDisk();
 		SegmentLog log = SegmentLog.open(complete, LogFixture.DIRECTORY, 16 << 10, true);
 		log.append(List.of(new LogEntry(1, log.term(), put(withZeros(7 * SECTOR)), null)));
 		Path segment = LogRecovery.segments(complete, LogFixture.DIRECTORY).get(0);
 		byte[] content = complete.content(segment);
-		for (int offset = SECTOR; offset < SECTOR + 7 * SECTOR; offset++) {
+		for (int offset = SECTOR; offset < SECTOR + 7 * SECTOR; offset += share.step()) {
 			SimulatedDisk disk = complete.copy();
 			byte[] damaged = content.clone();
 			damaged[offset] ^= 1;

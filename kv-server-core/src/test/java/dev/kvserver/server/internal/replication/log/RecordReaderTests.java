@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.UnsyncedDisk;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class RecordReaderTests {
 
 	/** There are new segments all the time. */
 	@Test
+	@Tag("integration")
 	void newestRecordIsReadWhileOthersAreAppended(@TempDir Path directory) throws Exception {
 		ExecutorService threads = Executors.newSingleThreadExecutor();
 		try (SegmentLog log = SegmentLog.open(new UnsyncedDisk(new FileDisk()), directory, 4 << 10, true);

@@ -40,6 +40,9 @@ import dev.kvserver.proto.inspectpb.SearchResponse;
 import dev.kvserver.proto.inspectpb.Transaction;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.testing.Share;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,9 +71,19 @@ class InspectModelTests {
 
 	private long oldest = 1;
 
+	@Test
+	void responsesAreThoseOfTheModel() {
+		changeAndCompare(1, Share.SMALL);
+	}
+
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void responsesAreThoseOfTheModel(long seed) {
+	@Tag("integration")
+	void responsesAreThoseOfTheModelInFull(long seed) {
+		changeAndCompare(seed, Share.FULL);
+	}
+
+	private void changeAndCompare(long seed, Share share) {
 		this.random = new SplittableRandom(seed);
 		// A search runs out of time after ten keys.
 		Clock clock = () -> Thread.currentThread().getName().equals("kv-inspect") ? this.nanos.addAndGet(10_000_000)
@@ -84,7 +97,7 @@ class InspectModelTests {
 			for (int step = 1; step <= 160; step++) {
 				change(server);
 				copyState(server);
-				if (step % 16 == 0) {
+				if (step % (160 / share.of(10)) == 0) {
 					compare(root, new InspectModel(this.states, this.oldest), true);
 					compare(reader, new InspectModel(readableStates(), this.oldest), false);
 				}

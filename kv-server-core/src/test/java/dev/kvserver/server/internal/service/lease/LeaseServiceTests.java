@@ -18,6 +18,7 @@ import io.grpc.StatusRuntimeException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -185,6 +186,7 @@ class LeaseServiceTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void largeResponsesAreNotBuiltOnTheEventLoop() {
 		for (int id = 1; id <= 1000; id++) {
 			grant(id, 30);
@@ -290,6 +292,7 @@ class LeaseServiceTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void slowReaderGetsAllResponsesInOrder() throws InterruptedException {
 		int sent = 10_000;
 		for (long id = 1; id <= 100; id++) {

@@ -69,6 +69,7 @@ class SnapshotStreamTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void clientThatDoesNotReadOnlyGetsWhatFitsItsWindow() throws Exception {
 		try (LocalServer server = open()) {
 			Call call = new Call(server);
@@ -142,6 +143,7 @@ class SnapshotStreamTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void callsOfClientsThatDoNotReadAreAborted() throws Exception {
 		try (LocalServer server = open()) {
 			Call[] calls = new Call[SnapshotStreams.CALLS_MAX];

@@ -11,6 +11,7 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -64,6 +65,7 @@ class EventQueueTests {
 	 */
 	@Test
 	@Timeout(300)
+	@Tag("integration")
 	void onlyOmittedRevisionsAreMissing() throws InterruptedException {
 		EventQueue queue = new EventQueue(3, QUEUE_BYTES, this.store.view());
 		queue.setWatched(true);

@@ -8,6 +8,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 import dev.kvserver.server.internal.store.key.KeyRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,7 +52,14 @@ class IntervalTreeTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
+	@ValueSource(longs = { 3, 4, 5, 6, 7, 8 })
+	@Tag("integration")
+	void randomRangesAreFoundAsInAListWithMoreSeeds(long seed) {
+		randomRangesAreFoundAsInAList(seed);
+	}
+
+	@ParameterizedTest
+	@ValueSource(longs = { 1, 2 })
 	void randomRangesAreFoundAsInAList(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
 		Map<KeyRange, String> expected = new HashMap<>();
@@ -67,12 +75,14 @@ class IntervalTreeTests {
 			}
 			assertThat(this.tree.get(range)).as("seed %s step %s", seed, step).isEqualTo(expected.get(range));
 			String key = randomKey(random);
+			byte[] bytes = WatchFixture.bytes(key);
 			List<String> matches = expected.entrySet()
 				.stream()
-				.filter((entry) -> entry.getKey().contains(WatchFixture.bytes(key)))
+				.filter((entry) -> entry.getKey().contains(bytes))
 				.map(Map.Entry::getValue)
+				.sorted()
 				.toList();
-			assertThat(match(key)).as("seed %s step %s", seed, step).containsExactlyInAnyOrderElementsOf(matches);
+			assertThat(match(key).stream().sorted().toList()).as("seed %s step %s", seed, step).isEqualTo(matches);
 		}
 		List.copyOf(expected.keySet()).forEach(this.tree::remove);
 		assertThat(this.tree.isEmpty()).isTrue();

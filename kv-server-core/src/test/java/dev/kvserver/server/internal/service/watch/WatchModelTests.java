@@ -10,6 +10,8 @@ import dev.kvserver.proto.etcdserverpb.WatchProgressRequest;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.Simulations;
+import dev.kvserver.testing.Share;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,7 +36,17 @@ class WatchModelTests {
 
 	@Test
 	void watchersReceiveTheExpectedEvents() {
-		int histories = Simulations.run(80, (seed) -> new Run(seed).run());
+		watchersReceiveTheExpectedEvents(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void watchersReceiveTheExpectedEventsInFull() {
+		watchersReceiveTheExpectedEvents(Share.FULL);
+	}
+
+	private void watchersReceiveTheExpectedEvents(Share share) {
+		int histories = Simulations.run(share, 80, (seed) -> new Run(seed).run());
 		// Ensures that the histories cover the interesting cases.
 		assertThat(this.progress).isGreaterThan(histories);
 		assertThat(this.compacted).isGreaterThan(histories);

@@ -20,6 +20,8 @@ import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredRole;
 import dev.kvserver.server.options.DeclaredUser;
+import dev.kvserver.testing.Share;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,8 +39,18 @@ class DeclarationStepsTests {
 
 	@Test
 	void noUserEverHasARightThatNeitherDeclarationGives() {
+		noUserEverHasARightThatNeitherDeclarationGives(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void noUserEverHasARightThatNeitherDeclarationGivesInFull() {
+		noUserEverHasARightThatNeitherDeclarationGives(Share.FULL);
+	}
+
+	private void noUserEverHasARightThatNeitherDeclarationGives(Share share) {
 		SplittableRandom random = new SplittableRandom(1);
-		for (int i = 0; i < 100; i++) {
+		for (int i = 0; i < share.of(100); i++) {
 			AuthDeclaration next = any(random);
 			Set<String> either = new HashSet<>(rights());
 			either.addAll(rights(next));

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.testing.RsaKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,9 +26,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class JwtTokensTests {
-
-	/** Shared, since RSA keys take long to generate. */
-	private static final KeyPair RSA = rsaKeys();
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
@@ -114,7 +112,7 @@ class JwtTokensTests {
 	@Test
 	void messagesNameTheInvalidOption() throws Exception {
 		Path rsa = pem("PRIVATE KEY", keys("RS256").getPrivate().getEncoded());
-		Path other = pem("PUBLIC KEY", rsaKeys().getPublic().getEncoded());
+		Path other = pem("PUBLIC KEY", RsaKeys.SECOND.getPublic().getEncoded());
 		Path p384 = pem("PUBLIC KEY", keys("ES384").getPublic().getEncoded());
 		assertRejected("auth.token sign-method:", "priv-key=" + rsa);
 		assertRejected("auth.token sign-method: none", "sign-method=none", "priv-key=" + rsa);
@@ -162,18 +160,9 @@ class JwtTokensTests {
 		return new AuthOptions("jwt," + String.join(",", parts), Duration.ofMinutes(5), 10);
 	}
 
-	private static KeyPair rsaKeys() {
-		try {
-			return KeyPairGenerator.getInstance("RSA").generateKeyPair();
-		}
-		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException(ex);
-		}
-	}
-
 	private static KeyPair keys(String algorithm) throws GeneralSecurityException {
 		if (algorithm.startsWith("RS") || algorithm.startsWith("PS")) {
-			return RSA;
+			return RsaKeys.FIRST;
 		}
 		KeyPairGenerator generator = KeyPairGenerator.getInstance(JwtAlgorithm.of(algorithm).family());
 		if (algorithm.startsWith("ES")) {

@@ -1,19 +1,24 @@
 package dev.kvserver.server.internal.store.bolt;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.testing.Share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -38,10 +43,12 @@ class BoltFileTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void theRootOfATreeWithThreeLevelsIsTheLastPage() throws IOException {
 		BoltContent content = new BoltContent();
+		HexFormat hex = HexFormat.of();
 		for (int i = 0; i < 40_000; i++) {
-			content.bucket("key").put("%034x".formatted(i), "%064x".formatted(i * 31L));
+			content.bucket("key").put("0".repeat(26) + hex.toHexDigits(i), "0".repeat(48) + hex.toHexDigits(i * 31L));
 		}
 		byte[] file = content.file();
 		BoltLayout layout = content.writeTo(BoltWriter.counting());
@@ -142,6 +149,16 @@ class BoltFileTests {
 	/** No change of a byte causes any other exception. */
 	@Test
 	void changedBytesAreRejectedOrReadAsOtherContent() throws IOException {
+		changedBytesAreRejectedOrReadAsOtherContent(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void changedBytesAreRejectedOrReadAsOtherContentInFull() throws IOException {
+		changedBytesAreRejectedOrReadAsOtherContent(Share.FULL);
+	}
+
+	private void changedBytesAreRejectedOrReadAsOtherContent(Share share) throws IOException {
 		SplittableRandom random = new SplittableRandom(7);
 		BoltContent content = new BoltContent();
 		for (int i = 0; i < 300; i++) {
@@ -151,17 +168,22 @@ class BoltFileTests {
 		content.bucket("none");
 		byte[] file = content.file();
 		int rejected = 0;
-		for (int at = 0; at < file.length; at += (at % BoltFormat.PAGE_BYTES < 200) ? 1 : 13) {
-			byte[] changed = file.clone();
-			changed[at] ^= (byte) (1 << random.nextInt(8));
-			rejected += isRejected(changed) ? 1 : 0;
+		Path path = write(file);
+		try (RandomAccessFile changed = new RandomAccessFile(path.toFile(), "rw")) {
+			for (int at = 0; at < file.length; at += share.step() * ((at % BoltFormat.PAGE_BYTES < 200) ? 1 : 13)) {
+				changed.seek(at);
+				changed.write(file[at] ^ (1 << random.nextInt(8)));
+				rejected += isRejected(path) ? 1 : 0;
+				changed.seek(at);
+				changed.write(file[at]);
+			}
 		}
-		assertThat(rejected).isGreaterThan(500);
+		assertThat(rejected).isGreaterThan(share.of(500));
 	}
 
-	private boolean isRejected(byte[] file) throws IOException {
+	private boolean isRejected(Path file) throws IOException {
 		try {
-			BoltContent.read(write(file));
+			BoltContent.read(file);
 			return false;
 		}
 		catch (BoltFormatException ex) {

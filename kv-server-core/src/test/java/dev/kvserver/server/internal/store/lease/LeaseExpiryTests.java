@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import dev.kvserver.api.Clock;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -240,6 +241,7 @@ class LeaseExpiryTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void hundredThousandLeasesThatExpireTogetherAreRevokedInFullBatches() {
 		int leases = 100_000;
 		for (int id = 1; id <= leases; id += 1000) {
@@ -260,6 +262,7 @@ class LeaseExpiryTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void renewedLeasesStayWhenThousandsOfOthersExpire() {
 		this.harness.grant(1, 40_001, 60);
 		this.harness.turn();

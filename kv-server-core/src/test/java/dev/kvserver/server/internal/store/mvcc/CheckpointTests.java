@@ -13,7 +13,9 @@ import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.store.storage.SimulatedCrash;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.internal.store.storage.SimulatedStorage;
+import dev.kvserver.testing.Share;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -265,10 +267,20 @@ class CheckpointTests {
 
 	@Test
 	void anyDamageIsNoticed() {
+		anyDamageIsNoticed(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void anyDamageIsNoticedInFull() {
+		anyDamageIsNoticed(Share.FULL);
+	}
+
+	private void anyDamageIsNoticed(Share share) {
 		putKeys(MIN);
 		runJobs();
 		byte[] content = this.disk.content(FILE);
-		for (int i = 0; i < content.length; i++) {
+		for (int i = 0; i < content.length; i += share.step()) {
 			byte[] damaged = content.clone();
 			damaged[i] ^= (byte) (1 << i % 8);
 			this.disk.damage(FILE, damaged);

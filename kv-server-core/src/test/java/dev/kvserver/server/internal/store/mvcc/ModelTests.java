@@ -5,8 +5,10 @@ import java.util.List;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.kvserver.server.Simulations;
+import dev.kvserver.testing.Share;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +38,17 @@ class ModelTests {
 
 	@Test
 	void agreesWithTheReference() {
-		Simulations.run(150, (seed) -> new ModelRun(seed).run(STEPS));
+		agreesWithTheReference(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void agreesWithTheReferenceInFull() {
+		agreesWithTheReference(Share.FULL);
+	}
+
+	private void agreesWithTheReference(Share share) {
+		Simulations.run(share, 150, (seed) -> new ModelRun(seed).run(STEPS));
 	}
 
 }

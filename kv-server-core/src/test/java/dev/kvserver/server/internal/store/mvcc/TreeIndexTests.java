@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,7 +97,14 @@ class TreeIndexTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
+	@ValueSource(longs = { 3, 4, 5, 6, 7, 8 })
+	@Tag("integration")
+	void agreesWithASortedMapWithMoreSeeds(long seed) {
+		agreesWithASortedMap(seed);
+	}
+
+	@ParameterizedTest
+	@ValueSource(longs = { 1, 2 })
 	void agreesWithASortedMap(long seed) {
 		boolean alike = seed % 2 == 0;
 		SplittableRandom random = new SplittableRandom(seed);
@@ -136,13 +144,13 @@ class TreeIndexTests {
 		for (KeyIndex key = cursor.next(); key != null; key = cursor.next()) {
 			walked.add(key);
 		}
-		assertThat(walked).containsExactlyElementsOf(model.tailMap(from, true).values());
+		assertThat(walked).isEqualTo(List.copyOf(model.tailMap(from, true).values()));
 		List<KeyIndex> liveOnly = new ArrayList<>();
 		TreeIndex.Cursor live = tree.liveCursor(from);
 		for (KeyIndex key = live.next(); key != null; key = live.next()) {
 			liveOnly.add(key);
 		}
-		assertThat(liveOnly).containsExactlyElementsOf(walked.stream().filter(KeyIndex::isLive).toList());
+		assertThat(liveOnly).isEqualTo(walked.stream().filter(KeyIndex::isLive).toList());
 		assertThat(tree.get(from)).isSameAs(model.get(from));
 		boolean ordered = Arrays.compareUnsigned(from, to) <= 0;
 		List<KeyIndex> within = ordered

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,7 @@ class UnpackedLibraryTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void concurrentStartsAllFindTheCompleteFile() throws Exception {
 		ExecutorService threads = Executors.newFixedThreadPool(8);
 		try {

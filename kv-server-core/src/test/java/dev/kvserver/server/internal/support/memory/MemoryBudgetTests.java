@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -93,6 +94,7 @@ class MemoryBudgetTests {
 
 	/** A caller that does not get memory must not keep it from one that is waiting. */
 	@Test
+	@Tag("integration")
 	void failedAttemptsDoNotDelayWaitingCallers() throws InterruptedException {
 		AtomicBoolean ended = new AtomicBoolean();
 		Thread other = new Thread(() -> {

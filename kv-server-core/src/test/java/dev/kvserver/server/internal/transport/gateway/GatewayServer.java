@@ -17,6 +17,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.Loopback;
+import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -50,6 +51,7 @@ final class GatewayServer implements AutoCloseable {
 
 	private GatewayServer(boolean gateway, PortOptions.Builder port) {
 		this.server = KvServer.open(KvServerOptions.builder()
+			.auth(AuthOptions.DEFAULTS.withBcryptCost(4))
 			.endpoints(HttpEndpoints.builder().gateway(gateway).build())
 			.port(port.build())
 			.build());

@@ -17,6 +17,7 @@ import dev.kvserver.proto.v3electionpb.CampaignRequest;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.server.options.PortTransport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +132,7 @@ class GatewayTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void largeResponsesAreSentAndTooLargeRequestsRejected() {
 		String value = "YWFh".repeat(400_000);
 		assertThat(this.server.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}").statusCode())

@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
 import com.google.gson.JsonParser;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,7 @@ class WebSocketTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void anIdleConnectionIsClosed() throws Exception {
 		try (GatewayServer other = new GatewayServer(Duration.ofSeconds(2));
 				Connection connection = connection(other, "/v3/watch")) {

@@ -14,6 +14,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ class ProfileRoutesTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void aRecordingContainsNeitherOptionsNorEnvironmentVariables(@TempDir Path directory) throws IOException {
 		KvHttpResponse response = ask(ProfileRoutes.of(Runnable::run), "profile", Map.of("seconds", List.of("1")))
 			.join();

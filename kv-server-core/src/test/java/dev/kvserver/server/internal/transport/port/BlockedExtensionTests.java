@@ -18,6 +18,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.health.v1.HealthCheckRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,8 +97,10 @@ class BlockedExtensionTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource(delimiter = ' ', value = { "/v3/lock/lock {\"name\":\"%s\"}", "/v3/election/observe {\"name\":\"%s\"}",
-			"/v3/watch {\"create_request\":{\"key\":\"%s\"}}" })
+	@CsvSource(delimiter = ' ',
+			value = { "/v3/lock/lock {\"name\":\"%s\"}", "/v3/election/observe {\"name\":\"%s\"}",
+					"/v3/watch {\"create_request\":{\"key\":\"%s\"}}" })
+	@Tag("integration")
 	void requestsOfEndedGatewayCallsLimitFurtherOnes(String path, String json) throws Exception {
 		listen(this::blockRequests);
 		String body = json.formatted("x".repeat(7 * BYTES));

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.tls.TestCertificates;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ class LargeBodiesTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
+	@Tag("integration")
 	void concurrentBodiesAreNotEvicted(boolean declared) throws Exception {
 		List<CompletableFuture<HttpResponse<String>>> responses = Stream.generate(() -> post("http", declared))
 			.limit(24)
@@ -52,6 +54,7 @@ class LargeBodiesTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
+	@Tag("integration")
 	void aBodyOverHttp2WaitsForMemory(boolean declared) throws Exception {
 		MemoryBudget budget = requireNonNull(
 				this.server.memoryLimiter.newLoop(Runnable::run, () -> true).connect("other", () -> {

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Several sockets of a port: for HTTP only, for metrics only, and unix sockets.
@@ -254,7 +254,7 @@ class ListenersTests {
 
 	@Test
 	void unixSocketsServeGrpcAndHttpAndAreDeletedOnClose() throws IOException {
-		assumeThat(Epoll.isAvailable()).isTrue();
+		assumeTrue(Epoll.isAvailable());
 		Path file = this.directory.resolve("kv.sock");
 		try (OpenPort server = new OpenPort((options) -> options.addresses(List.of())
 			.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))) {
@@ -301,7 +301,7 @@ class ListenersTests {
 
 	@Test
 	void aSocketLeftBehindIsReplacedButNoOtherFile() throws IOException {
-		assumeThat(Epoll.isAvailable()).isTrue();
+		assumeTrue(Epoll.isAvailable());
 		Path stale = this.directory.resolve("stale.sock");
 		try (ServerSocketChannel killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
 			killed.bind(UnixDomainSocketAddress.of(stale));

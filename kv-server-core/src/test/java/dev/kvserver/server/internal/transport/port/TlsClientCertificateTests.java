@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Which client certificates are accepted, and what is logged about the others.
@@ -203,6 +203,7 @@ class TlsClientCertificateTests {
 	 */
 	@ParameterizedTest
 	@MethodSource("versions")
+	@Tag("integration")
 	void aRevokedCertificateCannotResumeItsSession(TlsProvider provider, TlsVersion version) throws IOException {
 		X509Bundle revoked = CERTIFICATES.client("revoked");
 		Path list = this.directory.resolve("list.crl");
@@ -225,9 +226,10 @@ class TlsClientCertificateTests {
 	 */
 	@ParameterizedTest
 	@EnumSource(TlsProvider.class)
+	@Tag("integration")
 	void whileTheListIsReadForOneClientOthersAreServed(TlsProvider provider) throws Exception {
 		Path pipe = this.directory.resolve("pipe");
-		assumeThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+		assumeTrue(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0);
 		Path list = this.directory.resolve("list.crl");
 		CERTIFICATES.revoke(list);
 		byte[] nobody = Files.readAllBytes(list);
@@ -265,7 +267,7 @@ class TlsClientCertificateTests {
 	@Tag("integration")
 	void connectionsAreRefusedIfTheListCannotBeReadInTime() throws Exception {
 		Path pipe = this.directory.resolve("pipe");
-		assumeThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+		assumeTrue(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0);
 		Path list = this.directory.resolve("list.crl");
 		CERTIFICATES.revoke(list);
 		TlsOptions tls = CERTIFICATES.options().clientAuth(ClientAuthentication.REQUIRE).revocationList(list).build();

@@ -14,6 +14,7 @@ import dev.kvserver.server.options.PortLimits;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.util.Objects.requireNonNull;
@@ -85,6 +86,7 @@ class UnaryCallTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void theContextHasTheDeadlineAndIsCancelledByIt() throws Exception {
 		try (RawHttp2 client = connect()) {
 			client.frames(

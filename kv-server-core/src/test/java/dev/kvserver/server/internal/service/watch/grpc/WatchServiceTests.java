@@ -15,6 +15,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +177,7 @@ class WatchServiceTests {
 	 */
 	@ParameterizedTest
 	@EnumSource
+	@Tag("integration")
 	void clientThatDoesNotReadFallsBehindAndMissesNothing(Transport transport) throws InterruptedException {
 		try (WatchServer server = transport.open()) {
 			WatchClient client = server.slowClient();
