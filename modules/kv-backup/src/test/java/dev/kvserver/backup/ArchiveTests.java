@@ -101,6 +101,7 @@ class ArchiveTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void theLastChangesAreArchivedWhenTheServerStops() {
 		this.options = this.options.withInterval(Duration.ofHours(1));
 		KvServer server = startVerified("data");
@@ -110,6 +111,7 @@ class ArchiveTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void anOutageIsReportedAndLeavesNoGapInSpiteOfARestartAndACompaction() {
 		KvServer first = startVerified("data");
 		this.location.failAll();
@@ -134,6 +136,7 @@ class ArchiveTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void compactedChangesAboveTheLimitBeginANewTimeline() {
 		KvServer server = startVerified("data");
 		long revision = archive(server, "a", "1");
@@ -151,6 +154,7 @@ class ArchiveTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void changesOfLeasesDoNotFillTheStoreDuringAnOutage() {
 		KvServer server = start(server(null, this.options)
 			.store(StoreOptions.DEFAULTS.withBackup(this.options).withQuotaBytes(200_000)));
@@ -239,6 +243,7 @@ class ArchiveTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void anOlderCopyOfTheDataDoesNotContinueTheTimeline() throws IOException {
 		startVerified("data").close();
 		copy("data", "copy");

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.grpc.Status;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.api.KvException;
@@ -25,6 +26,7 @@ class BackUpNowTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void changesAndASnapshotAreInTheLocationWhenItReturns() {
 		KvServer server = startVerified("a");
 		long first = put(server, "a", "1");
@@ -55,6 +57,7 @@ class BackUpNowTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void aRequestThatHangsExcludesOthersAndEndsWithTheServer() {
 		KvServer server = startVerified("a");
 		CompletableFuture<Boolean> uploading = new CompletableFuture<>();

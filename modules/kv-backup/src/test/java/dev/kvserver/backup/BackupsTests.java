@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class BackupsTests extends BackupFixture {
 
 	@Test
+	@Tag("integration")
 	void aTimeGivesTheLastStateBeforeIt() {
 		this.offset = Duration.ofMinutes(-30);
 		this.options = this.options.withInterval(Duration.ofHours(1));

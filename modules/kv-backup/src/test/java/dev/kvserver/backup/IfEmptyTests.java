@@ -65,6 +65,7 @@ class IfEmptyTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void anUnreachableLocationIsWaitedFor() {
 		try (KvServer server = startVerified(null)) {
 			put(server, "a", "1");

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.server.KvServer;
@@ -29,6 +30,7 @@ class RetentionTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void everyMomentWithinTheRetentionRemainsAndOlderOnesAreDeleted() {
 		this.options = this.options.withRetention(Duration.ofDays(3));
 		this.offset = Duration.ofDays(-6);
@@ -65,6 +67,7 @@ class RetentionTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void aSnapshotAfterAHoleIsNotThinnedOut() throws IOException {
 		this.options = this.options.withVerifyInterval(Duration.ofMinutes(10));
 		KvServer server = startVerified(null);
@@ -87,6 +90,7 @@ class RetentionTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void ancestorsAreDeletedButNoUnrelatedTimeline() throws IOException {
 		String unrelated;
 		try (KvServer other = start(

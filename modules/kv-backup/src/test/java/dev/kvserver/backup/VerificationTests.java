@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ class VerificationTests extends BackupFixture {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "none", KEY_A })
+	@Tag("integration")
 	void everyCutDroppedChangedAndExchangedObjectIsNoticed(String key) throws IOException {
 		this.options = this.options.withKeys(BackupKeys.of(List.of(key)));
 		fill().close();
@@ -70,6 +72,7 @@ class VerificationTests extends BackupFixture {
 
 	@ParameterizedTest
 	@CsvSource({ "3, cut", "3, dropped", "4, cut", "4, dropped", "5, cut", "5, dropped" })
+	@Tag("integration")
 	void theServerNoticesDamageOfTheNewestChainAndRepairsIt(long revision, String damage) throws IOException {
 		this.options = this.options.withVerifyInterval(Duration.ofMinutes(10));
 		KvServer server = fill();

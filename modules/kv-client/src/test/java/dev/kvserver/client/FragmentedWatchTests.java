@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +70,7 @@ class FragmentedWatchTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
+	@Tag("integration")
 	void partsAreDeliveredOnceDespiteBreaks(boolean initialValues) throws Exception {
 		for (int i = 0; i < KEYS; i++) {
 			this.client.put("p/" + i, "x".repeat(1 << 20));

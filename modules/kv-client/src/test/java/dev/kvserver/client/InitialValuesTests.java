@@ -23,6 +23,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -144,6 +145,7 @@ class InitialValuesTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void lostDataIsDetectedEvenIfTheRevisionIsReachedAgain() throws Exception {
 		watch(KvWatchRequest.prefix("p/").initialValues());
 		assertThat(next(3)).containsExactly("+p/a=1", "+p/b=1", "+p/c=1");

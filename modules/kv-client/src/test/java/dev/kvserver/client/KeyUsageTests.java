@@ -17,6 +17,7 @@ import io.grpc.TlsChannelCredentials;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.KeyUsage;
 import io.netty.pkitesting.X509Bundle;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -32,6 +33,7 @@ import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsVersion;
+import dev.kvserver.testing.RsaKeys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,11 +43,14 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class KeyUsageTests {
 
 	private final X509Bundle authority = authority();
 
-	private final X509Bundle rsa = forBothSides("localhost").rsa2048().buildIssuedBy(this.authority);
+	private final X509Bundle rsa = forBothSides("localhost").rsa2048()
+		.keyPair(RsaKeys.FIRST)
+		.buildIssuedBy(this.authority);
 
 	KeyUsageTests() throws Exception {
 	}

@@ -16,6 +16,7 @@ import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,6 +82,7 @@ class KvClientTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
+	@Tag("integration")
 	void prefixIsReadInPagesAndDeletedAtOnce(boolean embedded) {
 		int count = PagedRead.FIRST_PAGE * 2 + 1;
 		try (KvClient client = client(embedded)) {

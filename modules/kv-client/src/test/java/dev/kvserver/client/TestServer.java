@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 
@@ -27,6 +28,7 @@ public final class TestServer implements AutoCloseable {
 	public TestServer(UnaryOperator<KvServerOptions.Builder> options, int port) {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
 		KvServerOptions.Builder builder = KvServerOptions.builder()
+			.auth(AuthOptions.DEFAULTS.withBcryptCost(4))
 			.port(PortOptions.builder().addresses(List.of(address)).build());
 		this.server = KvServer.open(options.apply(builder).build());
 		this.server.listen();

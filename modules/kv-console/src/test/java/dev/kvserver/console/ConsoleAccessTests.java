@@ -26,6 +26,7 @@ import io.grpc.ServerInterceptor;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -128,6 +129,7 @@ class ConsoleAccessTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void clientCertificateIsNoLogin() throws Exception {
 		X509Bundle ca = new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
 		X509Bundle root = new CertificateBuilder().subject("CN=root").addSanIpAddress("127.0.0.1").buildIssuedBy(ca);

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ class V2KeysTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void largeBodyIsCompleteAndHeadHasNone() {
 		String value = "a\1\"\u20ac\ud83d\ude00\\".repeat(50_000);
 		this.v2.put("old/a", value);
@@ -102,6 +104,7 @@ class V2KeysTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1 })
+	@Tag("integration")
 	void clientThatHasClosedItsOutputGetsItsResponse(int readBefore) throws IOException {
 		IntStream.range(0, 3).forEach((i) -> this.v2.put("old/" + i, "\1".repeat(1 << 20)));
 		try (Socket client = get("/")) {
@@ -246,6 +249,7 @@ class V2KeysTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void listHasTheChildrenAroundLargeDirectories() {
 		IntStream.range(0, 2100).forEach((i) -> List.of("old/b/", "old/d/").forEach((dir) -> this.v2.put(dir + i, "")));
 		this.v2.run("PUT /a", "PUT /b-", "PUT /b0", "PUT /e/f");
@@ -283,6 +287,7 @@ class V2KeysTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void concurrentWritesAreAtomic() throws Exception {
 		this.v2.run("PUT /count?value=0");
 		Set<Integer> created = ConcurrentHashMap.newKeySet();

@@ -136,6 +136,7 @@ class KvElectionTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void closingTheClientWaitsForTheWorkOfTheLeader() {
 		KvClient client = KvClient.builder(this.line).requestTimeout(Duration.ofMillis(500)).build();
 		KvElection election = KvElection.join(client, "", "e", "blue", Duration.ofSeconds(10), Duration.ofSeconds(20),
@@ -178,6 +179,7 @@ class KvElectionTests {
 
 	/** The loss is detected by the watch, before the next renewal of the lease. */
 	@Test
+	@Tag("integration")
 	void leaderOfAServerThatHasLostItsDataStepsDown() throws Exception {
 		TestServer before = new TestServer();
 		String endpoint = before.endpoint();

@@ -291,6 +291,7 @@ class KvLocksTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void lockOfAThreadThatHasEndedIsReleased() throws Exception {
 		Lock living = this.locks.lock("b");
 		assertThat(living.tryLock()).isTrue();

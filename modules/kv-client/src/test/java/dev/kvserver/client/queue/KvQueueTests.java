@@ -36,6 +36,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.client.TwoInstances.LONG;
@@ -309,6 +310,7 @@ class KvQueueTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void manyWorkersProcessEachItemOnce() throws Exception {
 		Queue<Integer> done = new ConcurrentLinkedQueue<>();
 		List<Future<?>> workers = new ArrayList<>();
@@ -367,6 +369,7 @@ class KvQueueTests {
 
 	/** The count of a range is the number of keys that etcd visits. */
 	@Test
+	@Tag("integration")
 	void longQueueIsNotReadForEachItem() throws Exception {
 		for (int batch = 0; batch < 30; batch++) {
 			KvTxn.Branch puts = KvTxn.begin(this.client).then();

@@ -22,6 +22,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,6 +94,7 @@ class GrpcKeepAlivesTests {
 
 	/** Otherwise, a late response could be assigned to a later request. */
 	@Test
+	@Tag("integration")
 	void streamIsClosedAfterATimeout() throws Exception {
 		assertThat(renewals(TIMEOUT, TIMEOUT).renew(2)).isNotDone();
 		// The channel is connected now, which may take longer than the timeout below.

@@ -171,6 +171,7 @@ class GrpcKvStoreTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void memberWithoutALeaderDoesNotFailWrites() throws Exception {
 		try (Refusing isolated = new Refusing(EtcdError.NO_LEADER.status());
 				TestServer server = new TestServer();

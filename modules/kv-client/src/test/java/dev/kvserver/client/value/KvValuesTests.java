@@ -22,6 +22,7 @@ import dev.kvserver.client.internal.context.PagedRead;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -95,6 +96,7 @@ class KvValuesTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void concurrentUpdatesOfSeveralClientsAreNotLost() {
 		try (KvClient remote = this.server.client((builder) -> builder.namespace("app/"))) {
 			List<KvValues<Integer>> views = List.of(this.numbers, KvValues.of(remote, "n/", NUMBERS));

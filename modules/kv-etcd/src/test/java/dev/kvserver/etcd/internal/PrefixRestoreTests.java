@@ -31,6 +31,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /** What returns when the command restores the prefix "/" of a server with clients. */
+@Tag("integration")
 class PrefixRestoreTests {
 
 	private static final Duration HOUR = Duration.ofHours(1);

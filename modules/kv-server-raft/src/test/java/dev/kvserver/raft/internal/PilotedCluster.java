@@ -64,7 +64,7 @@ final class PilotedCluster implements AutoCloseable {
 
 	UnaryOperator<PortOptions.Builder> clientPort = UnaryOperator.identity();
 
-	AuthOptions auth = AuthOptions.DEFAULTS;
+	AuthOptions auth = AuthOptions.DEFAULTS.withBcryptCost(4);
 
 	KvServerExtensions extensions = KvServerExtensions.NONE;
 

@@ -3,6 +3,7 @@ package dev.kvserver.raft.internal;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -11,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * The dependencies of the module on the server.
  */
+@Tag("integration")
 class RaftArchitectureTests {
 
 	private static final JavaClasses CLASSES = new ClassFileImporter()

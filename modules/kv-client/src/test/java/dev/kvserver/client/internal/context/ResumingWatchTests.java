@@ -23,6 +23,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class ResumingWatchTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void watchWithoutAResponseIsOpenedAgain() throws Exception {
 		AtomicInteger calls = new AtomicInteger();
 		GrpcKvStoreBuilder builder = GrpcKvStore.builder(List.of(this.server.endpoint()))
@@ -168,6 +170,7 @@ class ResumingWatchTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void writesAfterTheCallAreDelivered() throws Exception {
 		this.client.put("connects", "");
 		try (KvClient embedded = KvClient.builder(this.direct).build()) {

@@ -128,6 +128,7 @@ class ServiceResolverTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void idleAndNewChannelsShareOneWatch() {
 		register(this.one);
 		for (int i = 0; i < CHANNELS; i++) {

@@ -19,8 +19,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.testing.Share;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,10 +90,20 @@ class RaftLogTests {
 
 	@Test
 	void logHasTheEntriesOfJRaft() {
+		logHasTheEntriesOfJRaft(Share.SMALL);
+	}
+
+	@Test
+	@Tag("integration")
+	void logHasTheEntriesOfJRaftInFull() {
+		logHasTheEntriesOfJRaft(Share.FULL);
+	}
+
+	private void logHasTheEntriesOfJRaft(Share share) {
 		SplittableRandom random = new SplittableRandom(7);
 		List<LogEntry> expected = new ArrayList<>();
 		long first = 1;
-		for (int step = 0; step < 600; step++) {
+		for (int step = 0; step < share.of(600); step++) {
 			long last = first + expected.size() - 1;
 			switch (random.nextInt(12)) {
 				case 0 -> {
@@ -173,6 +185,7 @@ class RaftLogTests {
 
 	@ParameterizedTest
 	@EnumSource(Damage.class)
+	@Tag("integration")
 	void damageIsRepairedOnlyWhereNothingWasAcknowledged(Damage damage) throws IOException {
 		append(1, 20, 1, 100_000);
 		append(21, 3, 1, 3 * SECTOR);

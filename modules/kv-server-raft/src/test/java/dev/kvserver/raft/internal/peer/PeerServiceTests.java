@@ -30,6 +30,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -131,6 +132,7 @@ class PeerServiceTests {
 
 	/** It may have missed the entry with its removal. */
 	@Test
+	@Tag("integration")
 	void removedMemberIsDisconnectedAndThenRejected() {
 		IncomingCall call = new IncomingCall();
 		ServerCall.Listener<byte[]> inbox = open(call, new MemberIdentity(7, 2), 10, 1);
