@@ -112,6 +112,15 @@
 					<!-- Most tests start a server and wait for it. -->
 					<forkCount>3</forkCount>
 				</configuration>
+				<executions>
+					<execution>
+						<!-- The tests without a tag do not wait. The stages of .ci/run call the goal directly. -->
+						<id>default-test</id>
+						<configuration>
+							<forkCount>1</forkCount>
+						</configuration>
+					</execution>
+				</executions>
 			</plugin>
 		</plugins>
 	</build>

@@ -65,8 +65,8 @@ class HeadlessServiceTests {
 		}
 		Path output = directory.resolve("output");
 		ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-D" + LoggingSystem.SYSTEM_PROPERTY + "=" + LoggingSystem.NONE,
-				"-Djava.io.tmpdir=" + directory,
+				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+				"-D" + LoggingSystem.SYSTEM_PROPERTY + "=" + LoggingSystem.NONE, "-Djava.io.tmpdir=" + directory,
 				"-Djdk.net.hosts.file=" + Files.write(directory.resolve("hosts"), hosts), "-cp",
 				System.getProperty("java.class.path"), HeadlessServiceTests.class.getName(), directory.toString(),
 				network)

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The users and interceptors of the profile {@code secure}. */
 @SpringBootTest(properties = { "KV_ROOT_PASSWORD=first", "KV_EDITOR_PASSWORD=second",
-		"kv.server.listen.addresses=127.0.0.1:0", "sample.coordination.enabled=false" })
+		"kv.server.listen.addresses=127.0.0.1:0", "kv.server.auth.bcrypt-cost=4", "sample.coordination.enabled=false" })
 @ActiveProfiles("secure")
 @DirtiesContext
 @Tag("integration")

@@ -44,8 +44,7 @@ final class BothServers implements AutoCloseable {
 	 * @param token the value of the flag {@code --auth-token}
 	 */
 	static BothServers withTokens(String token) {
-		return new BothServers(
-				EtcdProcess.startFast(EtcdBinary.reference(), "--bcrypt-cost=4", "--auth-token=" + token),
+		return new BothServers(EtcdProcess.startFast(EtcdBinary.reference(), "--auth-token=" + token),
 				Candidates.startWithTokens(token));
 	}
 

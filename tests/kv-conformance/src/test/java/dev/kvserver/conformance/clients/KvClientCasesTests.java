@@ -58,7 +58,7 @@ class KvClientCasesTests {
 
 	private static final Duration SOON = Duration.ofMillis(10);
 
-	private final EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference(), "--bcrypt-cost=4");
+	private final EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference());
 
 	private final Notifications notifications = new Notifications();
 

@@ -77,8 +77,7 @@ class AuthDifferentialTests {
 	}
 
 	private void bothServersAnswerTheSame(long seed, String token) {
-		try (ServerUnderTest reference = EtcdProcess.startFast(EtcdBinary.reference(), "--bcrypt-cost=4",
-				"--auth-token=" + token);
+		try (ServerUnderTest reference = EtcdProcess.startFast(EtcdBinary.reference(), "--auth-token=" + token);
 				ServerUnderTest candidate = Candidates.startWithTokens(token);
 				Connection left = new Connection(reference.port());
 				Connection right = new Connection(candidate.port())) {

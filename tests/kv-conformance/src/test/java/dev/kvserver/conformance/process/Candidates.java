@@ -45,7 +45,7 @@ public final class Candidates {
 	 */
 	public static ServerUnderTest startWithTokens(String token) {
 		if (System.getProperty("kv.candidate", "ours").equals("etcd")) {
-			return EtcdProcess.startFast(EtcdBinary.reference(), "--bcrypt-cost=4", "--auth-token=" + token);
+			return EtcdProcess.startFast(EtcdBinary.reference(), "--auth-token=" + token);
 		}
 		OursProcess ours = new OursProcess(false, LONG_INTERVAL, token);
 		ours.start();

@@ -4,7 +4,9 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public record EtcdBinary(Path path, String version) {
 
 	private static final Pattern VERSION = Pattern.compile("(?:etcd Version|etcdctl version|etcdutl version): (\\S+)");
+
+	/** Each executable is only run once for its version. */
+	private static final Map<Path, String> VERSIONS = new ConcurrentHashMap<>();
 
 	/**
 	 * Returns the reference: the file in the system property {@code kv.etcd} or the
@@ -111,6 +116,10 @@ public record EtcdBinary(Path path, String version) {
 	}
 
 	private static String version(Path path, String argument) {
+		return VERSIONS.computeIfAbsent(path, (executable) -> askForVersion(executable, argument));
+	}
+
+	private static String askForVersion(Path path, String argument) {
 		CommandLine.Result result = CommandLine.run(List.of(path.toString(), argument), "");
 		Matcher matcher = VERSION.matcher(result.output());
 		if (!matcher.find()) {

@@ -39,14 +39,15 @@ public final class EtcdProcess extends RestartableProcess {
 	}
 
 	/**
-	 * Starts a member that does not sync its files, if the version supports that. This is
-	 * faster, and has no other effect on clients.
+	 * Starts a member with the cheapest hashes of passwords. It does not sync its files,
+	 * if the version supports that. This is faster, and has no other effect on clients.
 	 * @param binary the executable of the server
 	 * @param flags further flags
 	 * @return the running member
 	 */
 	public static EtcdProcess startFast(EtcdBinary binary, String... flags) {
-		List<String> all = new ArrayList<>(List.of(flags));
+		List<String> all = new ArrayList<>(List.of("--bcrypt-cost=4"));
+		all.addAll(List.of(flags));
 		if (binary.isAtLeast(3, 5)) {
 			all.add("--unsafe-no-fsync");
 		}
