@@ -68,6 +68,13 @@
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter-test</artifactId>
 			<scope>test</scope>
+			<exclusions>
+				<exclusion>
+					<!-- No test has mocks, and Spring would take seconds to attach Mockito's agent. -->
+					<groupId>org.mockito</groupId>
+					<artifactId>*</artifactId>
+				</exclusion>
+			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>

@@ -85,7 +85,6 @@
 						<exclude>**/RollingRestartTests.java</exclude>
 					</excludes>
 					<testClassesDirectory>../../modules/kv-spring-cloud/target/test-classes</testClassesDirectory>
-					<forkCount>2</forkCount>
 				</configuration>
 			</plugin>
 		</plugins>
