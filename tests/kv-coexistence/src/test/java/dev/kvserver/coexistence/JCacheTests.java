@@ -7,6 +7,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 import dev.kvserver.spring.cache.KvBesideJCacheAutoConfiguration;
 import dev.kvserver.spring.cache.KvCacheAutoConfiguration;
 import dev.kvserver.spring.cache.KvCacheManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
@@ -19,6 +20,7 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The cache module in an application that also uses JCache, as Hibernate does. */
+@Tag("integration")
 class JCacheTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()

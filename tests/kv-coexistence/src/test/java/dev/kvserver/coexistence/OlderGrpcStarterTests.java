@@ -20,6 +20,7 @@ import net.devh.boot.grpc.server.event.GrpcServerStartedEvent;
 import net.devh.boot.grpc.server.service.GrpcService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.WebApplicationType;
@@ -39,6 +40,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * with ours: each serves its own services on its own port.
  */
 @Timeout(60)
+@Tag("integration")
 class OlderGrpcStarterTests {
 
 	private static final MethodDescriptor<StringValue, StringValue> GREET = MethodDescriptor

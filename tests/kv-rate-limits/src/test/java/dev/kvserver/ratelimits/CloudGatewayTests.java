@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -28,6 +29,7 @@ import reactor.core.publisher.Mono;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The limiters of both gateways, with the beans of the starter. */
+@Tag("integration")
 class CloudGatewayTests {
 
 	private static final String ROUTE = "spring.cloud.gateway.server.webflux.routes[0].";

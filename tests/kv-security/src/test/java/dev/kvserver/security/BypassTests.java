@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import io.grpc.Metadata;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Ways around the application's authentication: guesses, and the port for members. */
 @Timeout(120)
+@Tag("integration")
 class BypassTests {
 
 	private static final String LIMITED = "RESOURCE_EXHAUSTED etcdserver: too many requests";

@@ -38,6 +38,7 @@ import io.micrometer.observation.transport.ReceiverContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -65,6 +66,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Each convention of Spring gRPC, on each way to etcd's services. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
+@Tag("integration")
 class GrpcConventionsTests {
 
 	private static final MethodDescriptor<Empty, Empty> GREET = MethodDescriptor.<Empty, Empty>newBuilder()

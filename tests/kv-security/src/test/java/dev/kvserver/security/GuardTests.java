@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -50,6 +51,7 @@ class GuardTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
+	@Tag("integration")
 	void aGuardAndTheAuditLogSeeTheUserOfSpringSecurity(CapturedOutput output) {
 		try (ConfigurableApplicationContext context = Applications.start(Guarded.class, Applications.EXPOSE,
 				"kv.server.interceptors.order=guard", "kv.server.interceptors.audit=true",
@@ -75,6 +77,7 @@ class GuardTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void aRuleForEtcdsServicesCoversLocksAndElections() {
 		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, Applications.EXPOSE)) {
 			for (WayIn way : WayIn.values()) {
@@ -88,6 +91,7 @@ class GuardTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void thatRuleStaysOnTheApplicationsServerIfTheClientPortExcludesIt() {
 		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, Applications.EXPOSE,
 				"kv.server.interceptors.exclude=security")) {

@@ -4,6 +4,7 @@ import java.util.Map;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 /** Principals of Spring Security as users of the server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
+@Tag("integration")
 class PrincipalsTests {
 
 	private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";

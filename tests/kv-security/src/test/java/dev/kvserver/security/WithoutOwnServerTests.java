@@ -3,6 +3,7 @@ package dev.kvserver.security;
 import java.util.Map;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Spring Security in applications whose only gRPC port is the client port. */
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(120)
+@Tag("integration")
 class WithoutOwnServerTests {
 
 	private static final String WARNING = "Spring Security does not guard the client port";

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.logging.LoggerGroups;
@@ -22,6 +23,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Imported log levels, with and without Spring Cloud's refresh. */
+@Tag("integration")
 class LogLevelTests {
 
 	private static final String LEVELS = "config/orders/logging/level/";
@@ -41,8 +43,9 @@ class LogLevelTests {
 			put(client);
 			try (ConfigurableApplicationContext context = CloudApplication.run("spring.config.import=kv:",
 					"kv.server.mode=external", "kv.client.endpoints=127.0.0.1:" + server.port(),
-					"kv.config.settle-time=0", "spring.cloud.refresh.enabled=" + cloud,
-					"logging.config=classpath:levels.xml", "logging.group.team=shop.member")) {
+					"spring.main.web-application-type=none", "kv.config.settle-time=0",
+					"spring.cloud.refresh.enabled=" + cloud, "logging.config=classpath:levels.xml",
+					"logging.group.team=shop.member")) {
 				assertThat(levels()).containsOnly("WARN");
 				deleteAndAwaitLocalLevels(client);
 
@@ -69,8 +72,8 @@ class LogLevelTests {
 			ConfigurableApplicationContext context = CloudApplication.run(
 					"spring.config.import=classpath:levels.properties,kv:", "kv.server.mode=external",
 					"kv.client.endpoints=127.0.0.1:" + server.port(), "kv.config.format=yaml",
-					"kv.config.settle-time=0", "spring.cloud.refresh.enabled=" + cloud,
-					"logging.config=classpath:levels.xml");
+					"spring.main.web-application-type=none", "kv.config.settle-time=0",
+					"spring.cloud.refresh.enabled=" + cloud, "logging.config=classpath:levels.xml");
 			try (context) {
 				assertThat(levels()).containsExactly("INFO", "OFF", "WARN", "WARN", "WARN");
 				client.delete("config/orders/data");

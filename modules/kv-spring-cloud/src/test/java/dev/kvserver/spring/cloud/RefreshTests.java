@@ -96,6 +96,7 @@ class RefreshTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
+	@Tag("integration")
 	void valueOfTheWrongTypeIsUndoneAndRefusedOneIsNotUsed(CapturedOutput output) {
 		try (ConfigurableApplicationContext context = CloudApplication.run("spring.config.import=optional:kv:",
 				"kv.config.settle-time=0", "spring.main.sources=" + Pools.class.getName())) {
@@ -123,7 +124,8 @@ class RefreshTests {
 	@Test
 	void typedValueFollowsAndKeepsTheLastGoodOne() {
 		try (ConfigurableApplicationContext context = CloudApplication.run("spring.config.import=optional:kv:",
-				"kv.config.settle-time=0", "spring.main.sources=" + Pools.class.getName())) {
+				"spring.main.web-application-type=none", "kv.config.settle-time=0",
+				"spring.main.sources=" + Pools.class.getName())) {
 			KvClient client = context.getBean(KvClient.class);
 			KvConfig<Pool> pool = context.getBean(KvConfigs.class).get(Pool.class);
 			client.put("config/orders/pool/size", "5");

@@ -2,6 +2,7 @@ package dev.kvserver.spring.session;
 
 import java.time.Duration;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -34,6 +35,7 @@ import static dev.kvserver.testing.Waiting.await;
  */
 @SpringBootTest(properties = "spring.main.web-application-type=reactive")
 @AutoConfigureTestKv
+@Tag("integration")
 class ReactiveApplicationTests {
 
 	private final WebTestClient browser;

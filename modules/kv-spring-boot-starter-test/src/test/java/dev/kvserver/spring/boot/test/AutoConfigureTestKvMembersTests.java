@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 @SpringBootTest
 @AutoConfigureTestKv(members = 3)
+@Tag("integration")
 class AutoConfigureTestKvMembersTests {
 
 	@Autowired
@@ -36,7 +37,6 @@ class AutoConfigureTestKvMembersTests {
 	}
 
 	@Test
-	@Tag("integration")
 	void clientContinuesWhenTheLeaderStops() {
 		KvValues.of(this.client, "", KvCodec.text()).encrypted().put("written", "1");
 		this.cluster.stop(this.cluster.leader());
@@ -45,7 +45,6 @@ class AutoConfigureTestKvMembersTests {
 	}
 
 	@Test
-	@Tag("integration")
 	void anotherMemberLeadsWhileTheLeaderIsIsolated() {
 		this.client.put("written", "1");
 		int first = this.cluster.leader();

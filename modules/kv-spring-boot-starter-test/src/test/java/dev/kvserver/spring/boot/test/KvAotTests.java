@@ -4,6 +4,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.generate.GeneratedFiles.Kind;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
@@ -19,6 +20,7 @@ import org.springframework.test.context.aot.TestContextAotGenerator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Contexts with a test server can be processed ahead of time. */
+@Tag("integration")
 class KvAotTests {
 
 	@Test

@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.test;
 import java.util.Optional;
 
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @SpringBootTest(classes = MockedBeansTests.Application.class)
 @AutoConfigureTestKv
 @DirtiesContext
+@Tag("integration")
 class MockedBeansTests {
 
 	@Nested

@@ -124,6 +124,7 @@ class RecoveryTests {
 		}
 
 		@Test
+		@Tag("integration")
 		void leadsAfterAnOutage() {
 			TestKv.Outage outage = this.kv.noSpace();
 			this.kv.advance(Duration.ofHours(1));

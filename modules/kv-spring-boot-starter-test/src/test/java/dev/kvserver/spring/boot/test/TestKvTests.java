@@ -30,6 +30,7 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -85,6 +86,7 @@ class TestKvTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void thousandsOfLeasesExpireAtTheSameTime() {
 		for (int i = 0; i < 3_000; i++) {
 			this.kv.put("k" + i, "", this.kv.grantLease(Duration.ofSeconds(5)));
