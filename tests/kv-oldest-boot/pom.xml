@@ -20,10 +20,8 @@
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<maven.install.skip>true</maven.install.skip>
 		<archunit.version>1.4.1</archunit.version>
-		<bucket4j.version>8.21.0</bucket4j.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<shedlock.version>7.10.1</shedlock.version>
-		<shedlock-test-support.version>6.6.1</shedlock-test-support.version>
 	</properties>
 
 	<dependencies>
@@ -72,58 +70,14 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>org.hibernate.validator</groupId>
-			<artifactId>hibernate-validator</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>io.projectreactor</groupId>
-			<artifactId>reactor-core</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>com.bucket4j</groupId>
-			<artifactId>bucket4j_jdk17-core</artifactId>
-			<version>${bucket4j.version}</version>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
 			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-core</artifactId>
 			<version>${shedlock.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>net.javacrumbs.shedlock</groupId>
-			<artifactId>shedlock-spring</artifactId>
-			<version>${shedlock.version}</version>
-			<scope>test</scope>
-			<exclusions>
-				<exclusion>
-					<groupId>org.aspectj</groupId>
-					<artifactId>aspectjrt</artifactId>
-				</exclusion>
-			</exclusions>
-		</dependency>
-		<dependency>
-			<groupId>net.javacrumbs.shedlock</groupId>
-			<artifactId>shedlock-test-support</artifactId>
-			<version>${shedlock-test-support.version}</version>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>org.jetbrains.kotlin</groupId>
-			<artifactId>kotlin-stdlib</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-devtools</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot-docker-compose</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -154,21 +108,6 @@
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-webmvc</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot-testcontainers</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>org.springframework.integration</groupId>
-			<artifactId>spring-integration-core</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>org.springframework.integration</groupId>
-			<artifactId>spring-integration-file</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -217,16 +156,13 @@
 					<testClassesDirectory>../../kv-spring-boot-starter/target/test-classes</testClassesDirectory>
 					<!-- Some of them read the documentation by a relative path. -->
 					<workingDirectory>${project.basedir}/../../kv-spring-boot-starter</workingDirectory>
-					<forkCount>2</forkCount>
 					<excludes>
 						<!-- They check sources and documentation, which are the same. -->
 						<exclude>dev/kvserver/docs/*.java</exclude>
 						<exclude>**/PropertiesPageTests.java</exclude>
 						<exclude>**/StarterArchitectureTests.java</exclude>
-						<!-- They do not use Spring Boot. -->
+						<!-- It does not use Spring Boot. -->
 						<exclude>**/FamilyMetersTests.java</exclude>
-						<exclude>**/KvListenerMethodTests.java</exclude>
-						<exclude>**/ShedLockProviderTests.java</exclude>
 					</excludes>
 				</configuration>
 			</plugin>

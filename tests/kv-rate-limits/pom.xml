@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-rate-limits</artifactId>
 	<name>KV Server with Bucket4j</name>
-	<description>Tests of rate limits, also with Spring Cloud Gateway</description>
+	<description>Tests of rate limits with Spring Cloud Gateway</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -24,7 +24,7 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
-			<artifactId>kv-spring-boot-starter-test</artifactId>
+			<artifactId>kv-spring-boot-starter</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -32,7 +32,7 @@ import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
-import dev.kvserver.spring.boot.internal.connection.RemoteServer;
+import dev.kvserver.spring.boot.server.autoconfigure.RemoteServer;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -68,7 +68,7 @@ class CompatibilityTests {
 
 	private final List<String> lines = Files.readAllLines(ROOT.resolve("docs/reference/compatibility.md"));
 
-	private final RemoteServer remote = new RemoteServer(null);
+	private final RemoteServer remote = new RemoteServer();
 
 	private final ManagedChannel channel = NettyChannelBuilder.forTarget(this.remote.endpoint()).usePlaintext().build();
 

@@ -58,17 +58,13 @@ class AutoConfigurationImportsTests {
 		missing.removeIf((name) -> ClassUtils.isPresent(name, LOADER));
 		// Only the module kv-security has this library, and tests the order.
 		missing.removeIf((name) -> name.endsWith(".OAuth2ResourceServerAutoConfiguration"));
-		// Likewise the module kv-rate-limits.
-		missing.removeIf((name) -> name.endsWith(".GatewayAutoConfiguration"));
-		// Likewise the module kv-spring-session.
-		missing.removeIf((name) -> name.endsWith(".ErrorWebFluxAutoConfiguration"));
 		assertThat(missing).isEmpty();
 	}
 
 	private static List<Class<?>> ours() throws ClassNotFoundException {
 		List<Class<?>> ours = new ArrayList<>();
 		for (String name : ImportCandidates.load(AutoConfiguration.class, LOADER)) {
-			if (name.startsWith("dev.kvserver.")) {
+			if (name.startsWith("dev.kvserver.spring.boot.server.")) {
 				ours.add(Class.forName(name));
 			}
 		}

@@ -25,9 +25,10 @@ import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsProvider;
 import dev.kvserver.server.tls.TlsVersion;
-import dev.kvserver.spring.boot.internal.connection.Certificates;
+import dev.kvserver.testing.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -277,6 +278,7 @@ class KvServerTlsTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void selfSignedCertificateIsCreatedOnce(@TempDir Path directory) {
 		ApplicationContextRunner auto = this.contextRunner.withPropertyValues("kv.server.tls.auto=true",
 				"kv.server.store.data-dir=" + directory);

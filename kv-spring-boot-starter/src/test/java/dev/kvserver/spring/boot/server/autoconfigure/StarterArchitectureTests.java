@@ -7,18 +7,19 @@ import com.tngtech.archunit.core.domain.AccessTarget.MethodCallTarget;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-/** The dependencies of both starters. */
+/** The dependencies of the server's starter. */
 class StarterArchitectureTests {
 
 	private static final JavaClasses CLASSES = new ClassFileImporter()
 		.withImportOption(new ImportOption.DoNotIncludeTests())
-		.importPackages("dev.kvserver.spring");
+		.importPackages("dev.kvserver.spring.boot.server");
 
 	@Test
 	void packagesFormNoCycle() {
@@ -67,6 +68,7 @@ class StarterArchitectureTests {
 	 * modules that the starter depends on.
 	 */
 	@Test
+	@Tag("integration")
 	void futuresDoNotUseTheDefaultExecutor() {
 		JavaClasses modules = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
 			.withImportOption((location) -> !location.contains("/kv-proto") && !location.contains("/testing/"))

@@ -18,8 +18,8 @@ import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.internal.connection.RemoteServer;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import dev.kvserver.spring.boot.server.autoconfigure.RemoteServer;
 import dev.kvserver.spring.boot.server.internal.options.PodDefaults;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -122,7 +122,7 @@ class AutoModeTests {
 	void memberOfAClusterDoesNotUseAnExistingServer(@TempDir Path volume) {
 		PodDefaults machine = new PodDefaults(false, () -> true, () -> "machine", volume);
 		PodDefaults pod = new PodDefaults(true, () -> true, () -> "app-0.app.default.svc.cluster.local", volume);
-		try (RemoteServer server = new RemoteServer(null)) {
+		try (RemoteServer server = new RemoteServer()) {
 			assertThat(find(server, machine, Map.of())).isNotNull();
 			assertThat(find(server, machine, Map.of("kv.cluster.members", "a=http://a:1,b=http://b:1"))).isNull();
 			assertThat(find(server, machine, Map.of("kv.cluster.service", "app"))).isNull();

@@ -9,8 +9,8 @@ import dev.kvserver.client.concurrency.KvLocks;
 import io.etcd.jetcd.Client;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MeterRegistryCustomizer;
@@ -21,16 +21,16 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The registry needs filters and customizers, whose class needs beans of the starter. */
+@Tag("integration")
 class MeterCycleTests {
 
 	/** With tracing, which the class path enables, and which needs the registry, too. */
-	@ParameterizedTest
-	@ValueSource(strings = { "kv.server.mode=standalone", "kv.server.mode=external kv.client.endpoints=127.0.0.1:1" })
-	void classWithAFilterCanInjectAllBeans(String properties) {
+	@Test
+	void classWithAFilterCanInjectAllBeans() {
 		new ApplicationContextRunner().withUserConfiguration(Application.class)
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "spring.grpc.server.port=0",
 					"management.endpoints.web.exposure.include=*")
-			.withPropertyValues(properties.split(" ", -1))
+			.withPropertyValues("kv.server.mode=standalone")
 			.run((context) -> {
 				assertThat(context).hasNotFailed().hasBean("kvTracer");
 				assertThat(context.getBean(Application.class).injected).hasAtLeastOneElementOfType(KvLocks.class)

@@ -20,14 +20,15 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.TlsOptions;
-import dev.kvserver.spring.boot.internal.connection.Certificates;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import dev.kvserver.testing.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,7 @@ class PeerSecurityTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void secretProtectsAnHttpAddress(CapturedOutput output) {
 		this.server.withPropertyValues("kv.cluster.listen-addresses=http://127.0.0.1:0", "kv.cluster.secret=" + SECRET)
 			.run((context) -> {
@@ -114,6 +116,7 @@ class PeerSecurityTests {
 			interceptors.read-only=true | read-only
 			interceptors.deny.methods=etcdserverpb.KV/Put | deny
 			""")
+	@Tag("integration")
 	void restrictedClientsRequireAProtectedPortOnLoopback(String properties, String name) {
 		ApplicationContextRunner restricted = listening()
 			.withPropertyValues(("kv.server." + properties.replace(" ", " kv.server.")).split(" ", -1));
@@ -126,6 +129,7 @@ class PeerSecurityTests {
 
 	@ParameterizedTest
 	@CsvSource({ "insecure=false, false", "insecure=true, true", "secret=" + SECRET + ", true" })
+	@Tag("integration")
 	void clientOnlyEnablesAuthWithAProtectedPort(String property, boolean enabled, CapturedOutput output) {
 		listening().withPropertyValues("kv.cluster." + property, "kv.server.auth.bcrypt-cost=4").run((context) -> {
 			auth(context, "user/add", "{'name':'root','password':'p'}");

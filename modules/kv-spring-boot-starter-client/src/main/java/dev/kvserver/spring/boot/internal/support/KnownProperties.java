@@ -50,7 +50,7 @@ public final class KnownProperties {
 	/** Maps and lists of objects, with the names of the properties of an object. */
 	private final Map<ConfigurationPropertyName, List<String>> containers = new HashMap<>();
 
-	KnownProperties() {
+	public KnownProperties() {
 		for (KvPropertyGroup group : SpringFactoriesLoader.loadFactories(KvPropertyGroup.class,
 				KnownProperties.class.getClassLoader())) {
 			String prefix = MergedAnnotations.from(group.getClass())
@@ -95,7 +95,7 @@ public final class KnownProperties {
 		this.names.put(ConfigurationPropertyName.of(name), plain(name));
 	}
 
-	Set<ConfigurationPropertyName> names() {
+	public Set<ConfigurationPropertyName> names() {
 		return this.names.keySet();
 	}
 

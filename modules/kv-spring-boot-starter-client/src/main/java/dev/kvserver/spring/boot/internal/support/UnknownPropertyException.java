@@ -10,7 +10,7 @@ import org.springframework.boot.origin.Origin;
  * Thrown for unknown properties. The message does not contain their values, which may be
  * secret.
  */
-final class UnknownPropertyException extends InvalidPropertiesException {
+public final class UnknownPropertyException extends InvalidPropertiesException {
 
 	private static final long serialVersionUID = 1L;
 

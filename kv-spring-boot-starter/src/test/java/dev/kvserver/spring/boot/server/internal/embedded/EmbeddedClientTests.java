@@ -1,0 +1,232 @@
+package dev.kvserver.spring.boot.server.internal.embedded;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.JetcdAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+import dev.kvserver.spring.boot.listener.KvListener;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.RemoteServer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The beans of the client starter with the embedded server. That module tests what they
+ * do.
+ */
+class EmbeddedClientTests {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class))
+		.withPropertyValues("kv.client.request-timeout=1m");
+
+	@Test
+	void clientOfTheEmbeddedServerNeedsNoPort() {
+		this.contextRunner.run((context) -> {
+			KvClient client = context.getBean(KvClient.class);
+			client.put("a", "1");
+			assertThat(ClientContext.of(client.store()).settings().store()).isSameAs(context.getBean(KvStore.class));
+			assertThat(context.getBean(KvStore.class).get("a", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("1"));
+		});
+	}
+
+	@Test
+	void clientWithEndpointsDoesNotUseTheEmbeddedServer() {
+		try (RemoteServer remote = new RemoteServer()) {
+			this.contextRunner.withPropertyValues("kv.client.endpoints=" + remote.endpoint()).run((context) -> {
+				context.getBean(KvClient.class).put("a", "1");
+				assertThat(context.getBean(KvStore.class).get("a", TIMEOUT)).isNull();
+				assertThat(remote.server().store().get("a", TIMEOUT)).isNotNull();
+			});
+		}
+	}
+
+	@Test
+	void localhostIsTheDefaultWithoutAnEmbeddedServer() {
+		this.contextRunner.withPropertyValues("kv.server.enabled=false").run((context) -> {
+			ClientContext client = ClientContext.of(context.getBean(KvClient.class).store());
+			assertThat(client.settings().store()).isInstanceOfSatisfying(GrpcKvStore.class,
+					(store) -> assertThat(store.channel().authority()).isEqualTo("localhost:2379"));
+		});
+	}
+
+	@Test
+	void otherClientsAndContainersAreNotNeeded() {
+		this.contextRunner
+			.withConfiguration(AutoConfigurations.of(KvListenerAutoConfiguration.class, JetcdAutoConfiguration.class))
+			.withClassLoader(new FilteredClassLoader("io.etcd.jetcd", "org.testcontainers",
+					"org.springframework.boot.testcontainers", "org.springframework.boot.docker"))
+			.run((context) -> assertThat(context).hasSingleBean(KvClient.class));
+	}
+
+	@Test
+	void applicationCanHaveSeveralClients() {
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerHealthContributorAutoConfiguration.class))
+			.withUserConfiguration(TwoClients.class)
+			.withPropertyValues("kv.client.endpoints=127.0.0.1:1")
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void listenersAndLeadersWorkWhileTheContextRuns(boolean lazy) {
+		this.contextRunner
+			.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class,
+					KvListenerAutoConfiguration.class, KvCoordinationAutoConfiguration.class))
+			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
+			.withInitializer((context) -> {
+				if (lazy) {
+					context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+				}
+			})
+			.withBean(Cards.class)
+			.withBean(Job.class)
+			.run((context) -> {
+				await().until(() -> context.getBean(Job.class).run() != null);
+				KvOwnership lock = context.getBean(KvLocks.class).acquire("a");
+				context.stop();
+				assertThat(lock.isHeld()).isFalse();
+				assertThat(context.getBean(KvServer.class).status().keys()).isZero();
+				context.start();
+				cards(context).put("a", "private");
+				assertThat(context.getBean(Cards.class).received.poll(30, TimeUnit.SECONDS)).isEqualTo("private");
+				await().until(() -> context.getBean(Job.class).run() != null);
+			});
+	}
+
+	@Test
+	void singleServerKeepsItsSecretOutsideOfSnapshots(@TempDir Path directory) throws IOException {
+		Path file = directory.resolve("data/encryption-secret");
+		Path snapshot = directory.resolve("snapshot.db");
+		this.contextRunner.withPropertyValues("kv.server.store.data-dir=" + file.getParent()).run((context) -> {
+			assertThat(file).doesNotExist();
+			cards(context).put("a", "private");
+			context.getBean(KvServer.class).saveSnapshot(snapshot);
+		});
+		assertThat(Files.readString(snapshot, StandardCharsets.ISO_8859_1)).contains("cards/a")
+			.doesNotContain("private", Files.readString(file).strip());
+		if (!OS.WINDOWS.isCurrentOs()) {
+			assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+		}
+		Path restored = Files.createDirectory(directory.resolve("restored"));
+		Files.copy(file, restored.resolve("encryption-secret"));
+		this.contextRunner
+			.withPropertyValues("kv.server.store.data-dir=" + restored, "kv.server.store.restore-from=" + snapshot)
+			.run((context) -> assertThat(cards(context).get("a")).isEqualTo("private"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "kv.server.enabled=true", "kv.server.mode=auto",
+			"kv.cluster.members=default=http://localhost:2380" })
+	void privateServerIsRefusedOnAPlatformBeforeDataIsWritten(String property, @TempDir Path data) {
+		deploy(this.contextRunner.withConfiguration(AutoConfigurations.of(KvCoordinationAutoConfiguration.class))
+			.withInitializer((context) -> context.setClassLoader(getClass().getClassLoader()))
+			.withBean(Job.class)
+			.withPropertyValues("spring.main.cloud-platform=kubernetes", "kv.server.store.data-dir=" + data, property),
+				(context) -> assertThat(context).getFailure().hasStackTraceContaining("but its KV store is private"));
+		assertThat(data).isEmptyDirectory();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void privateServerCausesAWarningElsewhere(CapturedOutput output) {
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvCoordinationAutoConfiguration.class))
+			.run((context) -> context.getBean(KvLocks.class).acquire("a").close());
+		assertThat(output).containsOnlyOnce("uses locks, but its KV store is private");
+	}
+
+	private static KvValues<String> cards(ApplicationContext context) {
+		return KvValues.of(context.getBean(KvClient.class), "cards/", KvCodec.text()).encrypted();
+	}
+
+	/** On a thread without the class loader of the tests, it does not count as one. */
+	private static void deploy(ApplicationContextRunner application,
+			ContextConsumer<AssertableApplicationContext> test) {
+		CompletableFuture.runAsync(() -> application.run(test), (task) -> {
+			Thread thread = new Thread(task);
+			thread.setContextClassLoader(new FilteredClassLoader("org.junit"));
+			thread.start();
+		}).join();
+	}
+
+	static class Cards {
+
+		final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+
+		@KvListener(prefix = "cards/", encrypted = true, initialValues = true)
+		void changed(String card) {
+			this.received.add(card);
+		}
+
+	}
+
+	static class Job {
+
+		@KvLeaderOnly
+		@Nullable String run() {
+			return "done";
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class TwoClients {
+
+		@Bean
+		KvClient one(KvStore store) {
+			return KvClient.builder(store).build();
+		}
+
+		@Bean
+		KvClient other(KvStore store) {
+			return KvClient.builder(store).build();
+		}
+
+	}
+
+}

@@ -1,0 +1,174 @@
+package dev.kvserver.spring.boot.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvShedLockAutoConfiguration;
+import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import dev.kvserver.spring.boot.fixture.RemoteServer;
+import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.EventListener;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.support.SmartLifecycleRoleController;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Leaders and jobs that end in an unusual way. */
+class FailingHoldersTests {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	private final RemoteServer server = new RemoteServer(null);
+
+	private final KvClient other = KvClient.builder(this.server.server().store()).build();
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
+				KvCoordinationAutoConfiguration.class, KvIntegrationAutoConfiguration.class,
+				KvShedLockAutoConfiguration.class))
+		.withPropertyValues("kv.server.enabled=false", "kv.client.endpoints=" + this.server.endpoint(),
+				"kv.client.request-timeout=30s");
+
+	/** Completed when the application has failed as the leader. */
+	private final CompletableFuture<Void> failed = new CompletableFuture<>();
+
+	@AfterEach
+	void stop() {
+		this.other.close();
+		this.server.close();
+	}
+
+	private void assertThatAnotherInstanceLeads(ApplicationContextRunner application) {
+		application.run((context) -> {
+			assertThat(this.failed).succeedsWithin(TIMEOUT);
+			CompletableFuture<KvOwnership> granted = new CompletableFuture<>();
+			KvElection election = KvElection.join(this.other, "files", "other", granted::complete);
+			assertThat(granted).succeedsWithin(TIMEOUT);
+			await().until(() -> election.candidates().size() == 2);
+		});
+	}
+
+	private static Candidate candidate(Runnable work) {
+		return new DefaultCandidate("reader", "files") {
+
+			@Override
+			public void onGranted(Context context) {
+				work.run();
+			}
+
+		};
+	}
+
+	private void failWithAnError() {
+		this.failed.complete(null);
+		throw new NoClassDefFoundError("on purpose");
+	}
+
+	@Test
+	void candidateThatFailsHandsOver() {
+		assertThatAnotherInstanceLeads(this.runner.withBean(Candidate.class, () -> candidate(this::failWithAnError)));
+	}
+
+	@Test
+	void leaderWhoseListenerFailsHandsOver() {
+		assertThatAnotherInstanceLeads(
+				this.runner.withBean(Candidate.class, () -> new DefaultCandidate("reader", "files"))
+					.withBean(Listener.class, Listener::new));
+	}
+
+	@Test
+	void leaderWhoseEndpointDoesNotStartHandsOver() {
+		assertThatAnotherInstanceLeads(
+				this.runner.withBean(Candidate.class, () -> new DefaultCandidate("reader", "files"))
+					.withBean(SmartLifecycleRoleController.class,
+							() -> new SmartLifecycleRoleController(List.of("files"), List.of(new Endpoint()))));
+	}
+
+	/** The executor is created first, so Spring would destroy it after the client. */
+	@Test
+	void jobThatTheShutdownInterruptsReleasesItsLock() {
+		this.runner.withBean(ThreadPoolTaskExecutor.class, FailingHoldersTests::executor).run((context) -> {
+			LockingTaskExecutor jobs = new DefaultLockingTaskExecutor(context.getBean(LockProvider.class));
+			CountDownLatch started = new CountDownLatch(1);
+			Runnable job = () -> {
+				started.countDown();
+				try {
+					new CountDownLatch(1).await();
+				}
+				catch (InterruptedException ex) {
+					Thread.currentThread().interrupt();
+				}
+			};
+			context.getBean(ThreadPoolTaskExecutor.class)
+				.execute(() -> jobs.executeWithLock(job,
+						new LockConfiguration(ClockProvider.now(), "job", Duration.ofHours(12), Duration.ofHours(1))));
+			assertThat(started.await(30, TimeUnit.SECONDS)).isTrue();
+		});
+		assertThat(this.other.getAll("locks/job/")).singleElement()
+			.satisfies((key) -> assertThat(Instant.parse(key.text()))
+				.isBefore(ClockProvider.now().plus(Duration.ofHours(2))));
+	}
+
+	/** Interrupts its jobs when it is destroyed, without waiting for them before. */
+	private static ThreadPoolTaskExecutor executor() {
+		ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+		executor.setAcceptTasksAfterContextClose(true);
+		return executor;
+	}
+
+	/** Fails to start the work of the leader. */
+	final class Listener {
+
+		@EventListener(KvLeadershipGrantedEvent.class)
+		void granted() {
+			failWithAnError();
+		}
+
+	}
+
+	/** Fails to start. */
+	private final class Endpoint implements SmartLifecycle {
+
+		@Override
+		public void start() {
+			FailingHoldersTests.this.failed.complete(null);
+			throw new IllegalStateException("on purpose");
+		}
+
+		@Override
+		public void stop() {
+			// It never runs.
+		}
+
+		@Override
+		public boolean isRunning() {
+			return false;
+		}
+
+	}
+
+}

@@ -1,0 +1,215 @@
+package dev.kvserver.spring.boot.internal.coordination;
+
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvShedLockAutoConfiguration;
+import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import dev.kvserver.spring.boot.leader.KvLeadership;
+import dev.kvserver.spring.boot.leader.KvLeadershipRevokedEvent;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.integration.aggregator.AggregatingMessageHandler;
+import org.springframework.integration.annotation.InboundChannelAdapter;
+import org.springframework.integration.annotation.Poller;
+import org.springframework.integration.annotation.Role;
+import org.springframework.integration.channel.QueueChannel;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.core.MessageSource;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.leader.event.AbstractLeaderEvent;
+import org.springframework.integration.support.MessageBuilder;
+import org.springframework.integration.support.SmartLifecycleRoleController;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.messaging.support.GenericMessage;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Spring Integration's locks and leaders.
+ */
+class KvIntegrationAutoConfigurationTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
+				KvCoordinationAutoConfiguration.class, KvIntegrationAutoConfiguration.class,
+				KvShedLockAutoConfiguration.class))
+		.withPropertyValues("kv.server.mode=standalone");
+
+	@Test
+	void locksAreKeysInTheStore() {
+		this.runner.run((context) -> {
+			assertThat(context).hasSingleBean(LockProvider.class);
+			Lock lock = context.getBean(KvLockRegistry.class).obtain("file:/a");
+			KvLocks locks = context.getBean(KvLocks.class);
+			assertThat(lock.tryLock()).isTrue();
+			try {
+				assertThat(context.getBean(KvClient.class).getAll("locks/file:%2Fa/")).hasSize(1);
+				assertThat(locks.tryAcquire("file:")).isNotNull();
+			}
+			finally {
+				lock.unlock();
+			}
+		});
+	}
+
+	@Test
+	void candidateRunsWhileItIsTheLeader() {
+		this.runner.withBean(Failing.class).withBean(Worker.class).run((context) -> {
+			Worker worker = context.getBean(Worker.class);
+			assertThat(next(worker.received)).isEqualTo("OnGrantedEvent");
+			assertThat(worker.working.await(30, TimeUnit.SECONDS)).isTrue();
+			assertThat(context.getBean(KvLeadership.class).roles()).containsExactly("files");
+			Context leading = requireNonNull(worker.context);
+			assertThat(leading.isLeader()).isTrue();
+			leading.yield();
+			assertThat(List.of(next(worker.received), next(worker.received), next(worker.received)))
+				.containsExactlyInAnyOrder("interrupted", "OnRevokedEvent", "revoked");
+			assertThat(next(worker.received)).isEqualTo("OnGrantedEvent");
+		});
+	}
+
+	@Test
+	void aggregatorLocksItsGroupInTheStore() {
+		this.runner.withUserConfiguration(Endpoints.class).run((context) -> {
+			KvClient client = context.getBean(KvClient.class);
+			QueueChannel output = new QueueChannel();
+			AggregatingMessageHandler aggregator = new AggregatingMessageHandler(
+					(group) -> group.size() + " messages, " + client.getAll("locks/").size() + " lock");
+			aggregator.setLockRegistry(context.getBean(LockRegistry.class));
+			aggregator.setOutputChannel(output);
+			aggregator.setBeanFactory(context);
+			aggregator.afterPropertiesSet();
+			for (int i = 1; i <= 2; i++) {
+				aggregator.handleMessage(MessageBuilder.withPayload(i)
+					.setCorrelationId("a")
+					.setSequenceNumber(i)
+					.setSequenceSize(2)
+					.build());
+			}
+			assertThat(requireNonNull(output.receive(30_000)).getPayload()).isEqualTo("2 messages, 1 lock");
+		});
+	}
+
+	@Test
+	void endpointsOfARoleOnlyRunInTheLeader() {
+		this.runner.withUserConfiguration(Endpoints.class).run((context) -> {
+			SmartLifecycleRoleController endpoints = context.getBean(SmartLifecycleRoleController.class);
+			KvLeadership leadership = context.getBean(KvLeadership.class);
+			await().until(() -> endpoints.allEndpointsRunning("files"));
+			try (KvElection other = KvElection.join(context.getBean(KvClient.class), "files", "other", (granted) -> {
+			})) {
+				await().until(() -> other.candidates().size() == 2);
+				leadership.stepDown("files").get(30, TimeUnit.SECONDS);
+				await().until(() -> endpoints.noEndpointsRunning("files"));
+			}
+			await().until(() -> endpoints.allEndpointsRunning("files"));
+		});
+	}
+
+	static class Failing {
+
+		@EventListener
+		void revoked(KvLeadershipRevokedEvent event) {
+			throw new IllegalStateException("failure of a listener for " + event.role());
+		}
+
+	}
+
+	@Test
+	void integrationsAreOptional() {
+		this.runner
+			.withClassLoader(
+					new FilteredClassLoader("org.springframework.integration", "net.javacrumbs", "org.reactivestreams"))
+			.run((context) -> assertThat(context).hasSingleBean(KvLocks.class)
+				.doesNotHaveBean("kvLockRegistry")
+				.doesNotHaveBean("kvShedLockProvider"));
+	}
+
+	private static String next(BlockingQueue<String> received) throws InterruptedException {
+		return requireNonNull(received.poll(30, TimeUnit.SECONDS));
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableIntegration
+	static class Endpoints {
+
+		@Bean
+		Candidate fileReader() {
+			return new DefaultCandidate("file-reader", "files");
+		}
+
+		@Bean
+		@Role("files")
+		@InboundChannelAdapter(channel = "nullChannel", autoStartup = "false", poller = @Poller(fixedDelay = "100"))
+		MessageSource<String> files() {
+			return () -> new GenericMessage<>("file");
+		}
+
+	}
+
+	static class Worker implements Candidate {
+
+		private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+
+		private final CountDownLatch working = new CountDownLatch(1);
+
+		private volatile @Nullable Context context;
+
+		@EventListener
+		void leader(AbstractLeaderEvent event) {
+			this.received.add(event.getClass().getSimpleName());
+		}
+
+		@Override
+		public String getRole() {
+			return "files";
+		}
+
+		@Override
+		public String getId() {
+			return "worker";
+		}
+
+		@Override
+		public void onGranted(Context granted) throws InterruptedException {
+			this.context = granted;
+			this.working.countDown();
+			try {
+				new CountDownLatch(1).await();
+			}
+			finally {
+				this.received.add("interrupted");
+			}
+		}
+
+		@Override
+		public void onRevoked(Context revoked) {
+			this.received.add("revoked");
+			throw new IllegalStateException("on purpose");
+		}
+
+	}
+
+}

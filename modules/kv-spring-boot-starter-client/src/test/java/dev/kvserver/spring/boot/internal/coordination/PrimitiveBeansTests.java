@@ -1,0 +1,46 @@
+package dev.kvserver.spring.boot.internal.coordination;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.queue.KvClaim;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
+import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The beans for counters, semaphores and queues. */
+class PrimitiveBeansTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
+				KvCoordinationAutoConfiguration.class))
+		.withPropertyValues("kv.server.mode=standalone");
+
+	@Test
+	void beansHaveTheirPrefixesAndReleaseEverythingWhenTheContextStops() {
+		this.runner.run((context) -> {
+			context.getBean(KvCounters.class).counter("visits").incrementAndGet();
+			KvOwnership permit = context.getBean(KvLocks.class).semaphore("exports", 2).acquire();
+			KvQueue<String> mails = context.getBean(KvQueues.class).queue("mails", KvCodec.text());
+			mails.add("hello");
+			KvClaim<String> claim = mails.take();
+			assertThat(context.getBean(KvClient.class).getAll("")).map(KvEntry::keyText)
+				.map((key) -> key.replaceAll("(/[0-9a-f-]+)+$", ""))
+				.containsExactly("counters/visits", "locks/exports", "queues/mails/claims", "queues/mails/queued");
+			context.stop();
+			assertThat(permit.isHeld()).isFalse();
+			assertThat(claim.isHeld()).isFalse();
+		});
+	}
+
+}

@@ -1,0 +1,310 @@
+package dev.kvserver.spring.boot.internal.ratelimit;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.SystemTimer;
+import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
+import dev.kvserver.spring.boot.fixture.MovedClock;
+import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+import dev.kvserver.testing.FormatFixtures;
+import dev.kvserver.testing.KeyLayoutPage;
+import dev.kvserver.testing.Waiting;
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.TokensInheritanceStrategy;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import io.grpc.MethodDescriptor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Buckets on a server with a virtual clock. */
+class BucketTests {
+
+	private static final BucketConfiguration TEN = perHour(10);
+
+	private final MovedClock clock = new MovedClock();
+
+	private final SystemTimer timer = new SystemTimer();
+
+	private final KvServer server = KvServer.open(KvServerOptions.builder().clock(this.clock).build());
+
+	private final KvClient client = instance(this.server.store(), Duration.ZERO);
+
+	private final ProxyManager<String> buckets = new KvProxyManager(this.client, new KvRateLimitProperties());
+
+	@AfterEach
+	void close() {
+		this.client.close();
+		this.server.close();
+		this.timer.close();
+	}
+
+	private void advance(Duration time) {
+		this.clock.advance(this.server, time);
+	}
+
+	private long revision() {
+		return this.server.status().revision();
+	}
+
+	private List<String> keys() {
+		return this.client.getAll("").stream().map(KvEntry::keyText).toList();
+	}
+
+	private static BucketConfiguration perHour(int tokens) {
+		return BucketConfiguration.builder()
+			.addLimit((limit) -> limit.capacity(tokens).refillGreedy(tokens, Duration.ofHours(1)))
+			.build();
+	}
+
+	private static ProxyManager<String> manager(KvClient client, int slots) {
+		KvRateLimitProperties properties = new KvRateLimitProperties();
+		properties.setSlots(slots);
+		return new KvProxyManager(client, properties);
+	}
+
+	private static Bucket bucket(ProxyManager<String> manager, String name) {
+		return manager.getProxy(name, () -> TEN);
+	}
+
+	private KvClient instance(KvStore store, Duration skew) {
+		return KvClient.builder(store)
+			.requestTimeout(Duration.ofMinutes(1))
+			.timer(new SkewedTimer(this.timer, this.clock, skew))
+			.build();
+	}
+
+	@Test
+	void beanKeepsItsBucketsInTheStore() {
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(KvBucket4jAutoConfiguration.class))
+			.withBean(KvClient.class, () -> instance(this.server.store(), Duration.ZERO))
+			.run((context) -> assertThat(bucket(context.getBean(KvProxyManager.class), "a").tryConsume(3)).isTrue());
+		assertThat(bucket(this.buckets, "a").getAvailableTokens()).isEqualTo(7);
+	}
+
+	@Test
+	void rejectionWritesNothing() throws IOException {
+		Bucket bucket = bucket(this.buckets, "a");
+		assertThat(bucket.tryConsume(10)).isTrue();
+		long revision = revision();
+		advance(Duration.ofMinutes(1));
+		assertThat(bucket.tryConsume(1)).isFalse();
+		assertThat(bucket.tryConsumeAndReturnRemaining(1).getNanosToWaitForRefill())
+			.isEqualTo(Duration.ofMinutes(5).toNanos());
+		assertThat(revision()).isEqualTo(revision);
+		KeyLayoutPage.assertDescribes("Rate limits", keys());
+	}
+
+	@Test
+	void idleBucketExpiresAfterItIsFull() {
+		ProxyManager<String> manager = manager(this.client, 1);
+		assertThat(bucket(manager, "a").tryConsume(1)).isTrue();
+		assertThat(bucket(manager, "a").tryConsume(9)).isTrue();
+		assertThat(bucket(manager, "b").tryConsume(1)).isTrue();
+		advance(Duration.ofSeconds(3_599));
+		assertThat(bucket(manager, "a").getAvailableTokens()).isEqualTo(9);
+		assertThat(manager.getProxyConfiguration("b")).isEmpty();
+		advance(Duration.ofMinutes(31));
+		assertThat(keys()).isEmpty();
+	}
+
+	@Test
+	void refillCanTakeCenturies() {
+		Bucket bucket = bucket(this.buckets, "a");
+		bucket.consumeIgnoringRateLimits(20_000_000);
+		assertThat(bucket.tryConsume(1)).isFalse();
+	}
+
+	@Test
+	void bucketsShareLeasesAndHideTheirNames() {
+		for (int i = 0; i < 50; i++) {
+			assertThat(bucket(this.buckets, "api-key".repeat(10_000) + i).tryConsume(1)).isTrue();
+			advance(Duration.ofSeconds(1));
+		}
+		List<KvEntry> entries = this.client.getAll("rate-limits/");
+		assertThat(entries.stream().map(KvEntry::lease).distinct()).hasSizeBetween(1, 4).doesNotContain(0L);
+		assertThat(entries).allSatisfy(
+				(entry) -> assertThat(entry.keyText() + entry.text()).doesNotContain("api-key").hasSizeLessThan(400));
+	}
+
+	@Test
+	void secretChangesTheSlot() {
+		KvRateLimitProperties properties = new KvRateLimitProperties();
+		properties.setSecret("another");
+		assertThat(bucket(this.buckets, "a").tryConsume(10)).isTrue();
+		assertThat(bucket(new KvProxyManager(this.client, properties), "a").tryConsume(10)).isTrue();
+		assertThat(keys()).hasSize(2);
+	}
+
+	@Test
+	void floodOfNamesIsBoundedAndLeavesExistingBucketsAlone() {
+		try (KvClient other = instance(this.client.store(), Duration.ZERO)) {
+			List<ProxyManager<String>> managers = List.of(manager(this.client, 2), manager(other, 2));
+			Bucket known = bucket(managers.get(0), "known");
+			assertThat(known.tryConsume(4)).isTrue();
+			long revision = revision();
+			for (int i = 0; i < 500; i++) {
+				try {
+					assertThat(bucket(managers.get(i % 2), "stranger" + i).tryConsume(1)).isTrue();
+				}
+				catch (KvException ex) {
+					assertThat(ex).hasMessageContaining("kv.rate-limit.slots");
+				}
+			}
+			assertThat(revision()).isEqualTo(revision + 31);
+			assertThat(this.client.getAll("")).hasSize(2)
+				.allSatisfy((entry) -> assertThat(entry.value().size()).isLessThan(2_500));
+			assertThat(known.tryConsumeAsMuchAsPossible()).isEqualTo(6);
+			assertThat(bucket(manager(this.client, 1_000), "with more slots").tryConsume(1)).isTrue();
+			advance(Duration.ofSeconds(361));
+			assertThat(bucket(managers.get(1), "after the refill").tryConsume(1)).isTrue();
+			assertThat(known.getAvailableTokens()).isOne();
+		}
+	}
+
+	@Test
+	void removalAndNewConfigurationOnlyAffectOneBucket() {
+		ProxyManager<String> manager = manager(this.client, 1);
+		assertThat(bucket(manager, "a").tryConsume(3)).isTrue();
+		bucket(manager, "b").replaceConfiguration(perHour(20), TokensInheritanceStrategy.RESET);
+		assertThat(bucket(manager, "b").getAvailableTokens()).isEqualTo(20);
+		manager.removeProxy("b");
+		assertThat(bucket(manager, "a").getAvailableTokens()).isEqualTo(7);
+		manager.asAsync().removeProxy("a").join();
+		assertThat(keys()).isEmpty();
+	}
+
+	@Test
+	void foreignValueCountsAsAbsent() {
+		for (String value : List.of("", "some text that is not a slot")) {
+			this.client.put("rate-limits/0", value);
+			Bucket bucket = bucket(manager(this.client, 1), "a");
+			assertThat(bucket.tryConsume(10)).isTrue();
+			assertThat(bucket.tryConsume(1)).isFalse();
+		}
+	}
+
+	@Test
+	void slotOfALaterFormatIsNeitherResetNorReplaced() {
+		ByteBuffer value = ByteBuffer.allocate(20).put(0, (byte) 99);
+		CRC32C checksum = new CRC32C();
+		checksum.update(value.slice(0, 16));
+		this.client.put("rate-limits/0", ByteString.copyFrom(value.putInt(16, (int) checksum.getValue())));
+		long revision = revision();
+		ProxyManager<String> manager = manager(this.client, 1);
+		assertThatThrownBy(() -> bucket(manager, "a").tryConsume(1)).hasMessageContaining("format level 99");
+		assertThatThrownBy(() -> manager.removeProxy("a")).hasMessageContaining("format level 99");
+		assertThat(revision()).isEqualTo(revision);
+	}
+
+	@Test
+	void fixture() throws Exception {
+		Instant now = this.clock.now();
+		try (KvClient frozen = instance(this.client.store(),
+				Duration.between(now, Instant.parse("2030-01-01T00:00:00Z")))) {
+			Bucket bucket = bucket(new KvProxyManager(frozen, new KvRateLimitProperties()), "a");
+			assertThat(bucket.tryConsume(3)).isTrue();
+			FormatFixtures.checkKeys("rate-limit", frozen.store(),
+					(entry) -> FormatFixtures.text(entry.key(), entry.value()),
+					() -> assertThat(bucket.getAvailableTokens()).isEqualTo(7));
+		}
+	}
+
+	@Test
+	void slowClockGivesNoTokensBack() {
+		try (KvClient slow = instance(this.client.store(), Duration.ofHours(-2))) {
+			List<Bucket> both = List.of(bucket(manager(this.client, 1), "a"), bucket(manager(slow, 1), "a"));
+			assertThat(IntStream.range(0, 30).filter((i) -> both.get(i % 2).tryConsume(1))).hasSize(10);
+		}
+	}
+
+	@Test
+	void lostResponseDoesNotBlockOrAdmitAndIsNotRepeated() {
+		CompletableFuture<Boolean> response = new CompletableFuture<>();
+		Bucket observer = bucket(manager(this.client, 1), "a");
+		assertThat(observer.tryConsume(1)).isTrue();
+		try (KvClient other = instance(new LateResponses(this.client.store(), response), Duration.ZERO)) {
+			CompletableFuture<Boolean> admitted = manager(other, 1).asAsync()
+				.getProxy("a", () -> CompletableFuture.completedFuture(TEN))
+				.tryConsume(1);
+			Waiting.await("the write").until(() -> observer.getAvailableTokens() == 8);
+			assertThat(admitted).isNotDone();
+			response.completeExceptionally(new KvTimeoutException("lost"));
+			assertThatThrownBy(admitted::join).hasCauseInstanceOf(KvTimeoutException.class);
+			assertThat(observer.getAvailableTokens()).isEqualTo(8);
+		}
+	}
+
+	private record SkewedTimer(KvTimer timer, Clock clock, Duration skew) implements KvTimer {
+
+		@Override
+		public Instant now() {
+			return this.clock.now().plus(this.skew);
+		}
+
+		@Override
+		public long nanoTime() {
+			return this.timer.nanoTime() + this.clock.nanoTime();
+		}
+
+		@Override
+		public Runnable schedule(Runnable task, Duration delay) {
+			return this.timer.schedule(task, delay);
+		}
+
+	}
+
+	/** Applies transactions at once, and holds their responses. */
+	private static final class LateResponses extends ForwardingKvStore {
+
+		private final KvStore store;
+
+		private final CompletableFuture<Boolean> release;
+
+		LateResponses(KvStore store, CompletableFuture<Boolean> release) {
+			this.store = store;
+			this.release = release;
+		}
+
+		@Override
+		protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+				Function<KvStore, CompletableFuture<T>> send) {
+			CompletableFuture<T> sent = send.apply(this.store);
+			return (request instanceof TxnRequest) ? sent.thenCombine(this.release, (response, any) -> response) : sent;
+		}
+
+		@Override
+		public Watch watch(WatchCreateRequest request, WatchListener listener) {
+			return this.store.watch(request, listener);
+		}
+
+	}
+
+}

@@ -1,0 +1,251 @@
+package dev.kvserver.spring.boot.internal.sharing;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvShedLockAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
+import dev.kvserver.spring.boot.data.KvMetadataStore;
+import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+import dev.kvserver.spring.boot.leader.KvLeadership;
+import dev.kvserver.spring.boot.listener.KvQueueListener;
+import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.LockRegistry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Applications whose store is private, on a platform and elsewhere. */
+@ExtendWith(OutputCaptureExtension.class)
+class SharedStoreCheckTests {
+
+	private static final String PRIVATE = "but its KV store is private";
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
+				KvCoordinationAutoConfiguration.class, KvListenerAutoConfiguration.class,
+				KvTemplateAutoConfiguration.class, KvShedLockAutoConfiguration.class, KvBucket4jAutoConfiguration.class,
+				KvIntegrationAutoConfiguration.class, KvServiceAutoConfiguration.class))
+		.withInitializer((context) -> context.setClassLoader(getClass().getClassLoader()))
+		.withPropertyValues("kv.client.request-timeout=1m");
+
+	private final ApplicationContextRunner pod = this.runner
+		.withPropertyValues("spring.main.cloud-platform=kubernetes");
+
+	@ParameterizedTest
+	@ValueSource(classes = { Job.class, Worker.class, LockedJob.class, RegistryUser.class, DefaultCandidate.class,
+			Limiter.class, AsyncLimiter.class })
+	void declaredFeatureFailsBeforeTheServerOpens(Class<?> bean) {
+		deploy(this.pod.withBean(bean),
+				(context) -> assertThat(context).getFailure()
+					.hasStackTraceContaining(PRIVATE)
+					.hasStackTraceContaining("Error creating bean with name 'kvServer'"));
+	}
+
+	@Test
+	void adviceNamesTheMissingModuleForClusters() {
+		String advice = "A cluster: add 'dev.kvserver:kv-server-raft' and set 'kv.cluster.secret'";
+		deploy(this.pod.withBean(Job.class),
+				(context) -> assertThat(context).getFailure().hasStackTraceContaining(advice));
+	}
+
+	@Test
+	void registrationIsDeclared() {
+		assertRejected(this.pod.withPropertyValues("kv.registration.enabled=true"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "DYNO=web.1", "ECS_CONTAINER_METADATA_URI_V4=http://169.254.170.2", "K_SERVICE=shop" })
+	void platformIsDetected(String variable) {
+		assertRejected(this.runner.withBean(Job.class).withPropertyValues(variable));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "kv.client.endpoints=localhost:1,http://[::1]:1,127.0.0.1:1",
+
+			"kv.server.mode=external kv.client.endpoints=127.0.0.1:1 kv.auto.joined=127.0.0.1:1" })
+	void settingsForOneHostDoNotShareTheStore(String properties) {
+		assertRejected(this.pod.withBean(Job.class).withPropertyValues(properties.split(" ")));
+	}
+
+	@Test
+	void featureIsFoundIfTheDefinitionHidesIt() {
+		assertRejected(this.pod.withBean("job", Object.class, Job::new));
+	}
+
+	@Test
+	void ownClientOfTheEmbeddedServerIsCheckedWithLazyInitialization() {
+		assertRejected(this.pod.withBean(Job.class)
+			.withUserConfiguration(OwnClient.class)
+			.withInitializer((context) -> context
+				.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor())));
+	}
+
+	@Test
+	void childContextIsChecked() {
+		deploy(this.pod, (parent) -> assertRejected(this.pod.withParent(parent).withBean(Job.class)));
+	}
+
+	@Test
+	void serverOnAnotherHostIsShared(CapturedOutput output) {
+		deploy(this.pod.withBean(LockedJob.class).withPropertyValues("kv.client.endpoints=localhost.invalid:2379"),
+				(context) -> assertThat(context).hasNotFailed());
+		assertThat(output).doesNotContain("The application uses");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "locks", "semaphores", "counters", "queues", "leader election", "service discovery",
+			"ShedLock", "Spring Integration's metadata" })
+	void otherFeaturesWarnOnceWhenTheyAreUsed(String feature, CapturedOutput output) {
+		deploy(this.pod, (context) -> {
+			assertThat(output).doesNotContain(PRIVATE);
+			use(feature, context);
+			use("counters", context);
+			assertThat(output).containsOnlyOnce(PRIVATE).contains("uses " + feature + ", but");
+		});
+	}
+
+	private static void use(String feature, ApplicationContext context) throws InterruptedException {
+		switch (feature) {
+			case "locks" -> context.getBean(KvLocks.class).acquire("a").close();
+			case "semaphores" -> context.getBean(KvLocks.class).semaphore("a", 2).acquire().close();
+			case "counters" -> context.getBean(KvCounters.class).counter("a");
+			case "queues" -> context.getBean(KvQueues.class).queue("a", KvCodec.text());
+			case "leader election" -> context.getBean(KvLeadership.class).leadership("a");
+			case "service discovery" -> context.getBean(KvServices.class).instances("a");
+			case "ShedLock" -> context.getBean(LockProvider.class)
+				.lock(new LockConfiguration(Instant.now(), "a", Duration.ofHours(1), Duration.ZERO))
+				.orElseThrow()
+				.unlock();
+			default -> context.getBean(KvMetadataStore.class).putIfAbsent("a", "b");
+		}
+	}
+
+	@Test
+	void oneLineIsLoggedWithoutAPlatform(CapturedOutput output) {
+		deploy(this.runner.withPropertyValues("spring.main.cloud-platform=none", "K_SERVICE=shop")
+			.withBean(Job.class)
+			.withBean(LockedJob.class), (context) -> use("locks", context));
+		assertThat(output).containsOnlyOnce(PRIVATE).containsPattern("@KvLeaderOnly, ShedLock, but.*mode=standalone");
+	}
+
+	@Test
+	void testsStartOnAPlatform() {
+		Runnable test = () -> this.pod.withBean(Job.class).run((context) -> assertThat(context).hasNotFailed());
+		test.run();
+		CompletableFuture.runAsync(test, (task) -> new Thread(task).start()).join();
+	}
+
+	@Test
+	void applicationInAPackageOfSpringIsSearched() {
+		DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+		beans.registerBeanDefinition("leader", new RootBeanDefinition(LockRegistryLeaderInitiator.class));
+		assertThat(new DeclaredBeans(beans).injects(LockRegistry.class)).isFalse();
+		AutoConfigurationPackages.register(beans, LockRegistryLeaderInitiator.class.getPackageName());
+		assertThat(new DeclaredBeans(beans).injects(LockRegistry.class)).isTrue();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "spring.context.exit", "spring.context.checkpoint" })
+	void trainingRunsStartOnAPlatform(String property) {
+		// Spring only reads the property for the first context, and would end the JVM.
+		new ApplicationContextRunner().run((first) -> assertThat(first).hasNotFailed());
+		deploy(this.pod.withBean(Job.class).withSystemProperties(property + "=onRefresh"),
+				(context) -> assertThat(context).hasNotFailed());
+	}
+
+	private static void assertRejected(ApplicationContextRunner application) {
+		deploy(application, (context) -> assertThat(context).getFailure().hasStackTraceContaining(PRIVATE));
+	}
+
+	/** On a thread without the class loader of the tests, it does not count as one. */
+	private static void deploy(ApplicationContextRunner application,
+			ContextConsumer<AssertableApplicationContext> test) {
+		CompletableFuture.runAsync(() -> application.run(test), (task) -> {
+			Thread thread = new Thread(task);
+			thread.setContextClassLoader(new FilteredClassLoader("org.junit"));
+			thread.start();
+		}).join();
+	}
+
+	static class Job {
+
+		@KvLeaderOnly
+		void run() {
+		}
+
+	}
+
+	static class LockedJob {
+
+		@SchedulerLock(name = "job")
+		void run() {
+		}
+
+	}
+
+	static class Worker {
+
+		@KvQueueListener("orders")
+		void take(String order) {
+		}
+
+	}
+
+	record RegistryUser(LockRegistry<?> locks) {
+
+	}
+
+	static class OwnClient {
+
+		@Bean
+		KvClient client(KvStore store) {
+			return KvClient.builder(store).build();
+		}
+
+	}
+
+	record Limiter(ProxyManager<String> buckets) {
+	}
+
+	record AsyncLimiter(AsyncProxyManager<String> buckets) {
+	}
+
+}

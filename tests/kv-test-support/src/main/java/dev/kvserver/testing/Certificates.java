@@ -1,0 +1,68 @@
+package dev.kvserver.testing;
+
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManager;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+
+/** A certificate authority, and a server certificate for localhost. */
+public final class Certificates {
+
+	private final X509Bundle authority;
+
+	private final X509Bundle server;
+
+	public Certificates() {
+		try {
+			this.authority = new CertificateBuilder().ecp256()
+				.subject("CN=authority")
+				.setIsCertificateAuthority(true)
+				.buildSelfSigned();
+		}
+		catch (Exception ex) {
+			throw new AssertionError(ex);
+		}
+		this.server = issue("CN=server");
+	}
+
+	/** Issues a certificate for localhost. */
+	public X509Bundle issue(String subject) {
+		return issue(new CertificateBuilder().subject(subject).addSanDnsName("localhost"));
+	}
+
+	/** Issues a certificate for an IP address. */
+	public X509Bundle issueFor(String subject, String address) {
+		return issue(new CertificateBuilder().subject(subject).addSanIpAddress(address));
+	}
+
+	private X509Bundle issue(CertificateBuilder builder) {
+		try {
+			return builder.ecp256().buildIssuedBy(this.authority);
+		}
+		catch (Exception ex) {
+			throw new AssertionError(ex);
+		}
+	}
+
+	/** Returns the certificate of the authority. */
+	public String authority() {
+		return this.authority.getCertificatePEM();
+	}
+
+	/** Returns a manager that trusts the authority. */
+	public TrustManager trust() {
+		return this.authority.toTrustManager();
+	}
+
+	/** Returns the key and certificate of the server. */
+	public KeyManagerFactory keys() {
+		try {
+			return this.server.toKeyManagerFactory();
+		}
+		catch (Exception ex) {
+			throw new AssertionError(ex);
+		}
+	}
+
+}
