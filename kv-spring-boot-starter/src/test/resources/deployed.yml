@@ -22,3 +22,5 @@ kv:
 ---
 spring.config.activate.on-profile: disabled
 kv.server.enabled: false
+# Each test would wait for a connection.
+kv.config.watch: false

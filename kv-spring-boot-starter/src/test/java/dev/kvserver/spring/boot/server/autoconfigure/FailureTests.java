@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -54,6 +55,7 @@ class FailureTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void applicationIsCorrectAgainWhenTheServerHasRecovered() {
 		this.contextRunner
 			.withPropertyValues("kv.server.store.data-dir=" + this.directory,

@@ -7,6 +7,23 @@ import java.time.Duration;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.backup.BackupKeys;
+import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.backup.BackupOptions;
+import dev.kvserver.backup.s3.S3Location;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvBackupStatus;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvClientEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvConfigAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
+import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Tag;
@@ -30,24 +47,6 @@ import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.StandardEnvironment;
-
-import dev.kvserver.backup.BackupKeys;
-import dev.kvserver.backup.BackupLocation;
-import dev.kvserver.backup.BackupOptions;
-import dev.kvserver.backup.s3.S3Location;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.report.KvBackupStatus;
-import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvClientEndpointAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvConfigAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
-import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
-import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -178,6 +177,7 @@ class KvBackupPropertiesTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void failingLocationIsReportedAndLeavesTheServerHealthy() throws IOException {
 		Path obstacle = Files.createFile(this.directory.resolve("obstacle"));
 		this.contextRunner

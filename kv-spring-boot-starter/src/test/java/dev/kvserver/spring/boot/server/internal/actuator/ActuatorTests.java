@@ -20,9 +20,13 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
@@ -35,7 +39,12 @@ import org.springframework.context.annotation.Configuration;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Actuator endpoints over HTTP, compared with those of the client port. */
+/**
+ * Actuator endpoints over HTTP, compared with those of the client port. The tests share
+ * an application, so those that count its writes come first.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(120)
 class ActuatorTests {
 
@@ -63,31 +72,28 @@ class ActuatorTests {
 
 	private final HttpClient http = HttpClient.newHttpClient();
 
-	@TempDir
-	@SuppressWarnings("NullAway.Init")
-	private Path directory;
-
 	@SuppressWarnings("NullAway.Init")
 	private ConfigurableApplicationContext context;
 
-	@BeforeEach
-	void start() {
+	@BeforeAll
+	void start(@TempDir Path directory) {
 		this.context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.SERVLET)
 			.bannerMode(Banner.Mode.OFF)
 			.run("--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
-					"--kv.server.store.data-dir=" + this.directory.resolve("data"),
+					"--kv.server.store.data-dir=" + directory.resolve("data"),
 					"--management.endpoints.web.exposure.include=*",
 					"--management.endpoint.kvsnapshot.access=read-only",
 					"--management.endpoint.health.show-details=always", "--management.info.kv.enabled=true",
 					"--spring.grpc.server.enabled=false");
 	}
 
-	@AfterEach
+	@AfterAll
 	void stop() {
 		this.context.close();
 	}
 
 	@Test
+	@Order(1)
 	void endpointsShowTheServer() throws Exception {
 		assertThat(text("/actuator/health")).contains("\"kv\":{\"details\":{")
 			.contains("\"leader\":\"8e9e05c52164694d\"")
@@ -100,6 +106,7 @@ class ActuatorTests {
 	}
 
 	@Test
+	@Order(2)
 	void metersAndMetricsHaveTheSameValues() throws Exception {
 		try (GrpcClient client = new GrpcClient(server().port())) {
 			GrpcClient.OpenWatch watch = client.watch("a");
@@ -121,10 +128,10 @@ class ActuatorTests {
 	}
 
 	@Test
-	void snapshotIsCompleteAndTemporaryFilesAreDeleted() throws Exception {
+	void snapshotIsCompleteAndTemporaryFilesAreDeleted(@TempDir Path directory) throws Exception {
 		server().store().put("a", ByteString.copyFromUtf8("1"), Duration.ofSeconds(30));
 		Set<Path> before = temporaryFiles();
-		Path file = this.directory.resolve("snapshot.db");
+		Path file = directory.resolve("snapshot.db");
 		HttpResponse<Path> response = this.http.send(HttpRequest.newBuilder(uri("/actuator/kvsnapshot")).build(),
 				HttpResponse.BodyHandlers.ofFile(file));
 		assertThat(response.statusCode()).isEqualTo(200);
@@ -132,7 +139,7 @@ class ActuatorTests {
 		// The response ends a moment before the file is deleted.
 		await().until(() -> before.containsAll(temporaryFiles()));
 		try (KvServer restored = KvServer.open(KvServerOptions.builder()
-			.dataDirectory(this.directory.resolve("restored"))
+			.dataDirectory(directory.resolve("restored"))
 			.restore(RestoreOptions.of(file))
 			.build())) {
 			assertThat(restored.store().get("a", Duration.ofSeconds(30))).isEqualTo(ByteString.copyFromUtf8("1"));

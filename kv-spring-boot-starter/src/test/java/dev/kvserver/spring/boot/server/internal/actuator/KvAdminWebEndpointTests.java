@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,14 +68,15 @@ class KvAdminWebEndpointTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void operationsNeedNeitherAPortNorALogin(CapturedOutput output, @TempDir Path backups) throws Exception {
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.SERVLET)
 			.bannerMode(Banner.Mode.OFF)
 			.run("--server.port=0", "--server.address=127.0.0.1", "--kv.server.listen.enabled=false",
 					"--kv.server.store.type=memory", "--kv.server.name=one", "--kv.server.auth.enabled=true",
-					"--kv.server.auth.users.root.roles=root", "--kv.backup.location=file:" + backups,
-					"--management.endpoints.web.exposure.include=kvadmin",
+					"--kv.server.auth.users.root.roles=root", "--kv.server.auth.bcrypt-cost=4",
+					"--kv.backup.location=file:" + backups, "--management.endpoints.web.exposure.include=kvadmin",
 					"--management.endpoint.kvadmin.access=unrestricted", "--spring.grpc.server.enabled=false",
 					"--logging.level.dev.kvserver.server.KvAdmin=info")) {
 			this.url = "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port")

@@ -25,9 +25,9 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -46,6 +46,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * for longer than the timeout of this test.
  */
 @Timeout(300)
+@Tag("integration")
 class KvGrpcServletBridgeTests {
 
 	private final ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)

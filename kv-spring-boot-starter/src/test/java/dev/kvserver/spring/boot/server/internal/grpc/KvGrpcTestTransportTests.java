@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @SpringBootTest(webEnvironment = WebEnvironment.NONE,
 		properties = { "kv.server.listen.enabled=false", "kv.server.grpc.expose-on-application-server=true" })
 @AutoConfigureTestGrpcTransport
+@Tag("integration")
 class KvGrpcTestTransportTests {
 
 	@Test
