@@ -588,6 +588,7 @@
 				<module>tests/kv-comparison</module>
 				<module>tests/kv-drop-in</module>
 				<module>tests/kv-oldest-boot</module>
+				<module>tests/kv-oldest-client</module>
 				<module>tests/kv-oldest-cloud</module>
 				<module>tests/kv-statefulset</module>
 			</modules>
