@@ -616,7 +616,14 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- What a build machine adds: Error Prone with NullAway, and all that later stages run. -->
+			<!-- Error Prone with NullAway. It triples the time of the compiler. -->
+			<id>error-prone</id>
+			<properties>
+				<error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
+			</properties>
+		</profile>
+		<profile>
+			<!-- On a build machine, the later stages of .ci/run start the command with its class archive. -->
 			<id>ci</id>
 			<activation>
 				<property>
@@ -624,7 +631,6 @@
 				</property>
 			</activation>
 			<properties>
-				<error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
 				<class-archive.skip>false</class-archive.skip>
 			</properties>
 		</profile>
@@ -659,7 +665,7 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- Builds for users: without Error Prone and the check of the format, and with the class archive. -->
+			<!-- Builds for users: without the check of the format, and with the class archive. -->
 			<id>without-tests</id>
 			<activation>
 				<property>
@@ -667,7 +673,6 @@
 				</property>
 			</activation>
 			<properties>
-				<error-prone>-g</error-prone>
 				<class-archive.skip>false</class-archive.skip>
 				<spring-javaformat.validate.skip>true</spring-javaformat.validate.skip>
 			</properties>
