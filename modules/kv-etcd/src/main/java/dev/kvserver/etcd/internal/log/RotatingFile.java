@@ -94,7 +94,10 @@ final class RotatingFile implements LogOutput {
 	/** One file at a time. If the process ends meanwhile, the file stays uncompressed. */
 	private synchronized void compressAndDeleteOld(Path old) {
 		try {
-			compress(old);
+			// The thread of a newer file can come first, and delete this one.
+			if (Files.exists(old)) {
+				compress(old);
+			}
 			deleteOld();
 		}
 		catch (IOException ex) {
