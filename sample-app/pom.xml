@@ -126,8 +126,8 @@
 				<artifactId>spring-boot-maven-plugin</artifactId>
 				<configuration>
 					<systemPropertyVariables>
-						<!-- Maven starts one instance, so a store that no other one shares needs no warning. -->
-						<kv.server.mode>standalone</kv.server.mode>
+						<!-- Maven starts one instance, whose greeting replaces the warning about a store that is not shared. -->
+						<logging.level.dev.kvserver.spring.boot.internal.sharing>error</logging.level.dev.kvserver.spring.boot.internal.sharing>
 					</systemPropertyVariables>
 				</configuration>
 			</plugin>
