@@ -4,7 +4,7 @@ import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import io.grpc.Status;
 
-/** A stored value cannot be decoded. The call has changed nothing. */
+/** A stored value cannot be decrypted or decoded. The call has changed nothing. */
 public final class KvDecodeException extends KvException {
 
 	private static final long serialVersionUID = 1L;
@@ -36,7 +36,7 @@ public final class KvDecodeException extends KvException {
 
 	/**
 	 * The revision that has written the value.
-	 * @return the revision, above 0
+	 * @return the revision; 0 if a {@link KvStm} has not committed the value yet
 	 */
 	public long revision() {
 		return this.revision;

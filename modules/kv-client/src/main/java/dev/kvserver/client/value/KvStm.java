@@ -182,13 +182,7 @@ public final class KvStm {
 	 * @throws KvDecodeException if it cannot be decoded
 	 */
 	public <T> @Nullable T get(KvValues<T> values, String key) {
-		ByteString name = name(values, key);
-		BufferedWrite own = this.writes.get(name);
-		if (own != null) {
-			ByteString encoded = values.decrypt(name, own.value());
-			return (encoded != null) ? values.codec().decode(encoded) : null;
-		}
-		KvEntry entry = values.decrypt(read(name));
+		KvEntry entry = current(name(values, key));
 		return (entry != null) ? values.typed(entry).value() : null;
 	}
 
@@ -197,11 +191,14 @@ public final class KvStm {
 	 * @param values the values, of the same client
 	 * @param key the key without the prefix
 	 * @return whether there is a value
+	 * @throws KvDecodeException if it cannot be decrypted
 	 */
 	public boolean exists(KvValues<?> values, String key) {
-		ByteString name = name(values, key);
-		BufferedWrite own = this.writes.get(name);
-		return ((own != null) ? values.decrypt(name, own.value()) : values.decrypt(read(name))) != null;
+		KvEntry entry = current(name(values, key));
+		if (entry != null) {
+			values.decrypt(entry);
+		}
+		return entry != null;
 	}
 
 	/**
@@ -284,6 +281,16 @@ public final class KvStm {
 
 	private void add(BufferedWrite write) {
 		this.writes.put(write.key(), write);
+	}
+
+	/** An own write has no revisions yet. */
+	private @Nullable KvEntry current(ByteString key) {
+		BufferedWrite own = this.writes.get(key);
+		if (own == null) {
+			return read(key);
+		}
+		ByteString value = own.value();
+		return (value != null) ? new KvEntry(key, value, 0, 0, 1, 0) : null;
 	}
 
 	private @Nullable KvEntry read(ByteString key) {

@@ -326,7 +326,7 @@ public final class KvTxn {
 				throw new IllegalArgumentException("The branch '%s' does not read '%s'"
 					.formatted(this.succeeded ? "then" : "otherwise", name.toStringUtf8()));
 			}
-			KvEntry entry = values.decrypt(this.read.get(name));
+			KvEntry entry = this.read.get(name);
 			return (entry != null) ? values.typed(entry).value() : null;
 		}
 

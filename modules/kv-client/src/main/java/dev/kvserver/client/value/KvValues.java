@@ -18,7 +18,6 @@ import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -57,6 +56,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvValues<T> {
 
+	private static final String UNREADABLE = "It is not encrypted with a secret of this client. Add the secret of its "
+			+ "writer to 'kv.encryption.previous-secrets' or KvClientBuilder.secrets. If that is lost, or the value "
+			+ "is forged or plain, replace it with put, or delete it";
+
 	private static final Logger logger = LoggerFactory.getLogger(KvValues.class);
 
 	private final ClientContext client;
@@ -88,9 +91,10 @@ public final class KvValues<T> {
 
 	/**
 	 * The same keys, with values that are encrypted and authenticated with the secret of
-	 * the client. A value that was not written for its key with that secret counts as
-	 * absent, and watches skip it. Reading or updating a value in the unknown format of a
-	 * later release fails. Keys are not encrypted. Fails if the client has no secret.
+	 * the client. If a value was not written for its key with that secret, then reading,
+	 * listing, comparing or updating it throws a {@link KvDecodeException}, and watches
+	 * skip it. The same calls fail for the unknown format of a later release. Keys are
+	 * not encrypted. Fails if the client has no secret.
 	 * @return the view
 	 */
 	public KvValues<T> encrypted() {
@@ -115,7 +119,7 @@ public final class KvValues<T> {
 	 * @return the entry, or {@code null} if there is no value
 	 */
 	public @Nullable KvTypedEntry<T> entry(String key) {
-		KvEntry entry = decrypt(this.client.liveEntry(this.client.range(Requests.range(name(key)))));
+		KvEntry entry = this.client.liveEntry(this.client.range(Requests.range(name(key))));
 		return (entry != null) ? typed(entry) : null;
 	}
 
@@ -211,9 +215,8 @@ public final class KvValues<T> {
 	private @Nullable T updateInOrder(String key, @Nullable Duration timeToLive, UnaryOperator<@Nullable T> function) {
 		ByteString name = name(key);
 		return KeyUpdates.of(this.client).<@Nullable T>run(name, KvStm.DEFAULT_TIMEOUT, (stored) -> {
-			KvEntry entry = decrypt(stored);
-			T after = function.apply((entry != null) ? typed(entry).value() : null);
-			return change(name, entry != null, stored, after, timeToLive);
+			T after = function.apply((stored != null) ? typed(stored).value() : null);
+			return change(name, stored != null, stored, after, timeToLive);
 		});
 	}
 
@@ -244,14 +247,7 @@ public final class KvValues<T> {
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
 		DeleteRangeResponse response = BlockingCall
 			.run(() -> this.client.withTimeout(this.client.store().deleteRange(request)));
-		KvEntry deleted = (response.getPrevKvsCount() > 0) ? KvEntry.of(response.getPrevKvs(0)) : null;
-		try {
-			return deleted != null && isLive(deleted) && decrypt(deleted) != null;
-		}
-		catch (UnsupportedFormatException ex) {
-			// The value was authentic.
-			return true;
-		}
+		return response.getPrevKvsCount() > 0 && isLive(KvEntry.of(response.getPrevKvs(0)));
 	}
 
 	/**
@@ -260,7 +256,7 @@ public final class KvValues<T> {
 	 * @return the entries in the order of their keys; the stream needs no closing
 	 */
 	public Stream<KvTypedEntry<T>> list() {
-		return from(Keys.prefixStart(this.prefix), PagedRead.FIRST_PAGE);
+		return from(Keys.prefixStart(this.prefix), PagedRead.FIRST_PAGE).map(this::typed);
 	}
 
 	/**
@@ -276,12 +272,12 @@ public final class KvValues<T> {
 		}
 		ByteString rest = (token != null) ? ByteString.copyFrom(Base64.getUrlDecoder().decode(token))
 				: ByteString.EMPTY;
-		Iterator<KvTypedEntry<T>> all = from(Keys.prefixStart(this.prefix.concat(rest)),
+		Iterator<KvEntry> all = from(Keys.prefixStart(this.prefix.concat(rest)),
 				Math.min(limit + 1L, PagedRead.FIRST_PAGE))
 			.iterator();
 		List<KvTypedEntry<T>> entries = new ArrayList<>();
 		while (entries.size() < limit && all.hasNext()) {
-			entries.add(all.next());
+			entries.add(typed(all.next()));
 		}
 		if (!all.hasNext()) {
 			return new KvPage<>(entries, null);
@@ -290,16 +286,14 @@ public final class KvValues<T> {
 		return new KvPage<>(entries, Base64.getUrlEncoder().withoutPadding().encodeToString(next.toByteArray()));
 	}
 
-	private Stream<KvTypedEntry<T>> from(ByteString start, long pageSize) {
+	private Stream<KvEntry> from(ByteString start, long pageSize) {
 		RangeRequest first = Requests.prefix(this.prefix).setKey(start).setLimit(pageSize).build();
 		RangeResponse firstPage = this.client.range(first);
 		RangeRequest further = first.toBuilder().setRevision(firstPage.getHeader().getRevision()).build();
 		return Stream.iterate(firstPage, (page) -> page.getKvsCount() > 0, (page) -> after(page, further))
 			.flatMap((page) -> page.getKvsList().stream())
 			.map(KvEntry::of)
-			.filter(this::isLive)
-			.flatMap((entry) -> Stream.ofNullable(decrypt(entry)))
-			.map(this::typed);
+			.filter(this::isLive);
 	}
 
 	private RangeResponse after(RangeResponse page, RangeRequest request) {
@@ -357,10 +351,6 @@ public final class KvValues<T> {
 		return this.prefix.concat(Keys.of(Objects.requireNonNull(key, "key")));
 	}
 
-	KvCodec<T> codec() {
-		return this.codec;
-	}
-
 	ByteString encode(T value) {
 		return this.codec.encode(Objects.requireNonNull(value, "value"));
 	}
@@ -373,12 +363,13 @@ public final class KvValues<T> {
 		return this.encrypted ? this.client.encryption().encrypt(name, encoded) : encoded;
 	}
 
-	@Nullable ByteString decrypt(ByteString name, @Nullable ByteString stored) {
-		return (this.encrypted && stored != null) ? this.client.encryption().decrypt(name, stored) : stored;
-	}
-
-	@Nullable KvEntry decrypt(@Nullable KvEntry stored) {
-		return this.encrypted ? this.client.encryption().decrypt(stored) : stored;
+	/** Decrypts an entry. What cannot be read is not absent, or it would be replaced. */
+	KvEntry decrypt(KvEntry stored) {
+		KvEntry entry = this.encrypted ? this.client.encryption().decrypt(stored) : stored;
+		if (entry == null) {
+			throw new KvDecodeException(stored, new IllegalArgumentException(UNREADABLE));
+		}
+		return entry;
 	}
 
 	/** Whether writing an encoded value would change nothing. */
@@ -391,7 +382,7 @@ public final class KvValues<T> {
 		if (!this.encrypted) {
 			return condition;
 		}
-		KvEntry decrypted = decrypt(stored);
+		KvEntry decrypted = (stored != null) ? decrypt(stored) : null;
 		// No key has a negative revision.
 		Compare never = Requests.modifiedAt(condition.getKey(), -1);
 		if (decrypted == null && condition.getResult() == Compare.CompareResult.GREATER) {
@@ -402,13 +393,14 @@ public final class KvValues<T> {
 			return (decrypted != null && decrypted.value().equals(condition.getValue()))
 					? Requests.modifiedAt(condition.getKey(), decrypted.modRevision()) : never;
 		}
-		// The revision of a rejected value stands for the absence of the key.
-		return (stored != null && decrypted == null && condition.getModRevision() == 0)
-				? condition.toBuilder().setModRevision(stored.modRevision()).build() : condition;
+		return condition;
 	}
 
-	/** The entry must have been decrypted. */
-	KvTypedEntry<T> typed(KvEntry entry) {
+	KvTypedEntry<T> typed(KvEntry stored) {
+		return ofPlaintext(decrypt(stored));
+	}
+
+	private KvTypedEntry<T> ofPlaintext(KvEntry entry) {
 		return new KvTypedEntry<>(entry.key().substring(this.prefix.size()).toStringUtf8(), entry, this.codec);
 	}
 
@@ -436,7 +428,7 @@ public final class KvValues<T> {
 		public void onEvents(List<KvEvent> events) {
 			for (KvEvent event : events) {
 				try {
-					this.listener.accept(typed(event.entry()));
+					this.listener.accept(ofPlaintext(event.entry()));
 				}
 				catch (RuntimeException ex) {
 					logger.error("A listener has failed with '{}' at revision {}", event.keyText(), event.revision(),

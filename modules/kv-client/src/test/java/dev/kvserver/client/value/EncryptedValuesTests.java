@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.Compare;
@@ -16,6 +18,7 @@ import dev.kvserver.client.TestServer;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 @Timeout(120)
 class EncryptedValuesTests {
@@ -45,24 +48,49 @@ class EncryptedValuesTests {
 	}
 
 	@Test
-	void forgedValueIsAbsent() throws InterruptedException {
+	void forgedValueIsNeverDelivered() throws InterruptedException {
 		BlockingQueue<KvTypedEntry<String>> changes = new LinkedBlockingQueue<>();
 		this.values.watch(changes::add);
-		List.of("a", "b", "c").forEach((key) -> this.plain.put(key, "forged"));
-		this.values.put("d", "private", Duration.ofHours(1));
+		List.of("b", "c").forEach((key) -> this.plain.put(key, "forged"));
+		this.values.put("a", "private", Duration.ofHours(1));
 		assertThat(this.client.getAll("v/")).noneMatch((entry) -> entry.text().contains("private"));
 		assertThat(changes.take().value()).isEqualTo("private");
-		assertThat(this.values.get("a")).isNull();
-		assertThat(this.values.delete("a")).isFalse();
-		assertThat(this.values.putIfAbsent("b", "own")).isTrue();
-		assertThat(this.values.list().map(KvTypedEntry::value)).containsExactly("own", "private");
+		assertUnreadable("b");
+		assertThat(this.values.list(1, null).values()).containsExactly("private");
+
+		assertThat(this.values.delete("b")).isTrue();
+		this.values.put("c", "own");
+		assertThat(this.values.list().map(KvTypedEntry::value)).containsExactly("private", "own");
+	}
+
+	@Test
+	void valueOfAnotherSecretIsKeptUntilThatIsAdded() {
+		try (KvClient other = client("other" + SECRET); KvClient both = client(SECRET, "other" + SECRET)) {
+			KvValues.of(other, "v/", KvCodec.text()).encrypted().put("a", "100");
+			assertUnreadable("a");
+			assertThat(KvValues.of(both, "v/", KvCodec.text()).encrypted().get("a")).isEqualTo("100");
+		}
+	}
+
+	private void assertUnreadable(String key) {
+		KvEntry before = this.client.get("v/" + key);
+		List<ThrowingCallable> calls = List.of(() -> this.values.get(key), () -> this.values.entry(key),
+				() -> this.values.list().forEach(KvTypedEntry::key), () -> this.values.list(10, null),
+				() -> this.values.update(key, (old) -> "1"), () -> this.values.update(key, (old) -> null),
+				() -> this.values.putIfAbsent(key, "1"),
+				() -> KvStm.atomically(this.client, (stm) -> stm.exists(this.values, key)),
+				() -> KvStm.atomically(this.client, (stm) -> stm.update(this.values, key, (old) -> "1")),
+				() -> txn().ifAbsent(this.values, key).then().put(this.values, key, "1").commit(),
+				() -> txn().ifExists(this.values, key).then().delete(this.values, key).commit(),
+				() -> txn().ifValue(this.values, key, "forged").then().delete(this.values, key).commit(),
+				() -> txn().then().get(this.values, key).commit().get(this.values, key));
+		assertThat(calls).allSatisfy((call) -> assertThatExceptionOfType(KvDecodeException.class).isThrownBy(call)
+			.withMessageContainingAll("'v/" + key + "'", "KvClientBuilder.secrets"));
+		assertThat(this.client.get("v/" + key)).isEqualTo(before);
 	}
 
 	@Test
 	void conditionsAreAboutThePlaintext() {
-		this.plain.put("a", "forged");
-		assertThat(txn().ifExists(this.values, "a").then().commit().succeeded()).isFalse();
-		assertThat(txn().ifValue(this.values, "a", "forged").then().commit().succeeded()).isFalse();
 		txn().ifAbsent(this.values, "a").then().put(this.values, "a", "own").commit();
 		assertThat(txn().ifAbsent(this.values, "a").then().commit().succeeded()).isFalse();
 		assertThat(txn().ifValue(this.values, "a", "other").then().commit().succeeded()).isFalse();
@@ -79,11 +107,9 @@ class EncryptedValuesTests {
 			.setResult(Compare.CompareResult.GREATER)
 			.setModRevision(0)
 			.build();
-		for (String before : List.of("absent", "forged")) {
-			Compare sent = this.values.toStoredCondition(exists, this.client.get("v/a"));
-			this.plain.put("a", "forged");
-			assertThat(txn().when(sent).then().commit().succeeded()).as(before).isFalse();
-		}
+		Compare sent = this.values.toStoredCondition(exists, null);
+		this.plain.put("a", "forged");
+		assertThat(txn().when(sent).then().commit().succeeded()).isFalse();
 		this.values.put("a", "own");
 		assertThat(txn().ifExists(this.values, "a").then().commit().succeeded()).isTrue();
 	}

@@ -130,8 +130,8 @@ public final class ValueEncryption {
 		long count = this.rejected.incrementAndGet();
 		if (this.warnings.tryAcquire()) {
 			logger.warn(
-					"The value of '{}' cannot be decrypted and counts as absent ({} so far). It is forged, or its "
-							+ "writer has another 'kv.encryption.secret'",
+					"The value of '{}' cannot be decrypted ({} so far). It is forged, or its writer has another "
+							+ "'kv.encryption.secret'. Sessions and caches take it for absent, and listeners skip it",
 					TextFormat.escapeBytes(key.substring(0, Math.min(key.size(), LOGGED_KEY_BYTES_MAX))), count);
 		}
 	}
