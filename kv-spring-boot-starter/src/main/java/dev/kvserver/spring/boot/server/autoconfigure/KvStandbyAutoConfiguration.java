@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.support.DefaultSecret;
-import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.server.internal.automode.StandbyServer;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -41,8 +40,9 @@ public final class KvStandbyAutoConfiguration {
 	/** The instance with the server has the same secret. */
 	@Bean
 	@ConditionalOnMissingBean
-	DefaultSecret kvDefaultSecret() {
-		return GeneratedSecrets::ofUser;
+	DefaultSecret.OfUser kvDefaultSecret() {
+		return new DefaultSecret.OfUser() {
+		};
 	}
 
 }

@@ -18,7 +18,6 @@ import dev.kvserver.spring.boot.internal.support.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -93,7 +92,7 @@ public final class KvClientAutoConfiguration {
 		if (Threading.VIRTUAL.isActive(environment)) {
 			builder.executor(new VirtualThreadTaskExecutor("kv-client-listener-"));
 		}
-		builder.secrets(() -> EncryptionSecrets.resolve(environment, () -> defaultSecret(store, details, context)));
+		builder.secrets(() -> EncryptionSecrets.resolve(environment, defaultSecret(store, details, context)));
 		tracer.ifAvailable(builder::tracer);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		return builder.build();
@@ -105,14 +104,17 @@ public final class KvClientAutoConfiguration {
 		return new SharedStoreCheck(beans, environment);
 	}
 
-	private static @Nullable String defaultSecret(KvStore store, KvConnectionDetails details, BeanFactory beans) {
+	private static DefaultSecret defaultSecret(KvStore store, KvConnectionDetails details, BeanFactory beans) {
+		DefaultSecret source;
 		if (!(store instanceof GrpcKvStore) && details.getEndpoints().isEmpty()) {
-			EmbeddedServer server = beans.getBeanProvider(EmbeddedServer.class).getIfAvailable();
-			return (server != null) ? server.defaultSecret() : null;
+			source = beans.getBeanProvider(EmbeddedServer.class).getIfAvailable();
 		}
-		DefaultSecret source = (details instanceof DefaultSecret own) ? own
-				: beans.getBeanProvider(DefaultSecret.class).getIfUnique();
-		return (source != null) ? source.defaultSecret() : null;
+		else {
+			// The secret of an embedded server says nothing about other servers.
+			source = (details instanceof DefaultSecret own) ? own
+					: beans.getBeanProvider(DefaultSecret.OfUser.class).getIfUnique();
+		}
+		return (source != null) ? source : () -> null;
 	}
 
 	private static GrpcKvStore connect(ClientFactory source, ObjectProvider<KvChannelCustomizer> customizers) {

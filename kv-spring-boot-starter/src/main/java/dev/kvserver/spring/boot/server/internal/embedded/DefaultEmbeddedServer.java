@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.server.internal.embedded;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 import dev.kvserver.api.KvStore;
@@ -80,12 +82,22 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 			logger.warn("The generated secret of sessions and encrypted values is not in the backups, so they cannot "
 					+ "be read after a restore. Set 'kv.encryption.secret'");
 		}
+		List<Path> files = secretFiles();
+		return files.isEmpty() ? GeneratedSecrets.ofProcess() : GeneratedSecrets.ofFile(files.get(0));
+	}
+
+	/** A member of a cluster has the file if it was a single server before. */
+	@Override
+	public List<Path> secretFiles() {
+		List<Path> files = new ArrayList<>();
 		if ("auto".equalsIgnoreCase(this.context.getEnvironment().getProperty("kv.server.mode"))) {
-			return GeneratedSecrets.ofUser();
+			files.add(GeneratedSecrets.fileOfUser());
 		}
 		Path data = this.server.options().store().dataDirectory();
-		return (data != null) ? GeneratedSecrets.ofFile(data.resolve("encryption-secret"))
-				: GeneratedSecrets.ofProcess();
+		if (data != null) {
+			files.add(data.resolve("encryption-secret"));
+		}
+		return files;
 	}
 
 }

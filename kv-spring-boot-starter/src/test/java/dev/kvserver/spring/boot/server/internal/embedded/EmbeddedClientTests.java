@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,6 +20,7 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.JetcdAutoConfiguration;
@@ -52,6 +54,7 @@ import org.springframework.context.annotation.Configuration;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * The beans of the client starter with the embedded server. That module tests what they
@@ -158,6 +161,22 @@ class EmbeddedClientTests {
 		this.contextRunner
 			.withPropertyValues("kv.server.store.data-dir=" + restored, "kv.server.store.restore-from=" + snapshot)
 			.run((context) -> assertThat(cards(context).get("a")).isEqualTo("private"));
+	}
+
+	@Test
+	void generatedSecretStaysReadableWhenAnotherIsConfigured(@TempDir Path data) throws IOException {
+		Path file = data.resolve("encryption-secret");
+		ApplicationContextRunner single = this.contextRunner.withPropertyValues("kv.server.store.data-dir=" + data);
+		single.run((context) -> List.of("a", "b").forEach((key) -> cards(context).put(key, "100")));
+		ApplicationContextRunner configured = single
+			.withPropertyValues("kv.cluster.secret=0123456789abcdef0123456789abcdef");
+		configured.run((context) -> assertThat(cards(context).update("a", (old) -> old + "+1")).isEqualTo("100+1"));
+		// A damaged file is as good as none.
+		Files.writeString(file, "damaged");
+		configured.run((context) -> {
+			assertThat(cards(context).get("a")).isEqualTo("100+1");
+			assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> cards(context).get("b"));
+		});
 	}
 
 	@ParameterizedTest

@@ -1,14 +1,19 @@
 package dev.kvserver.spring.boot.internal.config;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.spring.boot.internal.support.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
 
@@ -24,16 +29,19 @@ public final class EncryptionSecrets {
 
 	private static final String GENERATE = "Generate a secret with 'openssl rand -base64 32'";
 
+	private static final Log logger = LogFactory.getLog(EncryptionSecrets.class);
+
 	private EncryptionSecrets() {
 	}
 
 	/**
-	 * Returns the current secret, followed by the previous ones.
+	 * Returns the current secret, followed by the previous ones. A secret that was
+	 * generated earlier is one of those for as long as its file exists.
 	 * @param environment the properties
-	 * @param generated returns the secret to use if none is configured, or {@code null}
+	 * @param generated provides the secret to use if none is configured
 	 * @throws InvalidPropertiesException if there is none, or one is not safe
 	 */
-	public static List<String> resolve(ConfigurableEnvironment environment, Supplier<@Nullable String> generated) {
+	public static List<String> resolve(ConfigurableEnvironment environment, DefaultSecret generated) {
 		Binder binder = ImportPolicyPostProcessor.binderWithoutStore(environment);
 		KvEncryptionProperties properties = binder.bindOrCreate("kv.encryption", KvEncryptionProperties.class);
 		List<String> secrets = new ArrayList<>();
@@ -44,7 +52,7 @@ public final class EncryptionSecrets {
 			}
 		}
 		if (secrets.isEmpty()) {
-			add(secrets, SECRET, generated.get());
+			add(secrets, SECRET, generated.defaultSecret());
 		}
 		if (secrets.isEmpty()) {
 			throw new InvalidPropertiesException(
@@ -53,11 +61,30 @@ public final class EncryptionSecrets {
 							+ "variable KV_ENCRYPTION_SECRET.");
 		}
 		properties.getPreviousSecrets().forEach((previous) -> add(secrets, PREVIOUS, previous));
+		generated.secretFiles().forEach((file) -> addGenerated(secrets, file));
 		if (secrets.size() > ValueEncryption.SECRETS_MAX) {
 			throw new InvalidPropertiesException("There are more than " + ValueEncryption.SECRETS_MAX + " secrets.",
 					"Remove the oldest ones from '" + PREVIOUS + "'.");
 		}
 		return secrets;
+	}
+
+	private static void addGenerated(List<String> secrets, Path file) {
+		if (!Files.exists(file)) {
+			return;
+		}
+		try {
+			String secret = ValueEncryption.requireStrong(Files.readString(file));
+			if (!secrets.contains(secret)) {
+				secrets.add(secret);
+				logger.info("The generated secret in " + file + " is a previous secret now, so it can still read and "
+						+ "forge values. Delete the file when all values have been rewritten or have expired");
+			}
+		}
+		catch (IOException | IllegalArgumentException ex) {
+			// Configuring a secret is the remedy for a file that cannot be used.
+			logger.warn("The generated secret in " + file + " is ignored: " + ex);
+		}
 	}
 
 	private static void add(List<String> secrets, String property, @Nullable String secret) {

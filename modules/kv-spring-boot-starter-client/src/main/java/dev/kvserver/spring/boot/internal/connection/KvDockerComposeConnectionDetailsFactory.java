@@ -10,7 +10,6 @@ import org.springframework.boot.ssl.SslBundle;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.support.DefaultSecret;
-import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 
 /**
  * Creates {@link KvConnectionDetails} for an etcd service of Docker Compose.
@@ -27,7 +26,7 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 	}
 
 	private static final class Details extends DockerComposeConnectionDetails
-			implements KvConnectionDetails, DefaultSecret {
+			implements KvConnectionDetails, DefaultSecret.OfUser {
 
 		private final RunningService service;
 
@@ -52,11 +51,6 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 		@Override
 		public @Nullable String getPassword() {
 			return EtcdImage.password(this.service.env());
-		}
-
-		@Override
-		public String defaultSecret() {
-			return GeneratedSecrets.ofUser();
 		}
 
 		@Override

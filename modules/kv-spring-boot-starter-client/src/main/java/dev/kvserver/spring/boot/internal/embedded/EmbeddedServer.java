@@ -7,12 +7,13 @@ import io.grpc.ClientInterceptor;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.spring.boot.internal.support.DefaultSecret;
 
 /**
  * What the beans of the client need from a server in the same application. Only
  * {@code kv-spring-boot-starter} has such a bean. Thread-safe.
  */
-public interface EmbeddedServer {
+public interface EmbeddedServer extends DefaultSecret {
 
 	/** Returns the store of the server. */
 	KvStore store();
@@ -28,10 +29,5 @@ public interface EmbeddedServer {
 
 	/** Whether instances on other hosts have servers with other data. */
 	boolean isPrivate();
-
-	/**
-	 * Returns a generated secret for encryption, {@code null} in a cluster. May block.
-	 */
-	@Nullable String defaultSecret();
 
 }

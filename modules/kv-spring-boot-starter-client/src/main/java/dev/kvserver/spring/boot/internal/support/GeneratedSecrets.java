@@ -28,8 +28,8 @@ public final class GeneratedSecrets {
 	}
 
 	/** For a store that the applications on a developer's machine share. */
-	public static String ofUser() {
-		return ofFile(Path.of(System.getProperty("user.home"), ".kv-encryption-secret"));
+	public static Path fileOfUser() {
+		return Path.of(System.getProperty("user.home"), ".kv-encryption-secret");
 	}
 
 	/**
