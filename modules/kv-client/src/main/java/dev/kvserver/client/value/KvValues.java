@@ -99,6 +99,7 @@ public final class KvValues<T> {
 	 */
 	public KvValues<T> encrypted() {
 		this.client.encryption().requireSecret();
+		this.client.encryption().addPrefix(this.prefix);
 		return new KvValues<>(this.client, this.prefix, this.codec, true);
 	}
 

@@ -3,6 +3,8 @@ package dev.kvserver.client.internal.encryption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -33,11 +35,16 @@ public final class ValueEncryption {
 
 	private static final int LOGGED_KEY_BYTES_MAX = 200;
 
+	/** Applications can make up prefixes without end. */
+	private static final int PREFIXES_MAX = 100;
+
 	private static final Logger logger = LoggerFactory.getLogger(ValueEncryption.class);
 
 	private final ByteString namespace;
 
 	private final Supplier<List<String>> secrets;
+
+	private final Set<ByteString> prefixes = ConcurrentHashMap.newKeySet();
 
 	private final AtomicLong rejected = new AtomicLong();
 
@@ -66,6 +73,23 @@ public final class ValueEncryption {
 	/** Loads the secrets, so that a mistake shows before the first value. May block. */
 	public void requireSecret() {
 		cipher();
+	}
+
+	/** Records that the application keeps durable encrypted values below a prefix. */
+	public void addPrefix(ByteString prefix) {
+		if (this.prefixes.size() < PREFIXES_MAX) {
+			this.prefixes.add(prefix);
+		}
+	}
+
+	/** Returns the prefixes that were recorded first, without the namespace. */
+	public List<ByteString> prefixes() {
+		return List.copyOf(this.prefixes);
+	}
+
+	/** Whether a value seems to be encrypted in the format that this release writes. */
+	public static boolean isEncrypted(KvEntry entry) {
+		return EnvelopeCipher.isEnvelope(entry.value());
 	}
 
 	private EnvelopeCipher cipher() {

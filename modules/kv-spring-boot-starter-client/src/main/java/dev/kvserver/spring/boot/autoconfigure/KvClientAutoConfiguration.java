@@ -10,6 +10,7 @@ import dev.kvserver.spring.boot.connection.KvChannelCustomizer;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.config.EncryptionSecrets;
+import dev.kvserver.spring.boot.internal.config.SecretCheck;
 import dev.kvserver.spring.boot.internal.connection.ClientFactory;
 import dev.kvserver.spring.boot.internal.connection.PropertiesKvConnectionDetails;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
@@ -102,6 +103,16 @@ public final class KvClientAutoConfiguration {
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
 	SharedStoreCheck kvSharedStoreCheck(ConfigurableListableBeanFactory beans, Environment environment) {
 		return new SharedStoreCheck(beans, environment);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+	SecretCheck kvSecretCheck(ObjectProvider<KvClient> clients, KvEncryptionProperties properties,
+			ObjectProvider<KvConnectionDetails> details) {
+		// The secret of a test ends with its process, but its container can be reused.
+		boolean temporary = properties.getSecret() == null && details.getIfUnique() instanceof DefaultSecret generated
+				&& generated.secretFiles().isEmpty();
+		return new SecretCheck(clients, properties.isCheckAtStart() && !temporary);
 	}
 
 	private static DefaultSecret defaultSecret(KvStore store, KvConnectionDetails details, BeanFactory beans) {

@@ -24,6 +24,12 @@ public class KvEncryptionProperties implements KvPropertyGroup {
 	 */
 	private List<String> previousSecrets = List.of();
 
+	/**
+	 * Whether the start fails if the secrets cannot read the application's encrypted
+	 * values. Turn it off to delete or replace values whose secret is lost.
+	 */
+	private boolean checkAtStart = true;
+
 	public @Nullable String getSecret() {
 		return this.secret;
 	}
@@ -38,6 +44,14 @@ public class KvEncryptionProperties implements KvPropertyGroup {
 
 	public void setPreviousSecrets(List<String> previousSecrets) {
 		this.previousSecrets = previousSecrets;
+	}
+
+	public boolean isCheckAtStart() {
+		return this.checkAtStart;
+	}
+
+	public void setCheckAtStart(boolean checkAtStart) {
+		this.checkAtStart = checkAtStart;
 	}
 
 }

@@ -8,6 +8,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.spring.boot.internal.config.SecretCheck;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
@@ -28,6 +29,8 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	private final ObjectProvider<KvValueConverter> converters;
 
+	private final ObjectProvider<SecretCheck> secretCheck;
+
 	/** Guarded by this. */
 	private final List<KvWatch> watches = new ArrayList<>();
 
@@ -44,12 +47,14 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	 * @param clients provides the client, only used if there is a listener
 	 * @param converters provides the converter for values, only used if there is a
 	 * listener
+	 * @param secretCheck checks the values of encrypted listeners
 	 */
 	public KvListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvClient> clients,
-			ObjectProvider<KvValueConverter> converters) {
+			ObjectProvider<KvValueConverter> converters, ObjectProvider<SecretCheck> secretCheck) {
 		this.listeners = listeners;
 		this.clients = clients;
 		this.converters = converters;
+		this.secretCheck = secretCheck;
 	}
 
 	@Override
@@ -69,6 +74,8 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 		KvValueConverter converter = this.converters.getObject();
 		if (listener.isEncrypted()) {
 			client.encryption().requireSecret();
+			this.secretCheck
+				.ifAvailable((check) -> check.check(client, listener.request().key(), listener.request().rangeEnd()));
 		}
 		synchronized (this) {
 			if (isRunning()) {

@@ -92,7 +92,8 @@ class EncryptionSecretsTests {
 
 	@Test
 	void externalServersOnlyNeedASecretIfSomethingIsEncrypted() {
-		ApplicationContextRunner external = this.runner.withPropertyValues("kv.client.endpoints=127.0.0.1:1");
+		ApplicationContextRunner external = this.runner.withPropertyValues("kv.client.endpoints=127.0.0.1:1",
+				"kv.client.request-timeout=10ms");
 		external.run((context) -> assertThat(context).hasNotFailed());
 		external.withBean(Cards.class)
 			.run((context) -> assertThat(context).getFailure()
