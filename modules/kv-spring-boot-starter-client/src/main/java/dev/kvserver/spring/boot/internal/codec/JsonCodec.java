@@ -1,25 +1,19 @@
 package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Type;
-import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSetter;
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
 import org.springframework.util.function.SingletonSupplier;
-import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.util.StdDateFormat;
 
 /**
  * Values as JSON, by Jackson. Thread-safe.
@@ -58,25 +52,28 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		return (type) -> new JsonCodec<>(mapper.obtain(), type);
 	}
 
+	/**
+	 * Begins with Jackson's defaults, and only takes from the application what teaches
+	 * Jackson its types. So no setting applies, not even one of a later Jackson.
+	 */
 	private static JsonMapper forStorage(JsonMapper application) {
-		JsonMapper.Builder builder = application.rebuild();
-		List.of(SerializationFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
-		List.of(DeserializationFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
-		List.of(EnumFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
-		List.of(DateTimeFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
-		List.of(JsonWriteFeature.values()).forEach((each) -> builder.configure(each, each.enabledByDefault()));
-		return builder
+		JsonMapper.Builder source = application.rebuild();
+		return JsonMapper.builder()
+			.addModules(application.registeredModules())
+			.mixInHandler(source.mixInHandler())
+			.subtypeResolver(source.subtypeResolver())
+			.typeFactory(source.typeFactory())
+			.annotationIntrospector(source.annotationIntrospector())
+			.polymorphicTypeValidator(source.baseSettings().getPolymorphicTypeValidator())
+			.handlerInstantiator(source.baseSettings().getHandlerInstantiator())
+			.injectableValues(source.injectableValues())
+			.filterProvider(source.filterProvider())
 			.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
 					DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
 			.enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
 			.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
 					DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
 			.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-			.propertyNamingStrategy(null)
-			.enumNamingStrategy(null)
-			.defaultDateFormat(StdDateFormat.instance)
-			.changeDefaultPropertyInclusion((inclusion) -> JsonInclude.Value.empty())
-			.changeDefaultNullHandling((nulls) -> JsonSetter.Value.empty())
 			.build();
 	}
 

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.internal.connection;
 
+import java.math.BigDecimal;
 import java.text.SimpleDateFormat;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -10,6 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TimeZone;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonFormat.Shape;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -34,10 +38,14 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.ParameterizedTypeReference;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.annotation.JsonNaming;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 
@@ -94,6 +102,25 @@ class KvTemplateAutoConfigurationTests {
 	}
 
 	@Test
+	void onlyWhatDescribesTypesIsTakenFromTheWeb() {
+		JsonMapper web = JsonMapper.builder()
+			.changeDefaultVisibility((all) -> all.withGetterVisibility(Visibility.NONE))
+			.disable(MapperFeature.USE_ANNOTATIONS)
+			.enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
+			.withConfigOverride(Instant.class, (all) -> all.setFormat(JsonFormat.Value.forShape(Shape.NUMBER)))
+			.addMixIn(Receipt.class, SnakeCase.class)
+			.registerSubtypes(new NamedType(Receipt.class, "receipt"))
+			.build();
+		this.runner.withBean(JsonMapper.class, () -> web).run((context) -> {
+			KvCodec<Payment> codec = context.getBean(KvTemplate.class).codec(Payment.class);
+			Receipt receipt = new Receipt(new BigDecimal("1E+3"), Instant.EPOCH);
+			assertThat(codec.encode(receipt).toStringUtf8())
+				.isEqualTo("{\"type\":\"receipt\",\"sum\":1E+3,\"paid_at\":\"1970-01-01T00:00:00Z\"}");
+			assertThat(codec.decode(codec.encode(receipt))).isEqualTo(receipt);
+		});
+	}
+
+	@Test
 	void timesKeepTheirOffsetsAndZones() {
 		JsonMapper web = JsonMapper.builder().defaultTimeZone(TimeZone.getTimeZone("Asia/Tokyo")).build();
 		this.runner.withBean(JsonMapper.class, () -> web).run((context) -> {
@@ -142,6 +169,14 @@ class KvTemplateAutoConfigurationTests {
 	@JsonSubTypes(@JsonSubTypes.Type(value = Card.class, name = "card"))
 	interface Payment {
 
+	}
+
+	@JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+	interface SnakeCase {
+
+	}
+
+	record Receipt(BigDecimal sum, Instant paidAt) implements Payment {
 	}
 
 	record NextCard(String lastDigits, boolean blocked, @Nullable Long limit) {
