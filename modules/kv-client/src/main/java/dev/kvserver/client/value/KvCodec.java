@@ -18,6 +18,7 @@ public interface KvCodec<T> {
 	 * Encodes a value.
 	 * @param value the value
 	 * @return its bytes
+	 * @throws IllegalArgumentException if they would not be decoded to the same value
 	 */
 	ByteString encode(T value);
 
@@ -74,11 +75,18 @@ public interface KvCodec<T> {
 	}
 
 	/**
-	 * Text as UTF-8, without quotes. Other bytes cannot be decoded.
+	 * Text as UTF-8, without quotes. Other bytes cannot be decoded, and half of a
+	 * surrogate pair cannot be encoded.
 	 * @return the codec
 	 */
 	static KvCodec<String> text() {
-		return of(ByteString::copyFromUtf8, (bytes) -> {
+		return of((text) -> {
+			ByteString bytes = ByteString.copyFromUtf8(text);
+			if (!bytes.toStringUtf8().equals(text)) {
+				throw new IllegalArgumentException("The text has half of a surrogate pair, which UTF-8 cannot store");
+			}
+			return bytes;
+		}, (bytes) -> {
 			if (!bytes.isValidUtf8()) {
 				throw new IllegalArgumentException("The bytes are not UTF-8");
 			}

@@ -17,7 +17,8 @@ import org.springframework.core.ParameterizedTypeReference;
  * Typed values and transactions. Values are plain JSON without names of classes, so
  * {@code etcdctl} and clients in other languages can read and write them. A
  * {@code String} is stored as its text, and {@code byte[]} and {@link ByteString} as they
- * are. Thread-safe.
+ * are. Writing a value that would not come back as it is throws an
+ * {@link IllegalArgumentException}. Thread-safe.
  */
 public final class KvTemplate {
 
@@ -28,8 +29,7 @@ public final class KvTemplate {
 	/**
 	 * Creates a template.
 	 * @param client the client
-	 * @param codecs returns the codec for a type that is neither text nor bytes, such as
-	 * {@code (type) -> new JsonCodec<>(mapper, type)}
+	 * @param codecs returns the codec for a type that is neither text nor bytes
 	 */
 	public KvTemplate(KvClient client, Function<Type, KvCodec<?>> codecs) {
 		this.client = client;

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
 import org.springframework.util.function.SingletonSupplier;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
@@ -14,9 +15,12 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Values as JSON, by Jackson. Thread-safe.
+ * Values as JSON, by Jackson. Reading is lenient, for the sake of other versions of a
+ * class. That would hide what Jackson loses, so each value is read back before it is
+ * written. Thread-safe.
  *
  * @param <T> the type of the values
  */
@@ -26,12 +30,11 @@ public final class JsonCodec<T> implements KvCodec<T> {
 
 	private final ObjectWriter writer;
 
-	/**
-	 * Creates a codec.
-	 * @param mapper the mapper
-	 * @param type the type of the values
-	 */
-	public JsonCodec(JsonMapper mapper, Type type) {
+	private final RoundTrip roundTrip;
+
+	private JsonCodec(Storage storage, Type type) {
+		JsonMapper mapper = storage.mapper();
+		this.roundTrip = storage.roundTrip();
 		JavaType resolved = mapper.constructType(type);
 		this.reader = mapper.readerFor(resolved);
 		// Only the declared type says that elements need the names of their subtypes.
@@ -48,18 +51,20 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	 * @return the codec for each type
 	 */
 	public static Function<Type, KvCodec<?>> codecs(Supplier<JsonMapper> application) {
-		SingletonSupplier<JsonMapper> mapper = SingletonSupplier.of(() -> forStorage(application.get()));
-		return (type) -> new JsonCodec<>(mapper.obtain(), type);
+		SingletonSupplier<Storage> storage = SingletonSupplier.of(() -> forStorage(application.get()));
+		return (type) -> new JsonCodec<>(storage.obtain(), type);
 	}
 
 	/**
 	 * Begins with Jackson's defaults, and only takes from the application what teaches
 	 * Jackson its types. So no setting applies, not even one of a later Jackson.
 	 */
-	private static JsonMapper forStorage(JsonMapper application) {
+	private static Storage forStorage(JsonMapper application) {
 		JsonMapper.Builder source = application.rebuild();
-		return JsonMapper.builder()
+		BeanFields fields = new BeanFields();
+		JsonMapper mapper = JsonMapper.builder()
 			.addModules(application.registeredModules())
+			.addModule(new SimpleModule(BeanFields.class.getName()).setSerializerModifier(fields))
 			.mixInHandler(source.mixInHandler())
 			.subtypeResolver(source.subtypeResolver())
 			.typeFactory(source.typeFactory())
@@ -75,16 +80,35 @@ public final class JsonCodec<T> implements KvCodec<T> {
 					DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
 			.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
 			.build();
+		return new Storage(mapper, new RoundTrip(mapper, fields));
 	}
 
 	@Override
 	public ByteString encode(T value) {
-		return ByteString.copyFrom(this.writer.writeValueAsBytes(value));
+		byte[] json = this.writer.writeValueAsBytes(value);
+		String problem;
+		try {
+			problem = this.roundTrip.difference(value, this.reader.readValue(json));
+		}
+		catch (JacksonException ex) {
+			throw new IllegalArgumentException(refusal(value, "Its JSON cannot be read: " + ex.getMessage()), ex);
+		}
+		if (problem != null) {
+			throw new IllegalArgumentException(refusal(value, problem));
+		}
+		return ByteString.copyFrom(json);
+	}
+
+	private static String refusal(Object value, String problem) {
+		return "A " + value.getClass().getName() + " is not stored, since it would not come back as it is. " + problem;
 	}
 
 	@Override
 	public T decode(ByteString bytes) {
 		return this.reader.readValue(bytes.toByteArray());
+	}
+
+	private record Storage(JsonMapper mapper, RoundTrip roundTrip) {
 	}
 
 }
