@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
@@ -142,10 +144,34 @@ final class RoundTrip {
 					unmatched.add(each);
 				}
 			}
+			Map<Integer, Collection<@Nullable Object>> similar = new HashMap<>();
+			for (Object copy : copies.values()) {
+				similar.computeIfAbsent(hashOfSimpleFields(copy), (hash) -> new ArrayList<>()).add(copy);
+			}
 			while (found == null && !unmatched.isEmpty()) {
-				found = removeCopy(unmatched.remove(), copies.values());
+				Object each = unmatched.remove();
+				// Without a similar copy, any other one tells which field differs.
+				found = removeCopy(each, similar.getOrDefault(hashOfSimpleFields(each), copies.values()));
 			}
 			return found;
+		}
+
+		/** The same for a bean and its copy, so that few pairs need to be compared. */
+		private int hashOfSimpleFields(@Nullable Object element) {
+			Object bean = unwrap(element);
+			List<Field> state = (bean != null) ? RoundTrip.this.fields.of(bean.getClass()) : null;
+			if (state == null) {
+				return 0;
+			}
+			int hash = 0;
+			for (Field field : state) {
+				Object value = unwrap(ReflectionUtils.getField(field, bean));
+				if (value instanceof String || value instanceof Integer || value instanceof Long
+						|| value instanceof UUID) {
+					hash = 31 * hash + value.hashCode();
+				}
+			}
+			return hash;
 		}
 
 		private @Nullable Difference removeCopy(Object written, Collection<?> copies) {

@@ -138,6 +138,16 @@ class JsonCodecTests {
 		assertStored(Node.class, parent);
 	}
 
+	@Test
+	void elementsWithoutEqualsAreNotComparedWithAllOthers() {
+		Set<Item> items = new HashSet<>();
+		for (int id = 0; id < 1000; id++) {
+			items.add(new Item(new Counted("same"), id));
+		}
+		assertStored(type(Set.class, Item.class), items);
+		assertThat(Counted.comparisons).hasValueBetween(1000, 2000);
+	}
+
 	private static Type type(Class<?> container, Class<?>... elements) {
 		return ResolvableType.forClassWithGenerics(container, elements).getType();
 	}
@@ -209,6 +219,36 @@ class JsonCodecTests {
 
 		public boolean isLocked() {
 			return this.isLocked;
+		}
+
+	}
+
+	record Counted(@JsonValue String text) {
+
+		static final AtomicLong comparisons = new AtomicLong();
+
+		@Override
+		public boolean equals(@Nullable Object other) {
+			comparisons.incrementAndGet();
+			return other instanceof Counted counted && this.text.equals(counted.text);
+		}
+
+		@Override
+		public int hashCode() {
+			return this.text.hashCode();
+		}
+
+	}
+
+	public static class Item {
+
+		public final Counted counted;
+
+		public final int id;
+
+		public Item(Counted counted, int id) {
+			this.counted = counted;
+			this.id = id;
 		}
 
 	}
