@@ -195,7 +195,8 @@ public final class KvValues<T> {
 	 * value meanwhile. If it throws, nothing is written
 	 * @return the new value, or {@code null} if there is none
 	 * @throws KvDecodeException if the value cannot be decoded
-	 * @throws KvConflictException after 30 seconds of conflicts
+	 * @throws KvConflictException after 30 seconds of conflicts, apart from the wait for
+	 * its turn, which lasts as long as the updates before it make progress
 	 */
 	public @Nullable T update(String key, UnaryOperator<@Nullable T> function) {
 		return updateInOrder(key, null, function);

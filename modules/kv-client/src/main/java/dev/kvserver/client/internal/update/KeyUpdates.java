@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
@@ -23,6 +24,8 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.client.internal.context.ClientContext;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * Changes single keys atomically. A conflict costs as much as a write, so the updates of
  * a key wait for each other within a client, and each starts from the value that its
@@ -31,7 +34,8 @@ import dev.kvserver.client.internal.context.ClientContext;
  * <p>
  * A function gets the entry, or {@code null} if there is none or it has expired. It is
  * called again if that entry turns out to be old. After conflicts for the whole timeout,
- * the update fails with a {@code KvConflictException}.
+ * the update fails with a {@code KvConflictException}. The wait for its turn does not
+ * count.
  */
 public final class KeyUpdates {
 
@@ -58,16 +62,23 @@ public final class KeyUpdates {
 	 */
 	public <R extends @Nullable Object> R run(ByteString key, Duration timeout,
 			Function<@Nullable KvEntry, Change<R>> function) {
-		Update<R> update = new Update<>((entry) -> BlockingCall.outside(() -> function.apply(entry)), timeout,
-				System::nanoTime);
+		AtomicReference<Turns.Turn> turn = new AtomicReference<>();
+		Update<R> update = new Update<>(
+				(entry) -> requireNonNull(turn.get()).call(() -> BlockingCall.outside(() -> function.apply(entry))),
+				timeout, System::nanoTime);
 		boolean nested = RUNNING.get() != null;
 		KeyQueue queue = this.queues.enter(this.client, new Name(key, false));
 		try {
 			RUNNING.set(true);
-			// An update passes a function that is slow, or that might be waiting for it.
-			long waitNanos = Math.min(update.timeoutNanos, TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()));
+			long patienceNanos = Math.min(update.timeoutNanos,
+					TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()));
 			while (!update.hasOutcome()) {
-				write(queue, update, nested ? 0 : waitNanos);
+				long arrivalNanos = System.nanoTime();
+				// The holder might be waiting for the outer update of this thread.
+				Turns.Turn taken = nested ? queue.turns.takeAtOnce() : queue.turns.take(patienceNanos);
+				turn.set(taken);
+				update.extendTimeout(System.nanoTime() - arrivalNanos);
+				write(taken, update);
 			}
 			return update.outcome();
 		}
@@ -82,19 +93,17 @@ public final class KeyUpdates {
 		}
 	}
 
-	private void write(KeyQueue queue, Update<?> update, long waitNanos) throws InterruptedException {
-		WriterPermit permit = WriterPermit.tryAcquire(queue.turn, waitNanos);
-		KeyWriter writer = (permit != null) ? queue.writer : new KeyWriter(this.client, queue.name.key(), false);
+	private void write(Turns.Turn turn, Update<?> update) {
+		KvException failure = null;
 		try {
-			Step.run(() -> writer.write(this.client, new ArrayList<>(List.of(update)), List::of, permit));
+			Step.run(() -> turn.writer().write(this.client, new ArrayList<>(List.of(update)), List::of, turn));
+		}
+		catch (KvException ex) {
+			failure = ex;
+			throw ex;
 		}
 		finally {
-			if (permit != null) {
-				permit.release();
-			}
-			else {
-				writer.suspend().run();
-			}
+			turn.end(failure);
 		}
 	}
 
@@ -108,7 +117,7 @@ public final class KeyUpdates {
 		Update<R> update = new Update<>(function, timeout, this.client.timer()::nanoTime);
 		KeyQueue queue = this.queues.enter(this.client, new Name(key, true));
 		queue.waiting.add(update);
-		if (queue.turn.tryAcquire()) {
+		if (queue.writing.tryAcquire()) {
 			writeWaiting(queue);
 		}
 		else {
@@ -121,12 +130,12 @@ public final class KeyUpdates {
 		List<Update<?>> batch = queue.takeWaiting();
 		Thread starter = Thread.currentThread();
 		AtomicBoolean started = new AtomicBoolean();
-		Step.runAsync(() -> queue.writer.write(this.client.background(), batch, queue::takeWaiting, null),
+		Step.runAsync(() -> queue.turns.writer().write(this.client.background(), batch, queue::takeWaiting, null),
 				(failure) -> {
 					// The next write starts first, since dependent stages may wait for
 					// it.
-					queue.turn.release();
-					if (queue.waiting.isEmpty() || !queue.turn.tryAcquire()) {
+					queue.writing.release();
+					if (queue.waiting.isEmpty() || !queue.writing.tryAcquire()) {
 						this.queues.leave(queue);
 					}
 					else if (started.get() || !starter.equals(Thread.currentThread())) {
@@ -150,10 +159,12 @@ public final class KeyUpdates {
 
 		private final Name name;
 
-		/** The right to use the writer. */
-		private final Semaphore turn = new Semaphore(1, true);
+		private final Turns turns;
 
-		private final KeyWriter writer;
+		/**
+		 * The right of combined updates to use the writer. They wait without a thread.
+		 */
+		private final Semaphore writing = new Semaphore(1);
 
 		/** The combined updates that are not in a write yet. */
 		private final Queue<Update<?>> waiting = new ConcurrentLinkedQueue<>();
@@ -163,7 +174,7 @@ public final class KeyUpdates {
 
 		KeyQueue(ClientContext client, Name name) {
 			this.name = name;
-			this.writer = new KeyWriter(client, name.key(), name.combined());
+			this.turns = new Turns(() -> new KeyWriter(client, name.key(), name.combined()));
 		}
 
 		List<Update<?>> takeWaiting() {
@@ -200,7 +211,7 @@ public final class KeyUpdates {
 				if (--queue.users > 0) {
 					return;
 				}
-				release = queue.writer.suspend();
+				release = queue.turns.writer().suspend();
 				this.active.remove(queue.name);
 				if (queue.name.key().size() <= IDLE_KEY_BYTES_MAX) {
 					this.idle.put(queue.name, queue);

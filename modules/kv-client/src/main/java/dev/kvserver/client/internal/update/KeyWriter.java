@@ -71,7 +71,7 @@ final class KeyWriter {
 	 * @return the first step
 	 */
 	Step write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals,
-			@Nullable WriterPermit handOver) {
+			Turns.@Nullable Turn handOver) {
 		return new Write(client, batch, arrivals, handOver).begin();
 	}
 
@@ -99,7 +99,7 @@ final class KeyWriter {
 
 		private final Supplier<List<Update<?>>> arrivals;
 
-		private final @Nullable WriterPermit handOver;
+		private final Turns.@Nullable Turn handOver;
 
 		/** Whether the known value was requested after all updates had begun. */
 		private boolean current;
@@ -108,7 +108,7 @@ final class KeyWriter {
 		private long lease;
 
 		Write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals,
-				@Nullable WriterPermit handOver) {
+				Turns.@Nullable Turn handOver) {
 			this.client = client;
 			this.batch = batch;
 			this.arrivals = arrivals;
@@ -179,7 +179,7 @@ final class KeyWriter {
 		}
 
 		/** Another thread has the writer when this returns. */
-		private Step pipeline(KvEntry stored, BufferedWrite write, WriterPermit permit) {
+		private Step pipeline(KvEntry stored, BufferedWrite write, Turns.Turn turn) {
 			TxnRequest request = request(stored, write, 0).toBuilder().clearFailure().build();
 			TxnResponse response = BlockingCall.run(() -> {
 				CompletableFuture<TxnResponse> sent = this.client.txnAsync(request);
@@ -187,7 +187,7 @@ final class KeyWriter {
 				if (KeyWriter.this.firstPipelined == null) {
 					KeyWriter.this.firstPipelined = sent;
 				}
-				permit.release();
+				turn.end(null);
 				return sent;
 			});
 			if (!response.getSucceeded()) {

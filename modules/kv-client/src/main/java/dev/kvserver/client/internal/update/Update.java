@@ -29,7 +29,7 @@ final class Update<R extends @Nullable Object> {
 
 	private final LongSupplier clock;
 
-	private final long beginNanos;
+	private long beginNanos;
 
 	private int conflicts;
 
@@ -42,6 +42,11 @@ final class Update<R extends @Nullable Object> {
 		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
 		this.clock = clock;
 		this.beginNanos = clock.getAsLong();
+	}
+
+	/** Keeps a time in which it could make no attempt from counting. */
+	void extendTimeout(long nanos) {
+		this.beginNanos += nanos;
 	}
 
 	/** Calls the function. If it throws, it changes nothing. */

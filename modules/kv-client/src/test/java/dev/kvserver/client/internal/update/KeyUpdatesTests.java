@@ -22,8 +22,11 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -42,6 +45,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.testing.Waiting;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -54,6 +58,7 @@ import static dev.kvserver.client.TwoInstances.get;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The requests of updates, and their turns within and between instances. */
@@ -229,6 +234,84 @@ class KeyUpdatesTests {
 		Future<String> outer = this.instances.start(() -> requireNonNull(
 				texts.update("a", (value) -> (value != null) ? value + "2" : texts.update("a", (none) -> "1"))));
 		assertThat(get(outer)).isEqualTo("12");
+	}
+
+	/** Starts updates of a key one by one, each when the previous one waits. */
+	private List<Future<Boolean>> lineUp(KeyUpdates queued, int count, Duration timeout,
+			Function<@Nullable KvEntry, Change<Boolean>> function) {
+		List<Future<Boolean>> results = new ArrayList<>();
+		for (int i = 0; i < count; i++) {
+			FutureTask<Boolean> task = new FutureTask<>(() -> queued.run(KEY, timeout, function));
+			Thread thread = new Thread(task);
+			thread.setDaemon(true);
+			thread.start();
+			await().until(() -> task.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+			results.add(task);
+		}
+		return results;
+	}
+
+	/** The time that passes is far above the timeout of those that wait. */
+	@Test
+	void holderThatWaitsForTheStoreIsNotPassed() throws Exception {
+		AtomicInteger calls = new AtomicInteger();
+		List<Future<Boolean>> results = new ArrayList<>();
+		this.store.nextTxns.add((send) -> {
+			results.addAll(lineUp(this.updates, 3, Duration.ofMillis(1), (any) -> {
+				calls.incrementAndGet();
+				return Change.none(true);
+			}));
+			Waiting.pause(Duration.ofMillis(50));
+			assertThat(calls).hasValue(0);
+			return send.get();
+		});
+		this.values.update("a", (none) -> "1");
+		for (Future<Boolean> result : results) {
+			assertThat(get(result)).isTrue();
+		}
+	}
+
+	@Test
+	void queueContinuesInOrderBehindTheUpdateThatPassesAStuckFunction() {
+		Queue<String> seen = new ConcurrentLinkedQueue<>();
+		Queue<Future<Boolean>> results = new ConcurrentLinkedQueue<>();
+		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
+		KeyUpdates queued = KeyUpdates.of(ClientContext.of(patient.store()));
+		Function<@Nullable KvEntry, Change<Boolean>> append = (entry) -> {
+			seen.add(requireNonNull(entry).text());
+			return Change.replace(Keys.of(entry.text() + "+"), true);
+		};
+		queued.run(KEY, LONG, (stuck) -> {
+			assertThat(this.instances.start(() -> queued.run(KEY, Duration.ofMillis(1), (none) -> {
+				results.addAll(lineUp(queued, 3, Duration.ofDays(1), append));
+				return Change.put(Keys.of("1"), null, true);
+			}))).succeedsWithin(LONG);
+			results.forEach((result) -> assertThat(result).succeedsWithin(LONG));
+			return Change.none(true);
+		});
+		assertThat(seen).containsExactly("1", "1+", "1++");
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2 })
+	void queueFailsAsAWholeAfterTwoUpdatesHaveFoundTheStoreUnavailable(int failures) throws Exception {
+		List<Future<Boolean>> results = new ArrayList<>();
+		IntStream.range(0, failures)
+			.forEach((i) -> this.store.nextTxns
+				.add((send) -> CompletableFuture.failedFuture(new KvTimeoutException("no response"))));
+		assertThatExceptionOfType(KvTimeoutException.class).isThrownBy(() -> this.values.update("a", (none) -> {
+			results.addAll(lineUp(this.updates, 3, LONG, (any) -> Change.replace(KEY, true)));
+			return "1";
+		}));
+		if (failures == 1) {
+			assertThat(get(results.get(2))).isTrue();
+		}
+		else {
+			assertThatThrownBy(() -> get(results.get(2))).hasCauseInstanceOf(KvUnavailableException.class)
+				.hasMessageContaining("Nothing was written");
+			assertThat(this.values.get("a")).isNull();
+		}
+		assertThat(this.values.update("a", (any) -> "later")).isEqualTo("later");
 	}
 
 	private CompletableFuture<String> append(String text) {
