@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -69,9 +70,10 @@ final class SessionStore {
 
 	/**
 	 * Completes when the last write of a session has ended. The writes of an instance
-	 * take turns, since all but one of them would otherwise conflict in each round.
+	 * take turns, since all but one of them would otherwise conflict in each round. The
+	 * result is the time at which that queue has moved last.
 	 */
-	private final Map<String, CompletableFuture<@Nullable Void>> writes = new ConcurrentHashMap<>();
+	private final Map<String, CompletableFuture<Long>> writes = new ConcurrentHashMap<>();
 
 	private volatile Instant nextWarning = Instant.MIN;
 
@@ -194,7 +196,7 @@ final class SessionStore {
 
 	/** Stores a new session. The result is its first version. */
 	CompletableFuture<@Nullable StoredSession> create(SessionRecord session) {
-		return create(indexed(session), deadlineNanos());
+		return create(indexed(session), deadlineNanos(this.client.timer().nanoTime()));
 	}
 
 	private CompletableFuture<@Nullable StoredSession> create(SessionRecord session, long deadlineNanos) {
@@ -210,8 +212,8 @@ final class SessionStore {
 	 * @param after the session as the request sees it now
 	 */
 	CompletableFuture<@Nullable StoredSession> update(StoredSession known, SessionRecord before, SessionRecord after) {
-		Change change = new Change(known.createRevision(), before, after, deadlineNanos());
-		return inTurn(before.id(), () -> apply(change, known));
+		return inTurn(before.id(),
+				(deadlineNanos) -> apply(new Change(known.createRevision(), before, after, deadlineNanos), known));
 	}
 
 	private CompletableFuture<@Nullable StoredSession> apply(Change change, @Nullable StoredSession current) {
@@ -256,8 +258,7 @@ final class SessionStore {
 	}
 
 	CompletableFuture<?> delete(String id) {
-		long deadlineNanos = deadlineNanos();
-		return inTurn(id, () -> find(id).thenCompose((current) -> delete(current, deadlineNanos)));
+		return inTurn(id, (deadlineNanos) -> find(id).thenCompose((current) -> delete(current, deadlineNanos)));
 	}
 
 	private CompletableFuture<@Nullable StoredSession> delete(@Nullable StoredSession current, long deadlineNanos) {
@@ -271,8 +272,8 @@ final class SessionStore {
 	}
 
 	/** Twice the request timeout, since a write may have to wait for an earlier one. */
-	private long deadlineNanos() {
-		return this.client.timer().nanoTime() + 2 * this.client.requestTimeout().toNanos();
+	private long deadlineNanos(long beginNanos) {
+		return beginNanos + 2 * this.client.requestTimeout().toNanos();
 	}
 
 	private void checkDeadline(long deadlineNanos) {
@@ -282,15 +283,20 @@ final class SessionStore {
 		}
 	}
 
-	private <T> CompletableFuture<T> inTurn(String id, Supplier<CompletableFuture<T>> write) {
-		CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
-		CompletableFuture<?> previous = this.writes.put(id, ended);
-		CompletableFuture<T> written = (previous != null)
-				? previous.thenComposeAsync((ignored) -> write.get(), QUEUED_WRITES)
-				: CompletableFuture.completedFuture(true).thenCompose((ignored) -> write.get());
+	/** The write gets its deadline, which each success before it has postponed. */
+	private <T> CompletableFuture<T> inTurn(String id, LongFunction<CompletableFuture<T>> write) {
+		long arrivalNanos = this.client.timer().nanoTime();
+		CompletableFuture<Long> ended = new CompletableFuture<>();
+		CompletableFuture<Long> previous = this.writes.put(id, ended);
+		CompletableFuture<Long> moved = (previous != null)
+				? previous.thenApply((nanos) -> (nanos - arrivalNanos > 0) ? nanos : arrivalNanos)
+				: CompletableFuture.completedFuture(arrivalNanos);
+		Function<Long, CompletableFuture<T>> start = (nanos) -> write.apply(deadlineNanos(nanos));
+		CompletableFuture<T> written = (previous != null) ? moved.thenComposeAsync(start, QUEUED_WRITES)
+				: moved.thenCompose(start);
 		return written.whenComplete((result, failure) -> {
 			this.writes.remove(id, ended);
-			ended.complete(null);
+			ended.complete((failure == null) ? this.client.timer().nanoTime() : moved.join());
 		});
 	}
 

@@ -255,6 +255,21 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
+	void queuedWriteWaitsForAsLongAsThoseBeforeItSucceed() {
+		KvSession first = saved(Map.of());
+		KvSession second = requireNonNull(this.sessions.findById(first.getId()));
+		first.setAttribute("a", 1);
+		second.setAttribute("b", 2);
+		HeldCall held = this.server.kv().delay(KvMethod.TXN);
+		CompletableFuture<?> both = CompletableFuture.allOf(first.save(), second.save());
+		held.awaitArrival();
+		advance(store().client().requestTimeout().multipliedBy(3));
+		held.release();
+		both.join();
+		assertThat(attributes(find(first))).isEqualTo(Map.of("a", 1, "b", 2));
+	}
+
+	@Test
 	void revokedLeaseIsReplaced() {
 		saved(Map.of());
 		this.server.kv().reset();
