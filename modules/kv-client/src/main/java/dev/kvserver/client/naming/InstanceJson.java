@@ -1,5 +1,7 @@
 package dev.kvserver.client.naming;
 
+import java.io.IOException;
+import java.io.StringReader;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -9,6 +11,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * {@code {"Op":0,"Addr":"10.0.0.5:9090","Metadata":null}}.
  */
 final class InstanceJson {
+
+	/** A value of two bytes takes a hundred in the tree of the parser. */
+	private static final int TOKENS_MAX = 10_000;
+
+	private static final int DEPTH_MAX = 50;
 
 	private InstanceJson() {
 	}
@@ -28,14 +37,22 @@ final class InstanceJson {
 		value.addProperty("Op", 0);
 		value.addProperty("Addr", instance.address());
 		value.add("Metadata", instance.metadata().isEmpty() ? JsonNull.INSTANCE : metadata);
-		return ByteString.copyFromUtf8(value.toString());
+		String json = value.toString();
+		if (!isWithinLimits(json)) {
+			throw new IllegalArgumentException("An instance cannot have " + metadata.size() + " entries of metadata");
+		}
+		return ByteString.copyFromUtf8(json);
 	}
 
 	/** Returns the instance, or {@code null} if the value is not valid. */
 	static @Nullable KvServiceInstance read(String id, ByteString value) {
+		String document = value.toStringUtf8();
+		if (!isWithinLimits(document)) {
+			return null;
+		}
 		JsonElement json;
 		try {
-			json = JsonParser.parseString(value.toStringUtf8());
+			json = JsonParser.parseString(document);
 		}
 		catch (JsonParseException ex) {
 			return null;
@@ -45,6 +62,42 @@ final class InstanceJson {
 			return null;
 		}
 		return new KvServiceInstance(id, text.getAsString(), metadata(member(json.getAsJsonObject(), "Metadata")));
+	}
+
+	/** Reads the first JSON value of a text without keeping anything of it. */
+	@SuppressWarnings("deprecation") // its successor needs Gson 2.11
+	private static boolean isWithinLimits(String json) {
+		try (JsonReader reader = new JsonReader(new StringReader(json))) {
+			reader.setLenient(true);
+			int depth = 0;
+			for (int tokens = 0; tokens < TOKENS_MAX && depth <= DEPTH_MAX; tokens++) {
+				depth += skipToken(reader);
+				if (depth == 0) {
+					return true;
+				}
+			}
+			return false;
+		}
+		catch (IOException ex) {
+			return false;
+		}
+	}
+
+	/** Returns the change of the depth. */
+	private static int skipToken(JsonReader reader) throws IOException {
+		JsonToken token = reader.peek();
+		switch (token) {
+			case BEGIN_ARRAY -> reader.beginArray();
+			case BEGIN_OBJECT -> reader.beginObject();
+			case END_ARRAY -> reader.endArray();
+			case END_OBJECT -> reader.endObject();
+			default -> reader.skipValue();
+		}
+		return switch (token) {
+			case BEGIN_ARRAY, BEGIN_OBJECT -> 1;
+			case END_ARRAY, END_OBJECT -> -1;
+			default -> 0;
+		};
 	}
 
 	/** Go ignores the case of names. */

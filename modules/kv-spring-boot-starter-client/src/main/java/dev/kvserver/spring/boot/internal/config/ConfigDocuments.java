@@ -87,7 +87,10 @@ final class ConfigDocuments {
 		Charset encoding = entry.value().isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
 		try {
 			if (loader instanceof YamlPropertySourceLoader) {
-				YamlAliases.check(entry.keyText(), entry.value());
+				DocumentLimits.checkYaml(entry.keyText(), entry.value());
+			}
+			else if (loader instanceof PropertiesPropertySourceLoader) {
+				DocumentLimits.checkProperties(entry.keyText(), entry.value());
 			}
 			return loader.load(entry.keyText(), new KeyResource(entry), encoding)
 				.stream()

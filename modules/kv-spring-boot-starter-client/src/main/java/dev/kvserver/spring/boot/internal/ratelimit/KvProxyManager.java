@@ -23,6 +23,7 @@ import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
 import io.github.bucket4j.distributed.remote.CommandResult;
 import io.github.bucket4j.distributed.remote.MutableBucketEntry;
+import io.github.bucket4j.distributed.remote.RemoteBucketState;
 import io.github.bucket4j.distributed.remote.Request;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -40,9 +41,6 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 	public static final String FEATURE = "rate limits";
 
 	private static final Log logger = LogFactory.getLog(KvProxyManager.class);
-
-	/** Keeps deadlines within the range of leases. */
-	private static final long REFILL_MILLIS_MAX = TimeUnit.DAYS.toMillis(50 * 365);
 
 	private final ClientContext client;
 
@@ -106,18 +104,27 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private <T> Change<CommandResult<T>> apply(Request<T> request, ByteString id, Slot slot, long now) {
 		Slot.StoredBucket stored = slot.get(id);
+		RemoteBucketState before = (stored != null) ? BucketStates.decode(stored.state()) : null;
+		if (stored != null && before == null) {
+			warn("The state of a rate limit is damaged and counts as absent. Restrict who may write the keys below '"
+					+ this.prefix + "'");
+		}
 		// A slow clock must not make the bucket expire early for the other instances.
 		long time = (stored != null) ? Math.max(now, stored.changedAt()) : now;
 		long nanos = TimeUnit.MILLISECONDS.toNanos(time);
-		MutableBucketEntry entry = new MutableBucketEntry((stored != null) ? stored.state().toByteArray() : null);
+		MutableBucketEntry entry = new MutableBucketEntry(before);
 		CommandResult<T> result = request.getCommand().execute(entry, nanos);
 		if (!entry.isStateModified()) {
 			return Change.none(result);
 		}
 		this.quota.checkWrite(stored == null);
 		long refillMillis = TimeUnit.NANOSECONDS.toMillis(entry.get().calculateFullRefillingTime(nanos)) + 1;
-		long fullAt = time + Math.min(refillMillis, REFILL_MILLIS_MAX);
+		long fullAt = time + Math.min(refillMillis, Slot.REFILL_MILLIS_MAX);
 		ByteString state = ByteString.copyFrom(entry.getStateBytes(request.getBackwardCompatibilityVersion()));
+		if (state.size() > BucketStates.BYTES_MAX) {
+			throw new IllegalArgumentException("The bucket takes " + state.size() + " bytes, but at most "
+					+ BucketStates.BYTES_MAX + " are stored. Give it fewer limits, or shorter ids for them");
+		}
 		if (!slot.put(id, new Slot.StoredBucket(time, fullAt, state), now)) {
 			throw new NoRoomException("There is no room for the rate limit of a new key. Unless this is an attack, "
 					+ "raise 'kv.rate-limit.slots' (now " + this.slots + ")");

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
@@ -31,13 +32,23 @@ final class Slot {
 	/** How long a bucket is kept after it is full again, unless its place is needed. */
 	private static final long IDLE_MILLIS = 10_000;
 
+	/** The id, two times and the length of the state. */
+	private static final int BUCKET_HEADER_BYTES = ID_BYTES + 2 * Long.BYTES + Integer.BYTES;
+
+	/** Keeps deadlines within the range of leases. */
+	static final long REFILL_MILLIS_MAX = TimeUnit.DAYS.toMillis(50 * 365);
+
+	/** No clock of an instance is further ahead. */
+	private static final long AHEAD_MILLIS_MAX = TimeUnit.DAYS.toMillis(10 * 365);
+
 	private final Map<ByteString, StoredBucket> buckets = new LinkedHashMap<>();
 
 	private long deadline;
 
 	/**
 	 * Reads the buckets that have not expired. Returns {@code null} if the value is not a
-	 * slot, and fails for a slot of another format.
+	 * slot, and fails for a slot of another format. Any writer can compute the checksum,
+	 * so it does not replace the checks of lengths and times.
 	 */
 	static @Nullable Slot decode(ByteString key, ByteString value, long now) {
 		ByteBuffer input = value.asReadOnlyByteBuffer().slice();
@@ -48,10 +59,20 @@ final class Slot {
 		KeyFormats.require(LEVEL, Byte.toUnsignedInt(input.get()), "The rate limit", key);
 		Slot slot = new Slot();
 		slot.deadline = input.getLong();
-		while (input.position() < end) {
+		input.limit(end);
+		for (int count = 0; input.hasRemaining(); count++) {
+			if (count == BUCKETS_MAX || input.remaining() < BUCKET_HEADER_BYTES) {
+				return null;
+			}
 			ByteString id = ByteString.copyFrom(input, ID_BYTES);
-			StoredBucket bucket = new StoredBucket(input.getLong(), input.getLong(),
-					ByteString.copyFrom(input, input.getInt()));
+			long changedAt = input.getLong();
+			long fullAt = input.getLong();
+			int length = input.getInt();
+			if (length < 0 || length > input.remaining() || changedAt > now + AHEAD_MILLIS_MAX
+					|| fullAt > now + AHEAD_MILLIS_MAX + REFILL_MILLIS_MAX) {
+				return null;
+			}
+			StoredBucket bucket = new StoredBucket(changedAt, fullAt, ByteString.copyFrom(input, length));
 			if (now < bucket.fullAt() + IDLE_MILLIS) {
 				slot.buckets.put(id, bucket);
 			}
@@ -62,7 +83,7 @@ final class Slot {
 	private ByteString encode() {
 		int size = HEADER_BYTES + Integer.BYTES;
 		for (StoredBucket bucket : this.buckets.values()) {
-			size += ID_BYTES + 2 * Long.BYTES + Integer.BYTES + bucket.state().size();
+			size += BUCKET_HEADER_BYTES + bucket.state().size();
 		}
 		ByteBuffer output = ByteBuffer.allocate(size).put(LEVEL).putLong(this.deadline);
 		this.buckets.forEach((id, bucket) -> {

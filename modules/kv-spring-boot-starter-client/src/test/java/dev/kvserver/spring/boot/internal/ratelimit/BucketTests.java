@@ -38,6 +38,8 @@ import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.grpc.MethodDescriptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -209,6 +211,33 @@ class BucketTests {
 			assertThat(bucket.tryConsume(10)).isTrue();
 			assertThat(bucket.tryConsume(1)).isFalse();
 		}
+	}
+
+	/** The offsets are those of the numbers of bytes, of limits and of their values. */
+	@ParameterizedTest
+	@ValueSource(ints = { 41, 53, 112 })
+	void lengthOfTwoBillionCountsAsAbsent(int offset) {
+		ProxyManager<String> manager = manager(this.client, 1);
+		assertThat(bucket(manager, "a").tryConsume(3)).isTrue();
+		ByteBuffer value = ByteBuffer.wrap(this.client.getAll("").get(0).value().toByteArray());
+		assertThat(value.getInt(offset)).isIn(value.limit() - 49, 1, 3);
+		ByteString forged = ByteString.copyFrom(value.putInt(offset, 2_000_000_000), value.limit() - Integer.BYTES);
+		this.client.put("rate-limits/0", SlotFuzzTests.withChecksum(forged));
+		try (KvClient restarted = instance(this.client.store(), Duration.ZERO)) {
+			assertThat(bucket(manager(restarted, 1), "a").tryConsume(10)).isTrue();
+			assertThat(bucket(manager(restarted, 1), "a").tryConsume(1)).isFalse();
+		}
+	}
+
+	@Test
+	void bucketThatCouldNotBeReadAgainIsRefused() {
+		Function<Integer, Bucket> withId = (length) -> this.buckets.getProxy("a",
+				() -> BucketConfiguration.builder()
+					.addLimit((limit) -> limit.capacity(1).refillGreedy(1, Duration.ofHours(1)).id("i".repeat(length)))
+					.build());
+		assertThatThrownBy(() -> withId.apply(20_000).tryConsume(1)).hasMessageContaining("shorter ids");
+		assertThat(withId.apply(10_000).tryConsume(1)).isTrue();
+		assertThat(withId.apply(10_000).tryConsume(1)).isFalse();
 	}
 
 	@Test

@@ -1,0 +1,102 @@
+package dev.kvserver.spring.boot.internal.ratelimit;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import io.github.bucket4j.Bandwidth;
+import io.github.bucket4j.distributed.remote.RemoteBucketState;
+import io.github.bucket4j.distributed.serialization.DeserializationAdapter;
+import io.github.bucket4j.distributed.versioning.BackwardCompatibilityException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the state of a bucket. Bucket4j trusts these bytes: it allocates the arrays that
+ * they announce, and divides by their numbers. So it gets them through a reader that
+ * checks each length, and the result is checked before it is used.
+ */
+final class BucketStates implements DeserializationAdapter<DataInputStream> {
+
+	/** Suits 200 limits. Bucket4j compares each limit of a bucket with all others. */
+	static final int BYTES_MAX = 16_384;
+
+	private static final BucketStates READER = new BucketStates();
+
+	private BucketStates() {
+	}
+
+	/**
+	 * Returns {@code null} if the bytes are not a state.
+	 * @throws BackwardCompatibilityException for the format of another release of
+	 * Bucket4j, which must not give a bucket its tokens back
+	 */
+	static @Nullable RemoteBucketState decode(ByteString bytes) {
+		if (bytes.size() > BYTES_MAX) {
+			return null;
+		}
+		try {
+			RemoteBucketState state = RemoteBucketState.SERIALIZATION_HANDLE.deserialize(READER,
+					new DataInputStream(bytes.newInput()));
+			return isUsable(state) ? state : null;
+		}
+		catch (IOException | IllegalArgumentException | IndexOutOfBoundsException ex) {
+			return null;
+		}
+	}
+
+	private static boolean isUsable(RemoteBucketState state) {
+		Bandwidth[] limits = state.getConfiguration().getBandwidths();
+		// This is the last number of the state, so it fails if any is missing.
+		long unused = state.getState().getRoundingError(limits.length - 1);
+		return Stream.of(limits)
+			.allMatch((limit) -> limit.getCapacity() > 0 && limit.getRefillTokens() > 0
+					&& limit.getRefillPeriodNanos() >= limit.getRefillTokens());
+	}
+
+	/** Each of these is a version, a type or the size of a list. */
+	@Override
+	public int readInt(DataInputStream source) throws IOException {
+		int number = source.readInt();
+		if (number < 0 || number > BYTES_MAX) {
+			throw new IOException("number: " + number + " (expected: 0 to " + BYTES_MAX + ")");
+		}
+		return number;
+	}
+
+	@Override
+	public long[] readLongArray(DataInputStream source) throws IOException {
+		long[] numbers = new long[readInt(source)];
+		for (int i = 0; i < numbers.length; i++) {
+			numbers[i] = source.readLong();
+		}
+		return numbers;
+	}
+
+	@Override
+	public double[] readDoubleArray(DataInputStream source) throws IOException {
+		return LongStream.of(readLongArray(source)).mapToDouble(Double::longBitsToDouble).toArray();
+	}
+
+	@Override
+	public boolean readBoolean(DataInputStream source) throws IOException {
+		return source.readBoolean();
+	}
+
+	@Override
+	public byte readByte(DataInputStream source) throws IOException {
+		return source.readByte();
+	}
+
+	@Override
+	public long readLong(DataInputStream source) throws IOException {
+		return source.readLong();
+	}
+
+	@Override
+	public String readString(DataInputStream source) throws IOException {
+		return source.readUTF();
+	}
+
+}
