@@ -1,5 +1,6 @@
 package dev.kvserver.spring.session;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -75,7 +77,10 @@ final class SessionStore {
 	 */
 	private final Map<String, CompletableFuture<Long>> writes = new ConcurrentHashMap<>();
 
-	private volatile Instant nextWarning = Instant.MIN;
+	/** These problems can occur in every request. */
+	private final Throttle attributeWarnings = new Throttle(Duration.ofSeconds(10));
+
+	private final Throttle spaceWarnings = new Throttle(Duration.ofSeconds(10));
 
 	SessionStore(KvClient client, SessionSettings settings) {
 		this.client = ClientContext.of(client.store());
@@ -134,17 +139,11 @@ final class SessionStore {
 			return BlockingCall.outside(() -> this.settings.codec().decode(value));
 		}
 		catch (RuntimeException | LinkageError ex) {
-			warn("The session attribute '" + name + "' cannot be read and counts as absent: " + ex.getMessage());
+			if (this.attributeWarnings.tryAcquire(name)) {
+				logger.warn("The session attribute '{}' cannot be read and counts as absent: {}", name,
+						ex.getMessage());
+			}
 			return null;
-		}
-	}
-
-	/** Logs a rate-limited warning, for problems that can occur in every request. */
-	private void warn(String message) {
-		Instant now = now();
-		if (now.isAfter(this.nextWarning)) {
-			this.nextWarning = now.plusSeconds(10);
-			logger.warn(message);
 		}
 	}
 
@@ -251,7 +250,9 @@ final class SessionStore {
 			return delete(current, deadlineNanos);
 		}
 		if (full && refused.isAccessOf(current.content())) {
-			warn("Sessions are not prolonged, since the store is full. Delete keys, or raise its quota");
+			if (this.spaceWarnings.tryAcquire()) {
+				logger.warn("Sessions are not prolonged, since the store is full. Delete keys, or raise its quota");
+			}
 			return CompletableFuture.completedFuture(current);
 		}
 		return CompletableFuture.failedFuture(failure);

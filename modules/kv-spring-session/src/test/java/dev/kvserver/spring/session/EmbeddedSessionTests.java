@@ -37,10 +37,13 @@ import dev.kvserver.spring.boot.test.KvServerExtension;
 import dev.kvserver.spring.boot.test.TestKv;
 import dev.kvserver.testing.KeyLayoutPage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.context.SecurityContextImpl;
 import org.springframework.session.FindByIndexNameSessionRepository;
@@ -395,6 +398,22 @@ class EmbeddedSessionTests extends KvSessionContract {
 		older.setAttribute("a", 1);
 		this.other.save(older);
 		assertThat(requireNonNull(newer.findById(session.getId())).getAttributeNames()).contains("file", "a");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void oneWarningDoesNotHideAnother(CapturedOutput output) {
+		KvSession session = withOtherCodec().createSession();
+		session.setAttribute("first", 1);
+		session.setAttribute("second", 2);
+		KvSession older = find(session);
+		assertThat(older.<Object>getAttribute("first")).isNull();
+		assertThat(older.<Object>getAttribute("second")).isNull();
+		TestKv.Outage outage = this.server.kv().noSpace();
+		advance(Duration.ofMinutes(2));
+		request(session);
+		outage.close();
+		assertThat(output).contains("attribute 'first'", "attribute 'second'", "Sessions are not prolonged");
 	}
 
 	@Test

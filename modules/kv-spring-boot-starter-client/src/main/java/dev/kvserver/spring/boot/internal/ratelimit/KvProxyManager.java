@@ -106,8 +106,9 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		Slot.StoredBucket stored = slot.get(id);
 		RemoteBucketState before = (stored != null) ? BucketStates.decode(stored.state()) : null;
 		if (stored != null && before == null) {
-			warn("The state of a rate limit is damaged and counts as absent. Restrict who may write the keys below '"
-					+ this.prefix + "'");
+			warn("state",
+					"The state of a rate limit is damaged and counts as absent. Restrict who may write the keys below '"
+							+ this.prefix + "'");
 		}
 		// A slow clock must not make the bucket expire early for the other instances.
 		long time = (stored != null) ? Math.max(now, stored.changedAt()) : now;
@@ -142,7 +143,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 			}
 			catch (NoRoomException | UnsupportedFormatException ex) {
 				// The reactive gateway hides the failures of its limiter.
-				warn(String.valueOf(ex.getMessage()));
+				warn(ex.getClass(), String.valueOf(ex.getMessage()));
 				throw ex;
 			}
 		});
@@ -154,8 +155,9 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 			if (slot != null) {
 				return slot;
 			}
-			warn("The value of '" + entry.keyText() + "' has no rate limits and counts as absent. If the key has "
-					+ "another use, change 'kv.rate-limit.prefix'");
+			warn("value",
+					"The value of '" + entry.keyText() + "' has no rate limits and counts as absent. If the key has "
+							+ "another use, change 'kv.rate-limit.prefix'");
 		}
 		return new Slot();
 	}
@@ -170,8 +172,8 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		}
 	}
 
-	private void warn(String message) {
-		if (this.warnings.tryAcquire()) {
+	private void warn(Object kind, String message) {
+		if (this.warnings.tryAcquire(kind)) {
 			logger.warn(message);
 		}
 	}
