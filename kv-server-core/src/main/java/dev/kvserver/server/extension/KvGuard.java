@@ -6,6 +6,10 @@ package dev.kvserver.server.extension;
  * each watcher and each renewal of a lease. It is not asked for logins, health checks,
  * services of the application, and the embedded store. etcd's roles apply in addition.
  * <p>
+ * For the console's overview, it is also asked whether the caller may make an
+ * administrative read, and a read of all keys. A refusal only removes these parts from
+ * the response.
+ * <p>
  * In a Spring application, all beans of this type are asked, and
  * {@code SecurityContextHolder} has the caller. Without Spring, use
  * {@code KvInterceptors.guard}.

@@ -67,6 +67,11 @@ final class CallEffects {
 		return new RequestEffect(MethodEffects.kind(method(), request), MethodEffects.effect(method(), request));
 	}
 
+	/** Describes a part of a response that a request gets only if it is allowed. */
+	KvEffect of(CallKind kind, Effect part) {
+		return new RequestEffect(kind, part);
+	}
+
 	/** As in RBAC checks, renewals and puts look up the keys without a read index. */
 	private List<KvKeyRange> keysOf(Effect.LeaseAccess access) {
 		LeaseKeys found = requireNonNull(this.leases, "an interceptor has dropped the context").read(access.id(),

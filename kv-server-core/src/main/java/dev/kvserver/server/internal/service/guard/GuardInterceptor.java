@@ -79,8 +79,9 @@ public final class GuardInterceptor implements KvServerInterceptor {
 		if (this.denied.test(method)) {
 			return Statuses.refuse(call, EtcdError.PERMISSION_DENIED.status());
 		}
-		ServerCall.Listener<Q> listener = next.startCall(call, headers);
-		return MethodEffects.kind(method, null).isGuarded() ? new Guarded<>(call, headers, listener) : listener;
+		ServerCall<Q, A> guarded = GuardedOverview.METHOD.equals(method) ? new GuardedOverview<>(call) : call;
+		ServerCall.Listener<Q> listener = next.startCall(guarded, headers);
+		return MethodEffects.kind(method, null).isGuarded() ? new Guarded<>(guarded, headers, listener) : listener;
 	}
 
 	/**
@@ -135,6 +136,9 @@ public final class GuardInterceptor implements KvServerInterceptor {
 			this.refused = true;
 			try {
 				Q passed = allows(request) ? request : refusal(request);
+				if (this.call instanceof GuardedOverview<Q, ?> overview) {
+					overview.ask(GuardInterceptor.this.guard, this.effects);
+				}
 				this.refused = false;
 				return passed;
 			}

@@ -44,7 +44,7 @@ public final class MethodEffects {
 
 	private static final Map<String, BiConsumer<Effect, Object>> KEYS = new HashMap<>();
 
-	private static final KvKeyRange ALL_KEYS = KvKeyRange.ofPrefix(ByteString.EMPTY);
+	static final KvKeyRange ALL_KEYS = KvKeyRange.ofPrefix(ByteString.EMPTY);
 
 	/** A key with this suffix sorts after the key's companion keys of the v2 API. */
 	private static final ByteString AFTER_COMPANIONS = ByteString.copyFrom(new byte[] { 1 });

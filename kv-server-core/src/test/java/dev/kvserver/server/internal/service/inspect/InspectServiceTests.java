@@ -21,6 +21,7 @@ import dev.kvserver.proto.inspectpb.LeaseState;
 import dev.kvserver.proto.inspectpb.LeasesRequest;
 import dev.kvserver.proto.inspectpb.LoadRequest;
 import dev.kvserver.proto.inspectpb.OverviewRequest;
+import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.proto.inspectpb.Period;
 import dev.kvserver.proto.inspectpb.Queue;
 import dev.kvserver.proto.inspectpb.QueuesRequest;
@@ -28,6 +29,10 @@ import dev.kvserver.proto.inspectpb.QueuesResponse;
 import dev.kvserver.proto.inspectpb.SearchRequest;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +99,57 @@ class InspectServiceTests {
 				KvInterceptors.readOnly())) {
 			assertThat(outcomes(server.anonymous())).containsOnly("OK");
 		}
+	}
+
+	@Test
+	void overviewOnlyHasWhatAGuardAllows() {
+		try (InspectedServer server = open(KvInterceptors.guard((effect) -> effect.isWithin("a/")),
+				InspectServiceTests::addCache)) {
+			server.put("b", "1", 0);
+			OverviewResponse overview = server.anonymous().overview(OverviewRequest.getDefaultInstance());
+			assertThat(List.of(overview.getViewer().getRoot(), overview.hasResources(), overview.hasActivity()))
+				.containsOnly(false);
+			assertThat(List.of(overview.getKeyCount(), overview.getDataBytes())).containsExactly(-1L, 0L);
+			assertThat(overview.getApplication().getFeatures(0).getNamesList()).isEmpty();
+			// The console needs these to offer the keys that the guard allows.
+			assertThat(overview.getViewer().getReadableList()).hasSize(1);
+			assertThat(overview.getViewer().getWritableList()).hasSize(1);
+		}
+	}
+
+	@Test
+	void overviewJudgesKeysAndAdministrationSeparately() {
+		assertThat(overviewBehind(KvInterceptors.readOnly())).containsExactly(true, 1L, 1);
+		assertThat(overviewBehind(KvInterceptors.guard((effect) -> !effect.isAdministrative()))).containsExactly(false,
+				1L, 1);
+		assertThat(overviewBehind(KvInterceptors.deny(List.of("etcdserverpb.KV/Range")))).containsExactly(true, -1L, 0);
+	}
+
+	/** Whether the caller is root, and the numbers of keys and of caches that it sees. */
+	private static List<Object> overviewBehind(ServerInterceptor guard) {
+		try (InspectedServer server = open(guard, InspectServiceTests::addCache)) {
+			server.put("b", "1", 0);
+			OverviewResponse overview = server.anonymous().overview(OverviewRequest.getDefaultInstance());
+			assertThat(overview.hasResources()).isEqualTo(overview.getViewer().getRoot());
+			return List.of(overview.getViewer().getRoot(), overview.getKeyCount(),
+					overview.getApplication().getFeatures(0).getNamesCount());
+		}
+	}
+
+	/** Completes an overview as the starter does. */
+	private static <Q, A> ServerCall.Listener<Q> addCache(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return next.startCall(new SimpleForwardingServerCall<>(call) {
+
+			@Override
+			@SuppressWarnings("unchecked")
+			public void sendMessage(A message) {
+				OverviewResponse.Builder overview = ((OverviewResponse) message).toBuilder();
+				overview.getApplicationBuilder().addFeaturesBuilder().setKind("caches").addNames("salaries");
+				super.sendMessage((A) overview.build());
+			}
+
+		}, headers);
 	}
 
 	@Test

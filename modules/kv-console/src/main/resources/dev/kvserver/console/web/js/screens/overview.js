@@ -57,17 +57,21 @@ function warnings({ warnings: texts, leader_id: leader }) {
 }
 
 function tiles(overview) {
-	const { leader_id: leader, resources, viewer } = overview;
-	const keysLabel = viewer.root ? 'Keys' : 'Keys you may read';
+	const { leader_id: leader, resources } = overview;
 	return [
 		toleranceTile(overview),
 		tile('Leader', leader ? memberName(overview, leader) : 'none', `term ${integer(overview.term)}`),
-		tile(keysLabel, integer(overview.key_count), size(overview.data_bytes), 'keys'),
+		keysTile(overview),
 		tile('Revisions of history', integer(overview.revision - overview.oldest_revision),
 			overview.oldest_revision > 1 ? `since ${period(overview.oldest)}` : 'never compacted', 'history'),
 		resources ? tile('Leases', integer(resources.lease_count), 'in the cluster', 'leases') : nothing,
 		resources ? tile('Watchers', integer(resources.watcher_count), 'on this member', 'load') : nothing,
 	];
+}
+
+function keysTile({ key_count: keys, data_bytes: bytes, viewer }) {
+	return keys < 0 ? tile('Keys', '?', 'the application restricts them', 'keys')
+		: tile(viewer.root ? 'Keys' : 'Keys you may read', integer(keys), size(bytes), 'keys');
 }
 
 function toleranceTile({ failures_tolerated: tolerated, members }) {
