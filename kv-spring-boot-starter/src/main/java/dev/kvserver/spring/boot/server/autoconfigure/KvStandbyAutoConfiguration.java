@@ -1,7 +1,7 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.internal.support.DefaultSecret;
+import dev.kvserver.spring.boot.internal.support.UserSecret;
 import dev.kvserver.spring.boot.server.internal.automode.StandbyServer;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -40,8 +40,8 @@ public final class KvStandbyAutoConfiguration {
 	/** The instance with the server has the same secret. */
 	@Bean
 	@ConditionalOnMissingBean
-	DefaultSecret.OfUser kvDefaultSecret() {
-		return new DefaultSecret.OfUser() {
+	UserSecret kvDefaultSecret() {
+		return new UserSecret() {
 		};
 	}
 

@@ -13,10 +13,11 @@ import dev.kvserver.spring.boot.internal.config.EncryptionSecrets;
 import dev.kvserver.spring.boot.internal.config.SecretCheck;
 import dev.kvserver.spring.boot.internal.connection.ClientFactory;
 import dev.kvserver.spring.boot.internal.connection.PropertiesKvConnectionDetails;
+import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
-import dev.kvserver.spring.boot.internal.support.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
+import dev.kvserver.spring.boot.internal.support.UserSecret;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
 import org.springframework.beans.factory.BeanFactory;
@@ -123,7 +124,7 @@ public final class KvClientAutoConfiguration {
 		else {
 			// The secret of an embedded server says nothing about other servers.
 			source = (details instanceof DefaultSecret own) ? own
-					: beans.getBeanProvider(DefaultSecret.OfUser.class).getIfUnique();
+					: beans.getBeanProvider(UserSecret.class).getIfUnique();
 		}
 		return (source != null) ? source : () -> null;
 	}

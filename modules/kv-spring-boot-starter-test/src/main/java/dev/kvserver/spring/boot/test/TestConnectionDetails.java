@@ -3,7 +3,7 @@ package dev.kvserver.spring.boot.test;
 import java.util.List;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.internal.support.DefaultSecret;
+import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import org.jspecify.annotations.Nullable;
 

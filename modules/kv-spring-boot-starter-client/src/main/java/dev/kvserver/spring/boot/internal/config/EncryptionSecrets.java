@@ -13,7 +13,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 import dev.kvserver.client.internal.encryption.ValueEncryption;
-import dev.kvserver.spring.boot.internal.support.DefaultSecret;
+import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
 

@@ -9,7 +9,7 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.ssl.SslBundle;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.internal.support.DefaultSecret;
+import dev.kvserver.spring.boot.internal.support.UserSecret;
 
 /**
  * Creates {@link KvConnectionDetails} for an etcd service of Docker Compose.
@@ -26,7 +26,7 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 	}
 
 	private static final class Details extends DockerComposeConnectionDetails
-			implements KvConnectionDetails, DefaultSecret.OfUser {
+			implements KvConnectionDetails, UserSecret {
 
 		private final RunningService service;
 

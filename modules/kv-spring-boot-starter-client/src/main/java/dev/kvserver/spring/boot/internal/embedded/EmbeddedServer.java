@@ -7,7 +7,6 @@ import io.grpc.ClientInterceptor;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.spring.boot.internal.support.DefaultSecret;
 
 /**
  * What the beans of the client need from a server in the same application. Only

@@ -16,7 +16,7 @@ import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
 import dev.kvserver.spring.boot.internal.config.EncryptionSecretsTests.Cards;
-import dev.kvserver.spring.boot.internal.support.DefaultSecret;
+import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

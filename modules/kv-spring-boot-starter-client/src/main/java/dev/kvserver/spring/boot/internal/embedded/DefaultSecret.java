@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.support;
+package dev.kvserver.spring.boot.internal.embedded;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -21,21 +21,6 @@ public interface DefaultSecret {
 	 */
 	default List<Path> secretFiles() {
 		return List.of();
-	}
-
-	/** For a store that the applications on a developer's machine share. */
-	interface OfUser extends DefaultSecret {
-
-		@Override
-		default String defaultSecret() {
-			return GeneratedSecrets.ofFile(GeneratedSecrets.fileOfUser());
-		}
-
-		@Override
-		default List<Path> secretFiles() {
-			return List.of(GeneratedSecrets.fileOfUser());
-		}
-
 	}
 
 }
