@@ -13,8 +13,12 @@ import java.util.concurrent.CompletionException;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
@@ -76,6 +80,15 @@ class FullDiskTests {
 			await("the alarm is raised").until(() -> server.controls().hasAlarm(AlarmType.NOSPACE));
 			assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> store.put(put("b")).join())
 				.withMessageContaining("etcdserver: mvcc: database space exceeded");
+			LeaseGrantRequest ofLock = SpaceFields.fromReserve(Requests.leaseGrant(TIMEOUT));
+			store.leaseGrant(ofLock).join();
+			assertThat(
+					SpaceFields.report(store.range(SpaceFields.countWithReport(Keys.of("a"))).join()).getLimitsList())
+				.anyMatch(
+						(limit) -> limit.getName().equals("disk") && limit.getUsedBytes() >= limit.getCapacityBytes());
+			this.disk.reportFreeSpace(SEGMENT_BYTES / 4);
+			await("the end of the reserve")
+				.until(() -> store.leaseGrant(ofLock).handle((granted, failure) -> failure != null).join());
 			assertThat(store.delete("a", TIMEOUT)).isTrue();
 			assertThat(server.health().up()).isTrue();
 			assertThat(get(server, "/health")).startsWith("503 {\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}");

@@ -48,7 +48,9 @@ public final class DiskAlarm {
 	/** Checks the free space, and raises or ends the alarm. */
 	public void check() {
 		this.quota.refresh();
-		boolean full = !this.freeSpace.has(this.bytesMin);
+		long free = this.freeSpace.bytes();
+		this.quota.setDiskSpace(free, this.bytesMin);
+		boolean full = free < this.bytesMin;
 		if (full != this.raised) {
 			change(full);
 		}
@@ -59,7 +61,6 @@ public final class DiskAlarm {
 
 	private void change(boolean full) {
 		this.raised = full;
-		this.quota.setDiskFull(full);
 		if (full) {
 			logger.warn(
 					"The disk with the data has less than {} MB of free space. Writes that need space are rejected "
@@ -88,7 +89,7 @@ public final class DiskAlarm {
 	}
 
 	public boolean hasSpaceToOpen() {
-		return this.freeSpace.has(2 * this.bytesMin);
+		return this.freeSpace.bytes() >= 2 * this.bytesMin;
 	}
 
 }

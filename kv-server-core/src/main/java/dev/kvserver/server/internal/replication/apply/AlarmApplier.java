@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects requests while an alarm is active: all changes with CORRUPT, and those that
- * need space with NOSPACE. Alarms can always be disarmed (etcd-contract section 2.12).
+ * need space with NOSPACE, unless they use the reserve for locks. Alarms can always be
+ * disarmed (etcd-contract section 2.12).
  */
 record AlarmApplier(AlarmStore alarms, Applier next) implements Applier {
 
@@ -17,7 +18,8 @@ record AlarmApplier(AlarmStore alarms, Applier next) implements Applier {
 		if (this.alarms.isStored(AlarmType.CORRUPT) && changesData(request)) {
 			throw EtcdError.CORRUPT.exception();
 		}
-		if (this.alarms.isStored(AlarmType.NOSPACE) && Effect.of(request).cost().storedBytes() > 0) {
+		if (this.alarms.isStored(AlarmType.NOSPACE) && !request.getHeader().getUsesReserve()
+				&& Effect.of(request).cost().storedBytes() > 0) {
 			throw EtcdError.NO_SPACE.exception();
 		}
 		return this.next.apply(request, reply);

@@ -10,9 +10,18 @@ import dev.kvserver.server.options.StoreOptions;
 /**
  * Limits the space that the store can use. Reading the size of the storage for each put
  * would be slow, so the costs of applied requests are added to the last known size, and
- * the size is only read again when this estimate reaches the limit. Thread-safe.
+ * the size is only read again when this estimate reaches the limit.
+ * <p>
+ * Beyond each limit lies a reserve for the locks and elections of our own client, so that
+ * an application with a full store still has a leader. Thread-safe.
  */
 public final class SpaceQuota {
+
+	/** The most that one request can store in the reserve. */
+	private static final long RESERVED_REQUEST_BYTES_MAX = 4 << 10;
+
+	/** The last ordinary write can have exceeded a limit by its size. */
+	private static final long OVERSHOOT_BYTES = 2 << 20;
 
 	private final long bytesMax;
 
@@ -24,7 +33,13 @@ public final class SpaceQuota {
 
 	private final AtomicLong estimate;
 
-	private volatile boolean diskFull;
+	/** How much can be written until the disk counts as full; negative once it does. */
+	private volatile long diskRoomBytes = Long.MAX_VALUE;
+
+	private volatile boolean diskHasReserve = true;
+
+	private volatile Runnable onShortage = () -> {
+	};
 
 	/** Set when the quota is reached, and cleared when a sixteenth of it is free. */
 	private volatile boolean reached;
@@ -61,12 +76,36 @@ public final class SpaceQuota {
 		return (this.bytesMax == Long.MAX_VALUE) ? StoreOptions.QUOTA_BYTES_DEFAULT : this.bytesMax;
 	}
 
+	/** Returns the size that counts against the quota. */
+	public long sizeBytes() {
+		return this.sizeBytes.getAsLong();
+	}
+
+	/** Returns the limit of the heap. */
+	public HeapQuota heap() {
+		return this.memory;
+	}
+
 	/**
-	 * Sets whether the disk is almost full. Requests that need space are rejected
-	 * meanwhile.
+	 * Sets the free space of the disk. Requests that need space are rejected while it is
+	 * below a minimum, of which the first half is the reserve.
 	 */
-	public void setDiskFull(boolean full) {
-		this.diskFull = full;
+	public void setDiskSpace(long freeBytes, long bytesMin) {
+		this.diskRoomBytes = freeBytes - bytesMin;
+		this.diskHasReserve = freeBytes >= bytesMin / 2;
+	}
+
+	/**
+	 * Returns how much can be written until the disk counts as full.
+	 * @return bytes, negative if it is full; {@code Long.MAX_VALUE} without a disk
+	 */
+	public long diskRoomBytes() {
+		return this.diskRoomBytes;
+	}
+
+	/** Sets what is called each time a lack of space is found. It must not block. */
+	public void onShortage(Runnable listener) {
+		this.onShortage = listener;
 	}
 
 	/**
@@ -74,7 +113,11 @@ public final class SpaceQuota {
 	 * @return {@code true} while requests that need space are rejected for this reason
 	 */
 	public boolean isOutOfSpace() {
-		return this.diskFull || this.memory.isFull();
+		boolean out = this.diskRoomBytes < 0 || this.memory.isFull();
+		if (out) {
+			this.onShortage.run();
+		}
+		return out;
 	}
 
 	/**
@@ -82,7 +125,7 @@ public final class SpaceQuota {
 	 * @return its name for users, empty if there is space
 	 */
 	public String shortage() {
-		if (this.diskFull) {
+		if (this.diskRoomBytes < 0) {
 			return "disk space";
 		}
 		if (this.memory.wasFull()) {
@@ -119,6 +162,21 @@ public final class SpaceQuota {
 		}
 	}
 
+	/**
+	 * Whether the reserve has room for a request. It is a sixteenth of each limit, since
+	 * history can take a 32nd before it is compacted.
+	 * @param bytes what the request stores
+	 */
+	public boolean hasReserveFor(long bytes) {
+		return bytes <= RESERVED_REQUEST_BYTES_MAX && this.diskHasReserve
+				&& isWithinReserve(this.memory.bytes(), this.memory.bytesMax())
+				&& isWithinReserve(sizeBytes(), this.bytesMax);
+	}
+
+	private static boolean isWithinReserve(long used, long limit) {
+		return used - limit < limit / 16 + OVERSHOOT_BYTES;
+	}
+
 	/** Whether the quota and the heap have room for this many bytes. Raises no alarm. */
 	public boolean hasRoom(long bytes) {
 		return bytes <= this.memory.free() && fits(bytes);
@@ -147,6 +205,7 @@ public final class SpaceQuota {
 		}
 		this.reached = true;
 		this.exceeded.run();
+		this.onShortage.run();
 		return true;
 	}
 

@@ -5,9 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -39,6 +38,7 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the KV requests of the gRPC service and of the embedded store: validates a
@@ -71,6 +71,8 @@ public final class KvRequests {
 
 	private final KvWrites writes;
 
+	private final SpaceReporter space;
+
 	private final Authorizer authorizer;
 
 	private final TrafficSampler traffic;
@@ -99,6 +101,8 @@ public final class KvRequests {
 		this.readers = readers;
 		this.large = new LargeResponses(memory, readers);
 		this.writes = new KvWrites(store, proposer, barrier, options, quota, readers, memory, authorizer);
+		this.space = new SpaceReporter(store, quota, options, readers);
+		quota.onShortage(this.space::warn);
 		this.authorizer = authorizer;
 		this.traffic = new TrafficSampler(options.clock());
 		this.credentials = Credentials.NONE;
@@ -113,6 +117,7 @@ public final class KvRequests {
 		this.readers = other.readers;
 		this.large = other.large;
 		this.writes = other.writes;
+		this.space = other.space;
 		this.authorizer = other.authorizer;
 		this.traffic = other.traffic;
 		this.credentials = credentials;
@@ -177,6 +182,9 @@ public final class KvRequests {
 			throw ex;
 		}
 		if (found != null) {
+			if (SpaceFields.asksForReport(request)) {
+				SpaceFields.addReport(found, this.space.report(request));
+			}
 			completeRange(found, info, begin, completion);
 		}
 		else {

@@ -4,6 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -89,7 +90,9 @@ final class KvWrites {
 	 */
 	void admit(InternalRaftRequest.Builder request, Credentials caller, Completion completion) {
 		Effect effect = Effect.of(request);
-		this.quota.require(effect.cost().storedBytes());
+		boolean usesReserve = request.hasTxn() && SpaceFields.asksForReserve(request.getTxn())
+				&& effect.cost().copies() == 0 && this.quota.hasReserveFor(effect.cost().storedBytes());
+		this.quota.require(usesReserve ? 0 : effect.cost().storedBytes());
 		this.checks.check(request);
 		// Authorize first: reading the index takes time and reveals data sizes.
 		RequestStep.ifPermitted(this.barrier, completion, () -> this.authorizer.checkWrite(caller, effect), (user) -> {
@@ -100,6 +103,9 @@ final class KvWrites {
 			cost.checkCopies(this.copiedBytesMax);
 			if (!user.isAnonymous()) {
 				request.setHeader(user.header());
+			}
+			if (usesReserve) {
+				request.getHeaderBuilder().setUsesReserve(true);
 			}
 			if (cost.copies() > 1) {
 				request.getHeaderBuilder().setCopiedBytesMax(this.copiedBytesMax);
@@ -146,7 +152,9 @@ final class KvWrites {
 		this.window.add(request, cost.storedBytes() + Math.max(cost.copiedBytes(), copiedAtMost), completion,
 				(pending) -> {
 					long copied = (cost.copies() > 0) ? effect(this.store, request, 0).cost().copiedBytes() : 0;
-					this.quota.require(cost.storedBytes() + copied);
+					if (!request.getHeader().getUsesReserve() || !this.quota.hasReserveFor(cost.storedBytes())) {
+						this.quota.require(cost.storedBytes() + copied);
+					}
 					this.proposer.propose(request, pending);
 				});
 	}

@@ -8,9 +8,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
-
+import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
@@ -38,6 +36,8 @@ import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
 
 /**
  * {@code etcdserverpb.Lease}. Changes go through the log; reads and renewals use the
@@ -134,13 +134,20 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	public static void grant(LeaseGrantRequest request, Lessor lessor, SpaceQuota quota,
 			Consumer<InternalRaftRequest.Builder> proposer, Completion completion) {
 		RequestStep.now(completion, () -> {
-			quota.require(RequestCost.LEASE.storedBytes());
-			quota.add(RequestCost.LEASE.storedBytes());
+			InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder();
+			long bytes = RequestCost.LEASE.storedBytes();
+			if (SpaceFields.asksForReserve(request) && quota.hasReserveFor(bytes)) {
+				entry.getHeaderBuilder().setUsesReserve(true);
+			}
+			else {
+				quota.require(bytes);
+			}
+			quota.add(bytes);
 			LeaseGrantRequest.Builder complete = request.toBuilder().setTTL(lessor.ttlToGrant(request.getTTL()));
 			if (request.getID() == 0) {
 				complete.setID(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
 			}
-			proposer.accept(InternalRaftRequest.newBuilder().setLeaseGrant(complete));
+			proposer.accept(entry.setLeaseGrant(complete));
 		});
 	}
 

@@ -34,7 +34,7 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 	private static final long TOMBSTONE = 1L << 62;
 
 	/** What a typical stored change has besides key and value: revisions and lengths. */
-	private static final int CHANGE_BYTES = 40;
+	static final int CHANGE_BYTES = 40;
 
 	/** The size of this object and of its reference in the tree. */
 	static final int OBJECT_BYTES = 72 + 8;
@@ -274,17 +274,22 @@ public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 
 	/** The approximate memory use in bytes, without the value. */
 	long heapBytes() {
-		long bytes = keyHeapBytes() + olderHeapBytes();
+		long bytes = keyHeapBytes(this.key.length) + olderHeapBytes();
 		return isLive() ? bytes + liveExtraBytes() : bytes;
 	}
 
 	/** The part of {@link #heapBytes()} that no compaction frees. */
 	long liveHeapBytes() {
-		return isLive() ? keyHeapBytes() + liveExtraBytes() : 0;
+		return isLive() ? keyHeapBytes(this.key.length) + liveExtraBytes() : 0;
 	}
 
-	private long keyHeapBytes() {
-		return OBJECT_BYTES + ARRAY_BYTES + MemoryAccount.arrayBytes(this.key.length);
+	/** The same for any key of a length that has a lease. */
+	static long leasedHeapBytes(int keyLength) {
+		return keyHeapBytes(keyLength) + DELETION_BYTES + LEASE_BYTES;
+	}
+
+	private static long keyHeapBytes(int keyLength) {
+		return OBJECT_BYTES + ARRAY_BYTES + MemoryAccount.arrayBytes(keyLength);
 	}
 
 	private int liveExtraBytes() {

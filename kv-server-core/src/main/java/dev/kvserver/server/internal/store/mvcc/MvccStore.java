@@ -187,6 +187,14 @@ public final class MvccStore implements AutoCloseable {
 		return this.heapBytes;
 	}
 
+	/** Returns what a key with a lease costs, apart from its value. Any thread. */
+	public KeyCost keyCost(int keyLength) {
+		long stored = this.storage.entryHeapBytes(KeyIndex.CHANGE_BYTES);
+		return new KeyCost(
+				KeyIndex.leasedHeapBytes(keyLength) + stored + this.storage.entryHeapBytes(TOMBSTONE_BYTES + keyLength),
+				KeyIndex.CHANGE_BYTES, stored > 0);
+	}
+
 	/**
 	 * The size that the storage would have after a defragmentation. Any thread.
 	 * @return the estimated number of bytes, at most {@link Storage#sizeBytes()}

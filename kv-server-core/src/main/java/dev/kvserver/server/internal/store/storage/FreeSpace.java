@@ -29,13 +29,9 @@ public final class FreeSpace {
 		this.directories = directories;
 	}
 
-	/**
-	 * Whether each directory has free space.
-	 * @param bytes the required space, above 0
-	 * @return {@code false} if one of them has less
-	 */
-	public boolean has(long bytes) {
-		return this.directories.stream().allMatch((directory) -> this.disk.usableBytes(directory) >= bytes);
+	/** Returns the free space of the directory that has the least. */
+	public long bytes() {
+		return this.directories.stream().mapToLong(this.disk::usableBytes).min().orElseThrow();
 	}
 
 	/**

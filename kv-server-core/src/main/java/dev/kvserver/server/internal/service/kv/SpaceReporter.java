@@ -1,0 +1,118 @@
+package dev.kvserver.server.internal.service.kv;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.spacepb.SpaceLimit;
+import dev.kvserver.proto.spacepb.SpaceReport;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.HistorySize;
+import dev.kvserver.server.internal.store.mvcc.KeyCost;
+import dev.kvserver.server.internal.store.mvcc.LargestPrefixes;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
+import dev.kvserver.server.options.KvServerOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells what takes the space of the store. Our client gets a {@link SpaceReport}, from
+ * which it derives the budgets of sessions, caches and rate limits. The operator gets a
+ * warning with the largest prefixes when the store is full or nearly so. Any thread.
+ */
+final class SpaceReporter {
+
+	private static final Logger logger = LoggerFactory.getLogger(SpaceReporter.class);
+
+	/** The index does not add up the lengths of keys apart from those of their values. */
+	private static final int BYTES_AFTER_PREFIX = 40;
+
+	private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+	private final MvccStore store;
+
+	private final SpaceQuota quota;
+
+	private final boolean compactsEarly;
+
+	private final Executor readers;
+
+	private final Clock clock;
+
+	private final AtomicLong nextWarningNanos;
+
+	SpaceReporter(MvccStore store, SpaceQuota quota, KvServerOptions options, Executor readers) {
+		this.store = store;
+		this.quota = quota;
+		this.compactsEarly = options.compaction().early();
+		this.readers = readers;
+		this.clock = options.clock();
+		this.nextWarningNanos = new AtomicLong(this.clock.nanoTime());
+	}
+
+	/** Returns the limits of this member, with the part of each that a range takes. */
+	SpaceReport report(RangeRequest request) {
+		KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
+		StoreView view = this.store.view();
+		long keys = view.count(range);
+		long bytes = (keys > 0) ? view.dataBytes(range) : 0;
+		KeyCost cost = this.store.keyCost(request.getKey().size() + BYTES_AFTER_PREFIX);
+		HistorySize history = this.store.historySize();
+		HeapQuota heap = this.quota.heap();
+		SpaceReport.Builder report = SpaceReport.newBuilder();
+		report.addLimitsBuilder()
+			.setName("heap")
+			.setCapacityBytes(heap.bytesMax())
+			.setUsedBytes(heap.bytes() - (this.compactsEarly ? history.obsoleteHeapBytes() : 0))
+			.setRangeBytes(keys * cost.heapBytes() + (cost.storedInHeap() ? bytes : 0))
+			.setBytesPerKey((int) cost.heapBytes())
+			.setHoldsValues(cost.storedInHeap());
+		SpaceLimit.Builder stored = SpaceLimit.newBuilder()
+			.setRangeBytes(keys * cost.storedBytes() + bytes)
+			.setBytesPerKey((int) cost.storedBytes())
+			.setHoldsValues(true);
+		if (this.quota.bytesMax() != Long.MAX_VALUE) {
+			report.addLimits(stored.setName("quota")
+				.setCapacityBytes(this.quota.bytesMax())
+				.setUsedBytes(this.quota.sizeBytes())
+				.build());
+		}
+		long diskRoom = this.quota.diskRoomBytes();
+		if (diskRoom < Long.MAX_VALUE / 2) {
+			long size = history.liveBytes() + history.obsoleteBytes();
+			report.addLimits(
+					stored.setName("disk").setCapacityBytes(Math.max(1, size + diskRoom)).setUsedBytes(size).build());
+		}
+		// From there on, the client refuses new sessions.
+		if (report.getLimitsList()
+			.stream()
+			.anyMatch((limit) -> limit.getUsedBytes() >= SpaceFields.BUDGETED_SHARE * limit.getCapacityBytes())) {
+			warn();
+		}
+		return report.build();
+	}
+
+	/** Logs the largest prefixes on another thread, at most once a minute. */
+	void warn() {
+		long now = this.clock.nanoTime();
+		long next = this.nextWarningNanos.get();
+		if (now - next < 0 || !this.nextWarningNanos.compareAndSet(next, now + WARNING_NANOS)) {
+			return;
+		}
+		try {
+			this.readers
+				.execute(() -> logger.warn("The store is short of space. {}", LargestPrefixes.describe(this.store)));
+		}
+		catch (RejectedExecutionException ex) {
+			this.nextWarningNanos.set(now);
+		}
+	}
+
+}

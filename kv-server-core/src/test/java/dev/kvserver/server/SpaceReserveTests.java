@@ -1,0 +1,117 @@
+package dev.kvserver.server;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.spacepb.SpaceLimit;
+import dev.kvserver.proto.spacepb.SpaceReport;
+import dev.kvserver.server.options.CompactionOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.assertj.core.data.Percentage;
+import org.junit.jupiter.api.Test;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** What a full store still offers to our own client, and what it tells the operator. */
+class SpaceReserveTests {
+
+	private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+	private static final int QUOTA_BYTES = 1_000_000;
+
+	@Test
+	void reserveTakesSmallWritesThatAskForItAndHasAnEnd() {
+		try (KvServer server = open()) {
+			KvStore store = server.store();
+			fill(store, "a/");
+			await("the alarm").until(() -> server.controls().hasAlarm(AlarmType.NOSPACE));
+			LeaseGrantRequest grant = Requests.leaseGrant(TIMEOUT);
+			assertNoSpace(() -> store.leaseGrant(grant).join());
+			assertNoSpace(() -> store.txn(put("lock", 10)).join());
+			assertNoSpace(() -> store.txn(SpaceFields.fromReserve(put("lock", 5_000))).join());
+
+			store.leaseGrant(SpaceFields.fromReserve(grant)).join();
+			store.txn(SpaceFields.fromReserve(put("lock", 10))).join();
+			assertNoSpace(() -> IntStream.range(0, 1_000)
+				.mapToObj((key) -> store.txn(SpaceFields.fromReserve(put("lock/" + key, 3_500))))
+				.forEach(CompletableFuture::join));
+		}
+	}
+
+	@Test
+	void reportOnlyGoesToThoseWhoAskAndShowsWhatARangeTakes() {
+		try (KvServer server = open()) {
+			KvStore store = server.store();
+			store.put("other", ByteString.copyFrom(new byte[100_000]), TIMEOUT);
+			RangeRequest count = SpaceFields.countWithReport(Keys.of("a/"));
+			SpaceReport before = SpaceFields.report(store.range(count).join());
+			long lease = store.leaseGrant(Requests.leaseGrant(TIMEOUT)).join().getID();
+			IntStream.range(1_000, 1_200)
+				.forEach((key) -> store
+					.put(Requests.put(Keys.of("a/" + "k".repeat(30) + key), ByteString.copyFrom(new byte[100]), lease))
+					.join());
+			SpaceReport after = SpaceFields.report(store.range(count).join());
+
+			assertThat(after.getLimitsList()).extracting(SpaceLimit::getName).containsExactly("heap", "quota");
+			for (int limit = 0; limit < 2; limit++) {
+				long growth = after.getLimits(limit).getUsedBytes() - before.getLimits(limit).getUsedBytes();
+				assertThat(after.getLimits(limit).getRangeBytes()).isCloseTo(growth, Percentage.withPercentage(15));
+			}
+			assertThat(store.range(Requests.prefix(Keys.of("a/")).setCountOnly(true).build())
+				.join()
+				.getUnknownFields()
+				.asMap()).isEmpty();
+		}
+	}
+
+	@Test
+	void logNamesTheLargestPrefixes() {
+		try (KvServer server = open();
+				Logged log = new Logged("dev.kvserver.server.internal.service.kv.SpaceReporter")) {
+			server.store().put("small/a", ByteString.copyFrom(new byte[2_048]), TIMEOUT);
+			fill(server.store(), "uploads/2030/secret-");
+			await("the warning").until(() -> String.join("\n", log.lines()).contains("short of space"));
+			assertThat(String.join("\n", log.lines()))
+				.contains("\"uploads/2030/\" has 9 keys with 879 KB, \"small/\" has 1 key with 2 KB")
+				.doesNotContain("secret");
+		}
+	}
+
+	private static KvServer open() {
+		return KvServer.open(KvServerOptions.builder()
+			.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
+			.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+			.build());
+	}
+
+	private static void fill(KvStore store, String prefix) {
+		assertNoSpace(
+				() -> IntStream.range(0, 11).forEach((key) -> store.txn(put(prefix + key, QUOTA_BYTES / 10)).join()));
+	}
+
+	private static TxnRequest put(String key, int bytes) {
+		return TxnRequest.newBuilder()
+			.addSuccess(Requests.putOp(Keys.of(key), ByteString.copyFrom(new byte[bytes]), 0))
+			.build();
+	}
+
+	private static void assertNoSpace(ThrowingCallable write) {
+		assertThatThrownBy(write).hasMessageContaining(EtcdError.NO_SPACE.text());
+	}
+
+}
