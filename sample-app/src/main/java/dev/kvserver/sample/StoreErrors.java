@@ -20,7 +20,6 @@ class StoreErrors {
 	ProblemDetail rejected(EtcdException ex) {
 		HttpStatus status = switch (ex.error()) {
 			case REQUEST_TOO_LARGE, TOO_MANY_OPS -> HttpStatus.CONTENT_TOO_LARGE;
-			case NO_SPACE -> HttpStatus.INSUFFICIENT_STORAGE;
 			default -> HttpStatus.SERVICE_UNAVAILABLE;
 		};
 		return ProblemDetail.forStatusAndDetail(status, ex.getMessage());

@@ -67,8 +67,8 @@ class FlagImportTests {
 	}
 
 	@Test
-	void lackOfSpaceIsNotReportedAsAnUnavailableServer() {
-		assertThat(new StoreErrors().rejected(EtcdError.NO_SPACE.exception()).getStatus()).isEqualTo(507);
+	void lackOfSpaceMakesTheServiceUnavailable() {
+		assertThat(new StoreErrors().rejected(EtcdError.NO_SPACE.exception()).getStatus()).isEqualTo(503);
 		assertThat(new StoreErrors().rejected(EtcdError.STOPPED.exception()).getStatus()).isEqualTo(503);
 	}
 

@@ -102,7 +102,7 @@ class SmallHeapTests {
 			.isThrownBy(() -> etcd.range(RangeRequest.newBuilder().setKey(FILL).setRangeEnd(FILL_END).build()))
 			.withMessageContaining("RangeStream");
 		requestTooMuch(KVGrpc.newFutureStub(channel), flag);
-		assertThat(put(flag)).isEqualTo(507);
+		assertThat(put(flag)).isEqualTo(503);
 		DeleteRangeRequest all = DeleteRangeRequest.newBuilder().setKey(FILL).setRangeEnd(FILL_END).build();
 		assertThat(etcd.deleteRange(all).getDeleted()).isPositive();
 		await("the server's own compaction").until(() -> put(flag) == 200);

@@ -40,7 +40,7 @@ class ClientArchitectureTests {
 	@Test
 	void packagesOnlyDependOnLowerLayers() {
 		List<String> layers = List.of(".internal.naming", ".concurrency .queue .naming", ".value .internal.session", "",
-				".internal.update", ".internal.context", ".transport .internal.namespace",
+				".internal.update .internal.budget", ".internal.context", ".transport .internal.namespace",
 				".internal.endpoint .internal.encryption", ".internal.call", ".spi", ".watch .lease");
 		Map<String, Integer> depths = new HashMap<>();
 		layers.forEach((layer) -> Stream.of(layer.split(" "))

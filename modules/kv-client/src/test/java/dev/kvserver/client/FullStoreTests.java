@@ -13,6 +13,7 @@ import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
@@ -27,7 +28,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** With the alarm NOSPACE, what needs a put fails at once, and the rest works. */
+/** With the alarm NOSPACE, what needs a put fails at once. Locks and the rest work. */
 class FullStoreTests {
 
 	private final TestServer server = new TestServer();
@@ -60,19 +61,29 @@ class FullStoreTests {
 	}
 
 	@Test
-	void newRequestsFailAndWaitingOnesAreGranted() throws Exception {
+	void locksUseTheReserveAndValuesDoNot() throws Exception {
 		KvLocks locks = new KvLocks(this.client, "", LONG);
 		KvOwnership permit = locks.semaphore("a", 1).acquire();
+		setFull(true);
 		CompletableFuture<KvOwnership> waiting = locks.semaphore("a", 1).acquireAsync();
 		await().until(() -> this.client.getAll("a/").size() == 2);
-		setFull(true);
-		assertNoSpace(() -> locks.acquire("b"));
-		assertNoSpace(locks.semaphore("c", 2)::acquire);
-		assertNoSpace(locks.readWriteLock("d")::acquireRead);
-		assertNoSpace(locks.readWriteLock("d")::acquireWrite);
+		assertThat(List.of(locks.acquire("b"), locks.readWriteLock("c").acquireRead(),
+				locks.readWriteLock("d").acquireWrite()))
+			.allMatch(KvOwnership::isHeld);
 		assertNoSpace(new KvCounters(this.client, "").counter("e").idGenerator(10)::next);
+		assertNoSpace(() -> this.client.put("f", ""));
 		permit.close();
 		assertThat(get(waiting).isHeld()).isTrue();
+	}
+
+	@Test
+	void reserveIsReachedOverTheNetworkAndWithinANamespace() throws Exception {
+		try (GrpcKvStore store = this.server.grpc().build();
+				KvClient remote = KvClient.builder(store).namespace("app/").requestTimeout(LONG).build()) {
+			setFull(true);
+			assertThat(new KvLocks(remote, "", LONG).acquire("a").isHeld()).isTrue();
+			assertNoSpace(() -> remote.put("b", ""));
+		}
 	}
 
 	private void setFull(boolean full) {

@@ -18,6 +18,7 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.call.Reserve;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.Session;
@@ -261,7 +262,7 @@ final class Contender {
 			.addSuccess(put)
 			.addAllFailure(counts ? countAndCheckPermits(queue) : queue)
 			.build();
-		Futures.onDone(this.client.txnAsync(enter), (entered, error) -> {
+		Futures.onDone(Reserve.txn(enter, this.client::txnAsync), (entered, error) -> {
 			if (entered == null) {
 				// The key may exist. It is deleted with its lease.
 				session.end();

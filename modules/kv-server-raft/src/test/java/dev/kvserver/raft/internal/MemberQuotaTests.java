@@ -6,6 +6,8 @@ import java.time.Duration;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
@@ -47,6 +49,9 @@ class MemberQuotaTests {
 			assertThatExceptionOfType(EtcdException.class)
 				.isThrownBy(() -> writer.store().put("refused", ByteString.EMPTY, TIMEOUT))
 				.satisfies((ex) -> assertThat(ex.error()).isEqualTo(EtcdError.NO_SPACE));
+			try (KvClient client = KvClient.builder(writer.store()).requestTimeout(TIMEOUT).build()) {
+				assertThat(new KvLocks(client, "locks/", TIMEOUT).acquireAsync("reserve").join().isHeld()).isTrue();
+			}
 			await("the same data").until(() -> cluster.get(small).status().revision() == writer.status().revision());
 		}
 	}

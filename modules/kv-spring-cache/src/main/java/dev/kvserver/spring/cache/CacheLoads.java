@@ -19,6 +19,7 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
@@ -82,7 +83,7 @@ final class CacheLoads {
 	}
 
 	private CompletableFuture<LookupResult> read(CacheMiss miss) {
-		LookupResult local = new LookupResult(miss, (miss.epoch() != null) ? this.copy.find(miss.key()) : null, 0);
+		LookupResult local = LookupResult.local(miss, (miss.epoch() != null) ? this.copy.find(miss.key()) : null);
 		return ask(local, SharedValues::read);
 	}
 
@@ -100,7 +101,8 @@ final class CacheLoads {
 			.thenCompose((miss) -> request.apply(store, miss))
 			.thenApply((found) -> {
 				if (found.value() != null) {
-					this.copy.store(found.miss(), found.miss().revision(), found.value().get(), found.remainingNanos());
+					this.copy.store(found.miss(), found.miss().revision(), found.value().get(), found.bytes(),
+							found.remainingNanos());
 				}
 				return found;
 			})
@@ -124,13 +126,13 @@ final class CacheLoads {
 		SharedValues store = miss.id().isLocal() ? null : this.shared;
 		ByteString bytes = (store != null) ? store.encode(value) : ByteString.EMPTY;
 		if (store == null || miss.marker() <= 0) {
-			this.copy.store(miss, value);
+			this.copy.store(miss, value, bytes.size());
 			return CompletableFuture.completedFuture(null);
 		}
 		if (!this.copy.isCurrent(miss)) {
 			return CompletableFuture.completedFuture(null);
 		}
-		this.copy.store(miss, value);
+		this.copy.store(miss, value, bytes.size());
 		return store.fill(miss, bytes).handle((response, failure) -> {
 			if (failure != null) {
 				logger.debug("A value of the cache '" + this.cache + "' is only stored in this instance", failure);
@@ -173,6 +175,10 @@ final class CacheLoads {
 		return read(load.miss).thenCompose((found) -> {
 			if (!needsStore(found)) {
 				return CompletableFuture.completedFuture(found);
+			}
+			if (!requireNonNull(this.shared).hasRoom()) {
+				// The lock would take the space that the application's own locks need.
+				return CompletableFuture.completedFuture(LookupResult.nothing(found.miss().localOnly()));
 			}
 			long beginNanos = this.timer.nanoTime();
 			CompletableFuture<KvOwnership> lock = this.locks

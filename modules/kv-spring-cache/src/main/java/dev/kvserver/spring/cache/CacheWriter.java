@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
+import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -21,6 +22,7 @@ import io.grpc.Status;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.core.NestedExceptionUtils;
@@ -146,7 +148,7 @@ final class CacheWriter {
 			}
 			end(id, failure);
 			if (written != null) {
-				this.copy.store(written.miss(), written.loadedAt(), value, Long.MAX_VALUE);
+				this.copy.store(written.miss(), written.loadedAt(), value, bytes.size(), Long.MAX_VALUE);
 			}
 			pending.done().complete(null);
 		}).<@Nullable KvException>thenApply((written) -> (written != null) ? written.refusal() : null);
@@ -159,8 +161,9 @@ final class CacheWriter {
 		}
 		return this.shared.put(miss, bytes, this.feed.announce(change))
 			.<@Nullable Written>thenApply((response) -> written(change, miss, response, null))
-			.exceptionallyCompose((failure) -> (failure.getCause() instanceof KvException ex && mayBeTooLarge(ex))
-					? sendLocalPut(change, miss, ex) : CompletableFuture.<@Nullable Written>failedFuture(failure));
+			.exceptionallyCompose((failure) -> (failure.getCause() instanceof KvException ex
+					&& (ex instanceof OverBudgetException || mayBeTooLarge(ex))) ? sendLocalPut(change, miss, ex)
+							: CompletableFuture.<@Nullable Written>failedFuture(failure));
 	}
 
 	/** Both etcd and gRPC limit the size of a request, with different codes. */

@@ -170,7 +170,7 @@ final class CoherentCache implements Cache {
 
 	private CompletableFuture<LookupResult> find(Object key, EntryId id) {
 		ValueWrapper pending = this.parts.writer().pendingValue(id);
-		return (pending != null) ? CompletableFuture.completedFuture(new LookupResult(bypass(key, id), pending, 0))
+		return (pending != null) ? CompletableFuture.completedFuture(LookupResult.local(bypass(key, id), pending))
 				: this.parts.loads().begin(key, id).thenCompose(this.parts.loads()::find);
 	}
 

@@ -30,11 +30,17 @@ final class NearCache {
 
 	private static final int SLOTS = 2048;
 
+	/** What the copies of one shared cache may take, by the size of their stored form. */
+	private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
 	private final ChangeFeed feed;
 
 	private final KvTimer timer;
 
 	private final long timeToLiveNanos;
+
+	/** A larger value counts as several entries. */
+	private final long bytesPerEntry;
 
 	private final Cache<Object, Entry> entries;
 
@@ -68,8 +74,13 @@ final class NearCache {
 		this.timer = timer;
 		this.timeToLiveNanos = TimeUnit.NANOSECONDS.convert(timeToLive);
 		this.sweptNanos = timer.nanoTime();
+		this.bytesPerEntry = Math.max(1, BYTES_MAX / Math.max(1, maxEntries));
 		// Caffeine's own expiry would read the clock a second time in each hit.
-		this.entries = Caffeine.newBuilder().maximumSize(maxEntries).evictionListener(this::displaced).build();
+		this.entries = Caffeine.newBuilder()
+			.maximumWeight(maxEntries)
+			.<Object, Entry>weigher((key, entry) -> entry.weight)
+			.evictionListener(this::displaced)
+			.build();
 	}
 
 	private void displaced(@Nullable Object key, @Nullable Entry entry, RemovalCause cause) {
@@ -110,8 +121,8 @@ final class NearCache {
 	}
 
 	/** Stores a value that was loaded after a miss, unless it is obsolete. */
-	void store(CacheMiss miss, @Nullable Object value) {
-		store(miss, miss.revision(), value, Long.MAX_VALUE);
+	void store(CacheMiss miss, @Nullable Object value, int bytes) {
+		store(miss, miss.revision(), value, bytes, Long.MAX_VALUE);
 	}
 
 	/**
@@ -119,16 +130,17 @@ final class NearCache {
 	 * @param miss has the revision after which any change removes the value
 	 * @param loadedAt the revision after which evictions remove it; not a later one
 	 * @param value the value
+	 * @param bytes the size of its stored form, 0 if it has none
 	 * @param remainingNanos limits the time to live
 	 */
-	void store(CacheMiss miss, long loadedAt, @Nullable Object value, long remainingNanos) {
+	void store(CacheMiss miss, long loadedAt, @Nullable Object value, int bytes, long remainingNanos) {
 		// Lookups would find a key that the loader has mutated, but evictions would not.
 		if (CacheKeys.id(miss.key()).equals(miss.id())) {
-			storeIfCurrent(miss, loadedAt, value, remainingNanos);
+			storeIfCurrent(miss, loadedAt, value, bytes, remainingNanos);
 		}
 	}
 
-	private synchronized void storeIfCurrent(CacheMiss miss, long loadedAt, @Nullable Object value,
+	private synchronized void storeIfCurrent(CacheMiss miss, long loadedAt, @Nullable Object value, int bytes,
 			long remainingNanos) {
 		if (!isCurrent(miss) || isEvictedAfter(miss.id(), loadedAt)
 				|| this.replacedAt[slot(miss.id())] > miss.revision()) {
@@ -139,7 +151,8 @@ final class NearCache {
 			this.sweptNanos = nowNanos;
 			removeIf((entry) -> entry.isExpired(nowNanos));
 		}
-		Entry entry = new Entry(miss, loadedAt, value, nowNanos + Math.min(remainingNanos, this.timeToLiveNanos));
+		Entry entry = new Entry(miss, loadedAt, value, (int) (bytes / this.bytesPerEntry) + 1,
+				nowNanos + Math.min(remainingNanos, this.timeToLiveNanos));
 		remove(miss.id(), (previous) -> true);
 		index(entry.id).put(entry.id, entry);
 		this.entries.put(entry.key, entry);
@@ -263,6 +276,8 @@ final class NearCache {
 
 		private final @Nullable Object value;
 
+		private final int weight;
+
 		/** Is {@code null} after the removal. */
 		private volatile @Nullable FeedEpoch epoch;
 
@@ -272,10 +287,11 @@ final class NearCache {
 
 		private final long deadlineNanos;
 
-		private Entry(CacheMiss miss, long loadedAt, @Nullable Object value, long deadlineNanos) {
+		private Entry(CacheMiss miss, long loadedAt, @Nullable Object value, int weight, long deadlineNanos) {
 			this.key = miss.key();
 			this.id = miss.id();
 			this.value = value;
+			this.weight = weight;
 			this.epoch = requireNonNull(miss.epoch());
 			this.revision = miss.revision();
 			this.loadedAt = loadedAt;

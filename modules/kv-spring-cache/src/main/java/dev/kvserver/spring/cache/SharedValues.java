@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.DeadlineLeases;
@@ -14,6 +15,11 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.KeyFormats;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.budget.Eviction;
+import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
@@ -25,6 +31,7 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 
@@ -35,7 +42,7 @@ import org.springframework.cache.support.SimpleValueWrapper;
  * an absent key leaves no trace that a transaction could compare. So a miss creates a
  * marker, an eviction deletes it, and the value is only stored if the marker is still the
  * same. Markers ({@code misses/books/Long:42}) and values ({@code values/books/Long:42})
- * end with their leases.
+ * end with their leases, which the {@link Budget} of all shared caches can revoke early.
  */
 final class SharedValues {
 
@@ -55,6 +62,8 @@ final class SharedValues {
 
 	private final ClientContext client;
 
+	private final Budget budget;
+
 	private final String values;
 
 	private final String misses;
@@ -69,6 +78,7 @@ final class SharedValues {
 
 	SharedValues(ClientContext client, String prefix, String cache, Duration timeToLive, KvCodec<Object> codec) {
 		this.client = client;
+		this.budget = Budgets.of(client).get(BudgetKind.CACHES, prefix);
 		this.values = prefix + "values/" + cache + "/";
 		this.misses = prefix + "misses/" + cache + "/";
 		this.timeToLive = timeToLive;
@@ -81,13 +91,23 @@ final class SharedValues {
 	 * @param miss the lookup, with the revision of the response
 	 * @param value what was found, {@code null} for nothing
 	 * @param remainingNanos the time until the value expires
+	 * @param bytes the size of the value in the store, 0 if it was not read there
 	 */
-	record LookupResult(CacheMiss miss, @Nullable ValueWrapper value, long remainingNanos) {
+	record LookupResult(CacheMiss miss, @Nullable ValueWrapper value, long remainingNanos, int bytes) {
 
-		static LookupResult nothing(CacheMiss miss) {
-			return new LookupResult(miss, null, 0);
+		/** A value that this instance has. */
+		static LookupResult local(CacheMiss miss, @Nullable ValueWrapper value) {
+			return new LookupResult(miss, value, 0, 0);
 		}
 
+		static LookupResult nothing(CacheMiss miss) {
+			return local(miss, null);
+		}
+
+	}
+
+	boolean hasRoom() {
+		return this.budget.hasRoom();
 	}
 
 	CompletableFuture<LookupResult> read(CacheMiss miss) {
@@ -97,13 +117,11 @@ final class SharedValues {
 
 	/** Reads a value, and creates a marker unless there is one. */
 	CompletableFuture<LookupResult> mark(CacheMiss miss) {
-		return this.client
-			.txnAsync(MARKER_TIME,
-					(lease) -> TxnRequest.newBuilder()
-						.addSuccess(Requests.getOp(valueKey(miss)))
-						.addSuccess(Requests.putOp(markerKey(miss), ByteString.EMPTY, lease))
-						.addSuccess(Requests.getOp(markerKey(miss)))
-						.build())
+		return write(markerKey(miss).size(), MARKER_TIME,
+				(lease) -> TxnRequest.newBuilder()
+					.addSuccess(Requests.getOp(valueKey(miss)))
+					.addSuccess(Requests.putOp(markerKey(miss), ByteString.EMPTY, lease))
+					.addSuccess(Requests.getOp(markerKey(miss))))
 			.thenApply((response) -> found(miss, response,
 					response.getResponses(2).getResponseRange().getKvs(0).getCreateRevision()));
 	}
@@ -148,7 +166,8 @@ final class SharedValues {
 		}
 		ByteString bytes = plaintext.substring(HEADER_BYTES);
 		Object value = bytes.equals(NULL) ? null : this.codec.decode(bytes.substring(bytes.startsWith(NULL) ? 1 : 0));
-		return new LookupResult(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining));
+		return new LookupResult(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining),
+				bytes.size());
 	}
 
 	/** Returns the bytes to store. Throws what the codec throws. */
@@ -162,12 +181,11 @@ final class SharedValues {
 
 	/** Stores a loaded value, unless its key was evicted or set since the miss. */
 	CompletableFuture<TxnResponse> fill(CacheMiss miss, ByteString value) {
-		return this.client.txnAsync(this.timeToLive,
+		return write(valueKey(miss).size() + value.size(), this.timeToLive,
 				(lease) -> TxnRequest.newBuilder()
 					.addCompare(Requests.createdAt(markerKey(miss), miss.marker()))
 					.addCompare(Requests.notModifiedAfter(valueKey(miss), miss.revision()))
-					.addSuccess(putOp(miss, value, lease))
-					.build());
+					.addSuccess(putOp(miss, value, lease)));
 	}
 
 	/**
@@ -175,7 +193,7 @@ final class SharedValues {
 	 * may be old as well as new. The key is deleted then.
 	 */
 	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, RequestOp announcement) {
-		return this.client.txnAsync(this.timeToLive, (lease) -> TxnRequest.newBuilder()
+		return write(valueKey(miss).size() + value.size(), this.timeToLive, (lease) -> TxnRequest.newBuilder()
 			.addAllCompare(
 					(miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker())) : List.of())
 			.addSuccess(putOp(miss, value, lease))
@@ -183,8 +201,11 @@ final class SharedValues {
 			.addFailure(deleteOp(this.values, miss.id()))
 			// A load that is running may have read the old value.
 			.addFailure(deleteOp(this.misses, miss.id()))
-			.addFailure(announcement)
-			.build());
+			.addFailure(announcement));
+	}
+
+	private CompletableFuture<TxnResponse> write(int bytes, Duration time, LongFunction<TxnRequest.Builder> txn) {
+		return this.budget.write(WriteCost.ofNewKey(bytes), new Eviction(0, this.client.timer().now().plus(time)), txn);
 	}
 
 	/** The operations that evict an entry, or all. The first one deletes the values. */

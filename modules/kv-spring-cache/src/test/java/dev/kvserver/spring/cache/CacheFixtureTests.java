@@ -56,6 +56,8 @@ class CacheFixtureTests {
 				cache.evict(7);
 				assertThat(cache.get("missing")).isNull();
 			}
+			// These only list the leases, whose number depends on the speed of the puts.
+			client.deleteAll("caches/budget/");
 			FormatFixtures.checkKeys("cache", server.store(), (entry) -> describe(entry, client), () -> {
 				try (KvCacheManager manager = new KvCacheManager(client, properties)) {
 					Cache cache = manager.getCache(NAME);

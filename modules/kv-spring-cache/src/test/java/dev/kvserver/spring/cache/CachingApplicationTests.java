@@ -127,7 +127,8 @@ class CachingApplicationTests {
 		this.library.price(1, () -> "old");
 		this.kv.advance(Duration.ofMinutes(6));
 		assertThat(this.library.book(1, () -> "new")).isEqualTo("old");
-		assertThat(this.kv.dump()).containsOnlyKeys("caches/values/prices/Long:1");
+		assertThat(this.kv.dump().keySet()).filteredOn((key) -> !key.startsWith("caches/budget/"))
+			.containsExactly("caches/values/prices/Long:1");
 		this.kv.advance(Duration.ofMinutes(4));
 		assertThat(this.library.book(1, () -> "new")).isEqualTo("new");
 		assertThat(this.library.price(1, () -> "new")).isEqualTo("old");

@@ -10,10 +10,10 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.client.internal.call.CallFailures;
 
 /**
- * Lets a servlet request try only once to save its session in an unavailable store.
- * Spring Session saves whenever the response is about to be sent, also by an exception
- * handler, and again at the end of its filter. The request is no longer bound to the
- * thread by then, so the session holds the failure.
+ * Lets a servlet request try only once to save its session in an unavailable or full
+ * store. Spring Session saves whenever the response is about to be sent, also by an
+ * exception handler, and again at the end of its filter. The request is no longer bound
+ * to the thread by then, so the session holds the failure.
  */
 final class FailedSaves {
 
@@ -28,7 +28,7 @@ final class FailedSaves {
 				return;
 			}
 			catch (KvException ex) {
-				HttpServletResponse response = CallFailures.isUnavailable(ex) ? responseOf(session) : null;
+				HttpServletResponse response = CallFailures.isUnavailableOrFull(ex) ? responseOf(session) : null;
 				if (response == null) {
 					throw ex;
 				}

@@ -33,6 +33,8 @@ public final class KvSession implements Session {
 	/** The session as it was read or created. */
 	private final SessionRecord first;
 
+	private final boolean wasRead;
+
 	/** By the clock of the system. */
 	private final Instant constructed = Instant.now();
 
@@ -48,6 +50,8 @@ public final class KvSession implements Session {
 	private volatile FailedSaves.@Nullable Failure saveFailure;
 
 	private boolean missedAttribute;
+
+	private SessionStanding standing;
 
 	private String id;
 
@@ -73,6 +77,8 @@ public final class KvSession implements Session {
 		this.flushMode = flushMode;
 		this.first = content;
 		this.encoded = new HashMap<>(content.attributes());
+		this.wasRead = stored != null;
+		this.standing = content.standing();
 		this.id = content.id();
 		this.accessed = content.accessed();
 		this.timeout = content.timeout();
@@ -82,9 +88,8 @@ public final class KvSession implements Session {
 	static KvSession create(SessionStore store, @Nullable FlushMode flushMode) {
 		Instant now = store.now().truncatedTo(ChronoUnit.MILLIS);
 		SessionSettings settings = store.settings();
-		return new KvSession(store,
-				new SessionRecord(settings.ids().generate(), now, now, settings.timeout(), Map.of(), Set.of()), null,
-				flushMode);
+		return new KvSession(store, new SessionRecord(settings.ids().generate(), now, now, settings.timeout(), Map.of(),
+				Set.of(), SessionStanding.NEW), null, flushMode);
 	}
 
 	@Override
@@ -165,7 +170,12 @@ public final class KvSession implements Session {
 		Instant latest = Instant.now();
 		boolean otherClock = now.isBefore(earliest) || now.isAfter(latest);
 		boolean current = !time.isBefore(this.constructed) && !time.isAfter(latest);
-		change(() -> this.accessed = ((otherClock && current) ? now : time).truncatedTo(ChronoUnit.MILLIS));
+		change(() -> {
+			this.accessed = ((otherClock && current) ? now : time).truncatedTo(ChronoUnit.MILLIS);
+			if (this.wasRead) {
+				this.standing = this.standing.afterAnotherRequest();
+			}
+		});
 	}
 
 	@Override
@@ -254,7 +264,8 @@ public final class KvSession implements Session {
 	}
 
 	private SessionRecord content(Map<String, ByteString> attributes) {
-		return new SessionRecord(this.id, this.first.created(), this.accessed, this.timeout, attributes, Set.of());
+		return new SessionRecord(this.id, this.first.created(), this.accessed, this.timeout, attributes, Set.of(),
+				this.standing);
 	}
 
 	private CompletableFuture<Saved> store(Saved last, SessionRecord after) {

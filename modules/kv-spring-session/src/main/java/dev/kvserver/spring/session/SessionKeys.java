@@ -16,6 +16,7 @@ import java.util.List;
  * index/VALUE/ID        empty, for each index value of the session
  * new/ID                the session, only while it is announced
  * leases/END/id-LEASE   empty, for each lease of sessions
+ * budget/...            empty, for each lease that the budget can revoke early
  * </pre>
  *
  * @param prefix the start of all keys

@@ -32,6 +32,7 @@ final class SessionLifecycle implements SmartLifecycle {
 	public synchronized void start() {
 		this.watch = this.events.watch();
 		sweep(this.watch);
+		this.store.budget().refresh();
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // a sweep does not fail

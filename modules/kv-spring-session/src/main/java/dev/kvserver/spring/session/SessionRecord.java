@@ -32,9 +32,10 @@ import static java.util.function.Predicate.not;
  * @param timeout how long it lives without an access; 0 or less for no limit
  * @param attributes the encoded attributes by their names
  * @param indexes the hashes of the index values under which it is found
+ * @param standing what it is worth if the budget is short
  */
 record SessionRecord(String id, Instant created, Instant accessed, Duration timeout, Map<String, ByteString> attributes,
-		Set<String> indexes) {
+		Set<String> indexes, SessionStanding standing) {
 
 	/** The end of a session without a timeout. */
 	static final long NEVER = Long.MAX_VALUE;
@@ -86,7 +87,7 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 
 	/** Whether the difference to another version of the session has to be stored. */
 	boolean differsFrom(SessionRecord other) {
-		return !this.id.equals(other.id) || !this.attributes.equals(other.attributes)
+		return !this.id.equals(other.id) || !this.attributes.equals(other.attributes) || this.standing != other.standing
 				|| !this.timeout.equals(other.timeout) || endSeconds() != other.endSeconds()
 				|| this.accessed.isBefore(other.accessed.minusSeconds(1))
 				|| !this.accessed.isBefore(other.accessed.plus(UNSTORED_ACCESS_MAX));
@@ -106,8 +107,16 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		return before.attributes.keySet()
 			.stream()
 			.filter(not(this.attributes::containsKey))
-			.anyMatch((name) -> name.equals("SPRING_SECURITY_CONTEXT") || PrincipalIndex.hasName(name)
-					|| name.endsWith("CsrfTokenRepository.CSRF_TOKEN"));
+			.anyMatch((name) -> isLogin(name) || name.endsWith("CsrfTokenRepository.CSRF_TOKEN"));
+	}
+
+	/** Whether an attribute shows a login, even if it cannot be decoded. */
+	boolean hasLoginAttribute() {
+		return this.attributes.keySet().stream().anyMatch(SessionRecord::isLogin);
+	}
+
+	private static boolean isLogin(String attribute) {
+		return attribute.equals("SPRING_SECURITY_CONTEXT") || PrincipalIndex.hasName(attribute);
 	}
 
 	/**
@@ -124,15 +133,18 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		});
 		boolean laterAccess = !this.accessed.equals(before.accessed) && this.accessed.isAfter(after.accessed);
 		return new SessionRecord(after.id, this.created, laterAccess ? this.accessed : after.accessed,
-				after.timeout.equals(before.timeout) ? this.timeout : after.timeout, merged, this.indexes);
+				after.timeout.equals(before.timeout) ? this.timeout : after.timeout, merged, this.indexes,
+				(after.standing != before.standing) ? this.standing.afterAnotherRequest() : this.standing);
 	}
 
-	SessionRecord withIndexes(Set<String> hashes) {
-		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, this.attributes, hashes);
+	SessionRecord withIndexes(Set<String> hashes, boolean login) {
+		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, this.attributes, hashes,
+				this.standing.withLogin(login));
 	}
 
 	SessionRecord withoutAttributes() {
-		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, Map.of(), this.indexes);
+		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, Map.of(), this.indexes,
+				this.standing);
 	}
 
 	ByteString encode() {
@@ -153,6 +165,9 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 			for (Map.Entry<String, ByteString> attribute : this.attributes.entrySet()) {
 				out.writeStringNoTag(attribute.getKey());
 				out.writeBytesNoTag(attribute.getValue());
+			}
+			if (this.standing != SessionStanding.LOGGED_IN) {
+				out.writeUInt32NoTag(this.standing.code());
 			}
 			out.flush();
 		}
@@ -183,7 +198,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 			for (int left = in.readUInt32(); left > 0; left--) {
 				attributes.put(in.readString(), in.readBytes());
 			}
-			return new SessionRecord(id, created, accessed, timeout, attributes, indexes);
+			return new SessionRecord(id, created, accessed, timeout, attributes, indexes,
+					in.isAtEnd() ? SessionStanding.LOGGED_IN : SessionStanding.of(in.readUInt32()));
 		}
 		catch (IOException | ArithmeticException ex) {
 			return null;

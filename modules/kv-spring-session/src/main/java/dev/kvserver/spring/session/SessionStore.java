@@ -15,15 +15,20 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.budget.Eviction;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.FeatureRegistry;
@@ -34,7 +39,6 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.NestedExceptionUtils;
 
 import static java.util.function.Predicate.not;
 
@@ -55,6 +59,9 @@ final class SessionStore {
 	/** A larger session would not fit into a request twice, with the default limit. */
 	private static final int ANNOUNCED_BYTES_MAX = 750 * 1024;
 
+	/** An evictable session needs a lease, even if it has no timeout. */
+	private static final long DISTANT_END_SECONDS = Instant.parse("2200-01-01T00:00:00Z").getEpochSecond();
+
 	/**
 	 * The previous write ends on the thread of another request, with its trace and user.
 	 */
@@ -65,6 +72,8 @@ final class SessionStore {
 	private final SessionKeys keys;
 
 	private final SessionLeases leases;
+
+	private final Budget budget;
 
 	private final SessionSettings settings;
 
@@ -88,6 +97,7 @@ final class SessionStore {
 		this.client.features().add(FeatureRegistry.Kind.SESSIONS, settings.prefix());
 		this.keys = new SessionKeys(settings.prefix());
 		this.leases = new SessionLeases(this.client, this.keys);
+		this.budget = Budgets.of(this.client).get(BudgetKind.SESSIONS, settings.prefix());
 		this.settings = settings;
 		this.temporaryKeys = new TemporaryKeys(this.client);
 	}
@@ -102,6 +112,10 @@ final class SessionStore {
 
 	SessionLeases leases() {
 		return this.leases;
+	}
+
+	Budget budget() {
+		return this.budget;
 	}
 
 	SessionSettings settings() {
@@ -124,8 +138,8 @@ final class SessionStore {
 		}
 		ByteString plaintext = this.client.encryption().decrypt(entry.key(), entry.value());
 		SessionRecord content = (plaintext != null) ? SessionRecord.decode(entry.key(), plaintext) : null;
-		return (content != null)
-				? new StoredSession(content, entry.createRevision(), entry.modRevision(), entry.lease()) : null;
+		return (content != null) ? new StoredSession(content, entry.createRevision(), entry.modRevision(),
+				entry.lease(), entry.value().size()) : null;
 	}
 
 	/** Encrypts the whole session, so that merges compare the plaintext of attributes. */
@@ -244,14 +258,14 @@ final class SessionStore {
 	 */
 	private CompletableFuture<@Nullable StoredSession> unlessFull(Throwable failure, StoredSession current,
 			SessionRecord refused, long deadlineNanos) {
-		boolean full = NestedExceptionUtils.getMostSpecificCause(failure) instanceof EtcdException ex
-				&& ex.error() == EtcdError.NO_SPACE;
+		boolean full = OverBudgetException.isNoRoom(failure);
 		if (full && refused.isLogoutOf(current.content())) {
 			return delete(current, deadlineNanos);
 		}
 		if (full && refused.isAccessOf(current.content())) {
 			if (this.spaceWarnings.tryAcquire()) {
-				logger.warn("Sessions are not prolonged, since the store is full. Delete keys, or raise its quota");
+				logger.warn("Sessions are not prolonged, since the store is full. {}",
+						Futures.unwrap(failure).getMessage());
 			}
 			return CompletableFuture.completedFuture(current);
 		}
@@ -304,13 +318,15 @@ final class SessionStore {
 	private SessionRecord indexed(SessionRecord session) {
 		Set<String> hashes = new HashSet<>();
 		KvSession view = new KvSession(this, session);
-		BlockingCall.outside(() -> this.settings.indexes().resolveIndexesFor(view))
-			.forEach((name, value) -> hashes.add(SessionKeys.indexHash(name, value)));
+		Map<String, String> indexes = BlockingCall.outside(() -> this.settings.indexes().resolveIndexesFor(view));
+		indexes.forEach((name, value) -> hashes.add(SessionKeys.indexHash(name, value)));
 		if (view.hasMissedAttribute()) {
 			// Keep the indexes, since other instances may still decode the login.
 			hashes.addAll(session.indexes());
 		}
-		return session.withIndexes(hashes);
+		boolean login = session.hasLoginAttribute() || indexes.keySet().stream().anyMatch(PrincipalIndex::hasName)
+				|| (view.hasMissedAttribute() && session.standing() == SessionStanding.LOGGED_IN);
+		return session.withIndexes(hashes, login);
 	}
 
 	private CompletableFuture<@Nullable StoredSession> remove(StoredSession current, Retry retry) {
@@ -357,6 +373,8 @@ final class SessionStore {
 
 		private final String currentKey;
 
+		private final ByteString value;
+
 		/** The lease in the request that was sent last, 0 for none. */
 		private volatile long leaseId;
 
@@ -366,6 +384,7 @@ final class SessionStore {
 			this.key = this.keys.data(next.id());
 			this.currentKey = (current != null && !current.content().id().equals(next.id()))
 					? this.keys.data(current.content().id()) : this.key;
+			this.value = encode(this.key, next);
 		}
 
 		CompletableFuture<@Nullable StoredSession> commit(Retry retry) {
@@ -375,15 +394,44 @@ final class SessionStore {
 
 		private CompletableFuture<TxnResponse> send() {
 			ClientContext client = SessionStore.this.client;
+			Budget budget = SessionStore.this.budget;
+			WriteCost cost = cost();
 			long end = this.next.endSeconds();
-			if (this.current != null && this.current.content().endSeconds() == end) {
-				return client.txnAsync(request(this.current.lease()).build());
+			StoredSession before = this.current;
+			if (before != null && fitsLeaseOf(before)) {
+				return budget.write(cost, () -> client.txnAsync(request(before.lease()).build()));
 			}
-			if (end == SessionRecord.NEVER) {
-				return client.txnAsync(request(0).build());
+			if (this.next.standing() != SessionStanding.LOGGED_IN) {
+				long evictedAt = (end != SessionRecord.NEVER) ? end : DISTANT_END_SECONDS;
+				return budget.write(cost,
+						new Eviction(this.next.standing().rank(cost), Instant.ofEpochSecond(evictedAt)),
+						(lease) -> request(lease, evictedAt));
 			}
-			return client.txnAsync(Instant.ofEpochSecond(end),
-					(lease) -> request(lease).addSuccess(SessionStore.this.leases.register(end, lease)).build());
+			return budget.write(cost, () -> (end == SessionRecord.NEVER) ? client.txnAsync(request(0).build())
+					: client.txnAsync(Instant.ofEpochSecond(end), (lease) -> request(lease, end).build()));
+		}
+
+		private WriteCost cost() {
+			StoredSession before = this.current;
+			if (before == null) {
+				return new WriteCost(1 + this.next.indexes().size(), this.value.size(), 0);
+			}
+			return new WriteCost(Math.max(0, this.next.indexes().size() - before.content().indexes().size()),
+					this.value.size(), before.bytes());
+		}
+
+		/**
+		 * An evictable lease must stay a small part of the budget, so growth counts, too.
+		 */
+		private boolean fitsLeaseOf(StoredSession before) {
+			SessionStanding standing = this.next.standing();
+			return before.content().endSeconds() == this.next.endSeconds() && before.content().standing() == standing
+					&& (standing == SessionStanding.LOGGED_IN
+							|| Integer.highestOneBit(before.bytes()) == Integer.highestOneBit(this.value.size()));
+		}
+
+		private TxnRequest.Builder request(long lease, long endSeconds) {
+			return request(lease).addSuccess(SessionStore.this.leases.register(endSeconds, lease));
 		}
 
 		private TxnRequest.Builder request(long lease) {
@@ -409,10 +457,9 @@ final class SessionStore {
 		}
 
 		private void addWrites(TxnRequest.Builder txn) {
-			ByteString value = encode(this.key, this.next);
-			txn.addSuccess(Requests.putOp(Keys.of(this.key), value, this.leaseId));
+			txn.addSuccess(Requests.putOp(Keys.of(this.key), this.value, this.leaseId));
 			if (hasTemporaryKey()) {
-				SessionRecord announced = (value.size() <= ANNOUNCED_BYTES_MAX) ? this.next
+				SessionRecord announced = (this.value.size() <= ANNOUNCED_BYTES_MAX) ? this.next
 						: this.next.withoutAttributes();
 				txn.addSuccess(Requests.putOp(Keys.of(temporaryKey()),
 						(this.current == null) ? encode(temporaryKey(), announced) : ByteString.EMPTY, this.leaseId));
@@ -438,7 +485,7 @@ final class SessionStore {
 
 		private CompletableFuture<@Nullable StoredSession> written(long revision) {
 			long created = (this.current == null || createsKey()) ? revision : this.current.createRevision();
-			StoredSession stored = new StoredSession(this.next, created, revision, this.leaseId);
+			StoredSession stored = new StoredSession(this.next, created, revision, this.leaseId, this.value.size());
 			return hasTemporaryKey()
 					? SessionStore.this.temporaryKeys.delete(temporaryKey()).thenApply((ended) -> stored)
 					: CompletableFuture.completedFuture(stored);

@@ -7,7 +7,8 @@ package dev.kvserver.spring.session;
  * @param createRevision the revision that created the key
  * @param modRevision the revision that wrote this version
  * @param lease the lease of its keys, 0 if it never expires
+ * @param bytes the size of its value
  */
-record StoredSession(SessionRecord content, long createRevision, long modRevision, long lease) {
+record StoredSession(SessionRecord content, long createRevision, long modRevision, long lease, int bytes) {
 
 }

@@ -88,8 +88,9 @@ class EmbeddedSessionTests extends KvSessionContract {
 					(events) -> written.addAll(events.stream().map(KvEvent::keyText).toList()))
 			.started()
 			.get();
+		saved(Map.of());
 		saved(Map.of(PRINCIPAL, "ann"));
-		await().until(() -> written.size() >= 4);
+		await().until(() -> written.stream().anyMatch((key) -> key.contains("/index/")));
 		KeyLayoutPage.assertDescribes("Sessions", written);
 	}
 
@@ -110,7 +111,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 
 	@Test
 	void requestsThatChangeNothingWriteOncePerStep() {
-		KvSession session = saved(Map.of("a", 1));
+		KvSession session = saved(Map.of("a", 1, PRINCIPAL, "ann"));
 		for (int second = 0; second < 64; second++) {
 			advance(Duration.ofSeconds(1));
 			KvSession found = find(session);
@@ -119,6 +120,15 @@ class EmbeddedSessionTests extends KvSessionContract {
 			this.other.save(found);
 		}
 		assertThat(entry(session).version()).isEqualTo(3);
+	}
+
+	@Test
+	void secondRequestWithoutALoginIsStoredOnce() {
+		KvSession session = saved(Map.of("a", 1));
+		for (int request = 0; request < 5; request++) {
+			request(session);
+		}
+		assertThat(entry(session).version()).isEqualTo(2);
 	}
 
 	@Test
@@ -225,7 +235,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		for (int i = 0; i < 100; i++) {
 			saved(Map.of(PRINCIPAL, "ann"));
 		}
-		Instant end = requireNonNull(DeadlineLeases.deadline(entry(saved(Map.of())).lease()));
+		Instant end = requireNonNull(DeadlineLeases.deadline(entry(saved(Map.of(PRINCIPAL, "bob"))).lease()));
 		KvValues.of(client(), "values/", KvCodec.text())
 			.put("a", "1", Duration.between(ClientContext.of(client().store()).timer().now(), end));
 		assertThat(running.controls().leases()).hasSize(1);
@@ -342,7 +352,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		session.changeSessionId();
 		this.sessions.save(session);
 		outage.close();
-		assertThat(keys()).allMatch((key) -> key.startsWith("leases/"));
+		assertThat(keys()).allMatch((key) -> key.startsWith("leases/") || key.startsWith("budget/"));
 	}
 
 	@Test

@@ -138,8 +138,9 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		KvSession admin = saved(Map.of(PRINCIPAL, "admin"));
 		client().put(store.keys().data("copied"),
 				requireNonNull(client().get(store.keys().data(admin.getId()))).value());
-		client().put(store.keys().data("forged"),
-				new SessionRecord("forged", store.now(), store.now(), TIMEOUT, Map.of(), Set.of()).encode());
+		client().put(store.keys().data("forged"), new SessionRecord("forged", store.now(), store.now(), TIMEOUT,
+				Map.of(), Set.of(), SessionStanding.LOGGED_IN)
+			.encode());
 		assertThat(this.other.findById("copied")).isNull();
 		assertThat(this.other.findById("forged")).isNull();
 		assertThat(store.client().encryption().rejected()).isEqualTo(2);
@@ -155,8 +156,17 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 			assertThat(find(session).isExpired()).isFalse();
 			assertThat(find(session).getMaxInactiveInterval()).isZero();
 		}
-		assertThat(client().getAll("sessions/" + this.application + "/data/")).extracting(KvEntry::lease)
-			.containsExactly(0L, 0L);
+		// Without a login, they need a lease by which they can be evicted.
+		assertThat(client().getAll("sessions/" + this.application + "/data/"))
+			.extracting((entry) -> client().store().leaseTimeToLive(entry.lease()).join().getTTL())
+			.hasSize(2)
+			.allMatch((seconds) -> seconds > Duration.ofDays(50 * 365).toSeconds());
+		KvSession user = saved(Map.of(PRINCIPAL, "ann"));
+		user.setMaxInactiveInterval(Duration.ZERO);
+		this.sessions.save(user);
+		assertThat(client().getAll("sessions/" + this.application + "/data/" + SessionKeys.hash(user.getId())))
+			.extracting(KvEntry::lease)
+			.containsExactly(0L);
 	}
 
 	@Test

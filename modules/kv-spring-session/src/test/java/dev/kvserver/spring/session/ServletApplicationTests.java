@@ -132,7 +132,8 @@ class ServletApplicationTests {
 		SecurityContext admin = new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated("eve", null,
 				AuthorityUtils.createAuthorityList("ROLE_ADMIN")));
 		SessionRecord forged = new SessionRecord("chosen", store.now(), store.now(), Duration.ofMinutes(10),
-				Map.of(SessionContract.CONTEXT, store.settings().codec().encode(admin)), Set.of());
+				Map.of(SessionContract.CONTEXT, store.settings().codec().encode(admin)), Set.of(),
+				SessionStanding.LOGGED_IN);
 		String put = "{\"key\":\"%s\",\"value\":\"%s\"}"
 			.formatted(base64(ByteString.copyFromUtf8(store.keys().data("chosen"))), base64(forged.encode()));
 		assertThat(send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v3/kv/put"))
@@ -156,6 +157,14 @@ class ServletApplicationTests {
 			assertThat(unavailable(path)).isEqualTo("The service is temporarily unavailable");
 		});
 		assertThat(get("/cart")).startsWith("ann has");
+	}
+
+	@Test
+	void fullStoreGives503() throws Exception {
+		TestKv.Outage outage = this.kv.noSpace();
+		assertThat(unavailable("/login")).doesNotContain("Please sign in");
+		outage.close();
+		assertThat(get("/login")).contains("Please sign in");
 	}
 
 	@Test

@@ -97,7 +97,8 @@ class SessionConfigurationTests {
 			.run((context) -> {
 				KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
 				sessions.save(sessions.createSession());
-				assertThat(server.kv().dump().firstKey()).startsWith(prefix + "data/");
+				assertThat(server.kv().dump().keySet()).allMatch((key) -> key.startsWith(prefix))
+					.anyMatch((key) -> key.startsWith(prefix + "data/"));
 			});
 	}
 
@@ -174,7 +175,7 @@ class SessionConfigurationTests {
 			sessions.save(sessions.createSession());
 			assertThat(server.kv().revision()).isEqualTo(before + 1);
 			assertThat(server.kv().dump().keySet()).map((key) -> key.split("/", -1)[2])
-				.containsExactly("data", "leases");
+				.containsExactly("budget", "data", "leases");
 		});
 	}
 

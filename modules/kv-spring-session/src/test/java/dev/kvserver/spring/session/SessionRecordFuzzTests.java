@@ -17,7 +17,7 @@ class SessionRecordFuzzTests extends DecoderFuzzing {
 	protected List<ByteString> samples() {
 		Instant time = Instant.parse("2030-01-01T00:00:00Z");
 		return List.of(new SessionRecord("id", time, time, Duration.ofMinutes(30), Map.of("name", text("value")),
-				Set.of("index"))
+				Set.of("index"), SessionStanding.NEW)
 			.encode());
 	}
 

@@ -116,15 +116,15 @@ class RateLimitTests {
 			Bucket known = buckets.getProxy("known", () -> DAILY);
 			Bucket stranger = buckets.getProxy("stranger", () -> DAILY);
 			assertThat(known.tryConsume(1)).isTrue();
-			addHistory(client, 82);
+			addHistory(client, 90);
 			await("the refusal of new buckets").pollInterval(POLL).untilAsserted(() -> {
 				buckets.removeProxy("stranger");
-				assertThatThrownBy(() -> stranger.tryConsume(1)).hasMessageContaining("Compact its history");
+				assertThatThrownBy(() -> stranger.tryConsume(1)).hasMessageContaining("compact the history");
 			});
 			assertThat(known.tryConsume(1)).isTrue();
-			addHistory(client, 91);
+			addHistory(client, 95);
 			await("the refusal of writes").pollInterval(POLL)
-				.untilAsserted(() -> assertThatThrownBy(known::reset).hasMessageContaining("Compact its history"));
+				.untilAsserted(() -> assertThatThrownBy(known::reset).hasMessageContaining("compact the history"));
 			long revision = client.put("sessions/a", "still has room");
 			client.store()
 				.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build())
@@ -147,7 +147,7 @@ class RateLimitTests {
 				.setKey(ByteString.copyFromUtf8("history/" + i))
 				.setValue(ByteString.copyFrom(new byte[500]));
 		}
-		while (store.status().join().getDbSizeInUse() < QUOTA_BYTES / 100 * percent) {
+		while (store.status().join().getDbSizeInUse() < QUOTA_BYTES * percent / 100 + 100_000) {
 			store.txn(puts.build()).join();
 		}
 	}

@@ -90,6 +90,11 @@ public final class CallFailures {
 				|| (failure instanceof KvException known && known.code() == Status.Code.UNAVAILABLE);
 	}
 
+	/** Whether a call has failed for a state of the store, so that a visitor gets 503. */
+	public static boolean isUnavailableOrFull(Throwable failure) {
+		return isUnavailable(failure) || (failure instanceof EtcdException etcd && etcd.error() == EtcdError.NO_SPACE);
+	}
+
 	/** Whether the server has rejected the token, and not the user. */
 	public static boolean isTokenRejection(RuntimeException failure) {
 		return failure instanceof EtcdException etcd && TOKEN.contains(etcd.error());

@@ -10,16 +10,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
@@ -29,6 +26,7 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.call.Reserve;
 import dev.kvserver.client.internal.call.TracedFuture;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.lease.KvLease;
@@ -47,6 +45,9 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The implementation of a client, on which the recipes and the Spring modules are built.
@@ -194,7 +195,7 @@ public final class ClientContext {
 	 * id of the lease, must not block, and is called again if the lease was revoked.
 	 */
 	public CompletableFuture<TxnResponse> txnAsync(Instant deadline, LongFunction<TxnRequest> request) {
-		return expiring().writeAsync(deadline, (lease) -> txnAsync(request.apply(lease)));
+		return expiring().writeAsync(deadline, 0, (lease) -> txnAsync(request.apply(lease.id())));
 	}
 
 	/** Runs a transaction, and blocks. */
@@ -237,14 +238,24 @@ public final class ClientContext {
 
 	/** Grants a lease, and keeps it alive. */
 	public CompletableFuture<KvLease> leaseAsync(Duration timeToLive, Consumer<KvLease> listener) {
+		return leaseAsync(timeToLive, listener, this.store::leaseGrant);
+	}
+
+	/** The same for the lease of a lock, which a full store grants from its reserve. */
+	public CompletableFuture<KvLease> lockLeaseAsync(Duration timeToLive, Consumer<KvLease> listener) {
+		return leaseAsync(timeToLive, listener, (request) -> Reserve.grant(request, this.store::leaseGrant));
+	}
+
+	private CompletableFuture<KvLease> leaseAsync(Duration timeToLive, Consumer<KvLease> listener,
+			Function<LeaseGrantRequest, CompletableFuture<LeaseGrantResponse>> grant) {
 		checkOpen();
 		LeaseGrantRequest request = Requests.leaseGrant(timeToLive);
 		if (!this.settings.timeouts().start().isDone()) {
 			// Wait for the start first, or the delay would count against the lease's TTL.
-			return this.settings.timeouts().start().thenCompose((started) -> leaseAsync(timeToLive, listener));
+			return this.settings.timeouts().start().thenCompose((started) -> leaseAsync(timeToLive, listener, grant));
 		}
 		long sent = timer().nanoTime();
-		return withTimeout(this.store.leaseGrant(request)).thenApply((granted) -> keep(granted, sent, listener));
+		return withTimeout(grant.apply(request)).thenApply((granted) -> keep(granted, sent, listener));
 	}
 
 	private KvLease keep(LeaseGrantResponse granted, long sent, Consumer<KvLease> listener) {

@@ -25,7 +25,11 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 /**
  * The leases of values with a time to live. They are never renewed. Values that expire in
  * the same second share one, so a put rarely needs a second request. A lease has a
- * limited number of keys, since the server deletes them in one step. Thread-safe.
+ * limited number of keys, since the server deletes them in one step.
+ * <p>
+ * The leases that a budget may revoke early have ids of their own. An id is free again
+ * after its revocation, and a late writer or a second revocation must not meet a lease
+ * that has to last. Thread-safe.
  */
 public final class ExpiringLeases {
 
@@ -35,6 +39,12 @@ public final class ExpiringLeases {
 
 	private static final int GRANTS_MAX = 50;
 
+	/** If so many ids of a deadline were taken, the next second is tried. */
+	private static final int GRANTS_PER_DEADLINE = 10;
+
+	/** The lower half of the numbers is for ordinary leases. */
+	private static final int FIRST_EVICTABLE_NUMBER = DeadlineLeases.NUMBERS / 2;
+
 	private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(100 * 365);
 
 	private final KvStore store;
@@ -43,13 +53,30 @@ public final class ExpiringLeases {
 
 	private final Clock clock;
 
+	private final int firstNumber;
+
 	/** The lease that takes further keys, for recent deadlines. Guarded by this. */
 	private final Map<Instant, Shared> open = new LinkedHashMap<>();
 
 	ExpiringLeases(KvStore store, RequestTimeout timeouts, Clock clock) {
+		this(store, timeouts, clock, 0);
+	}
+
+	private ExpiringLeases(KvStore store, RequestTimeout timeouts, Clock clock, int firstNumber) {
 		this.store = store;
 		this.timeouts = timeouts;
 		this.clock = clock;
+		this.firstNumber = firstNumber;
+	}
+
+	/** Creates a separate set of leases, which a budget may revoke early. */
+	public ExpiringLeases newEvictable() {
+		return new ExpiringLeases(this.store, this.timeouts, this.clock, FIRST_EVICTABLE_NUMBER);
+	}
+
+	/** Whether an id is one that only {@link #newEvictable()} gives out. */
+	public static boolean isEvictable(long id) {
+		return DeadlineLeases.deadline(id) != null && DeadlineLeases.number(id) >= FIRST_EVICTABLE_NUMBER;
 	}
 
 	/** Returns a time to live, unless it is out of range. */
@@ -75,7 +102,7 @@ public final class ExpiringLeases {
 		Map<Instant, Shared> used = new HashMap<>();
 		ToLongFunction<Duration> leases = (timeToLive) -> {
 			Instant deadline = roundUp(this.clock.now().plus(timeToLive));
-			Shared lease = take(deadline);
+			Shared lease = take(deadline, 0);
 			used.put(deadline, lease);
 			// An interrupt must not cancel the grant for other threads.
 			return Futures.await(lease.id.copy());
@@ -92,16 +119,20 @@ public final class ExpiringLeases {
 		}
 	}
 
-	/** Like {@link #write}, for one key and without blocking. */
-	<R> CompletableFuture<R> writeAsync(Instant end, Function<Long, CompletableFuture<R>> write) {
+	/**
+	 * Like {@link #write}, for one key and without blocking.
+	 * @param load which part of a lease the key fills, 0 if only the number of keys
+	 * counts
+	 */
+	public <R> CompletableFuture<R> writeAsync(Instant end, double load, Function<Shared, CompletableFuture<R>> write) {
 		Instant deadline = roundUp(end);
-		Shared lease = take(deadline);
-		return lease.id.thenCompose(write).exceptionallyCompose((failure) -> {
+		Shared lease = take(deadline, load);
+		return lease.whenGranted(write).exceptionallyCompose((failure) -> {
 			if (!Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
 				return CompletableFuture.failedFuture(failure);
 			}
 			forget(Map.of(deadline, lease));
-			return take(deadline).id.thenCompose(write);
+			return take(deadline, load).whenGranted(write);
 		});
 	}
 
@@ -113,14 +144,14 @@ public final class ExpiringLeases {
 		leases.forEach(this.open::remove);
 	}
 
-	private Shared take(Instant deadline) {
+	private Shared take(Instant deadline, double load) {
 		Shared lease;
 		synchronized (this) {
 			lease = this.open.get(deadline);
-			if (lease != null && !lease.id.isCompletedExceptionally() && ++lease.keys <= KEYS_MAX) {
+			if (lease != null && !lease.id.isCompletedExceptionally() && lease.add(load)) {
 				return lease;
 			}
-			lease = new Shared();
+			lease = new Shared(this.clock.now(), load);
 			this.open.put(deadline, lease);
 			if (this.open.size() > DEADLINES_MAX) {
 				this.open.remove(this.open.keySet().iterator().next());
@@ -135,7 +166,8 @@ public final class ExpiringLeases {
 			Duration left = Duration.between(this.clock.now(), deadline);
 			LeaseGrantRequest request = Requests.leaseGrant((left.toSeconds() < 1) ? Duration.ofSeconds(1) : left)
 				.toBuilder()
-				.setID(DeadlineLeases.id(deadline, ThreadLocalRandom.current().nextInt(DeadlineLeases.NUMBERS)))
+				.setID(DeadlineLeases.id(deadline,
+						this.firstNumber + ThreadLocalRandom.current().nextInt(FIRST_EVICTABLE_NUMBER)))
 				.build();
 			Futures.onDone(Futures.detached(() -> this.timeouts.withTimeout(this.store.leaseGrant(request))),
 					(response, failure) -> {
@@ -144,7 +176,8 @@ public final class ExpiringLeases {
 						}
 						else if (Futures.failedWith(failure, EtcdError.LEASE_EXISTS) && attempt < GRANTS_MAX) {
 							// Use another ID: that lease may be full or another user's.
-							grant(deadline, result, attempt + 1);
+							grant(deadline.plusSeconds((attempt % GRANTS_PER_DEADLINE == 0) ? 1 : 0), result,
+									attempt + 1);
 						}
 						else {
 							result.completeExceptionally(failure);
@@ -157,11 +190,50 @@ public final class ExpiringLeases {
 	}
 
 	/** A shared lease, whose grant may still be in flight. */
-	private static final class Shared {
+	public static final class Shared {
 
 		private final CompletableFuture<Long> id = new CompletableFuture<>();
 
+		private final Instant opened;
+
+		/** Guarded by the owner, like the load. */
 		private int keys = 1;
+
+		private double load;
+
+		private volatile boolean listed;
+
+		private Shared(Instant opened, double load) {
+			this.opened = opened;
+			this.load = load;
+		}
+
+		private boolean add(double more) {
+			this.load += more;
+			return ++this.keys <= KEYS_MAX && this.load <= 1;
+		}
+
+		private <R> CompletableFuture<R> whenGranted(Function<Shared, CompletableFuture<R>> write) {
+			return this.id.thenCompose((granted) -> write.apply(this));
+		}
+
+		/** Does not block, since a write only gets a lease that was granted. */
+		public long id() {
+			return this.id.join();
+		}
+
+		public Instant opened() {
+			return this.opened;
+		}
+
+		/** Whether the store has a key by which all instances find this lease. */
+		public boolean isListed() {
+			return this.listed;
+		}
+
+		public void setListed() {
+			this.listed = true;
+		}
 
 	}
 

@@ -49,7 +49,7 @@ final class Namespace {
 	}
 
 	TxnRequest addPrefix(TxnRequest request) {
-		TxnRequest.Builder changed = TxnRequest.newBuilder();
+		TxnRequest.Builder changed = TxnRequest.newBuilder().setUnknownFields(request.getUnknownFields());
 		request.getCompareList().forEach((compare) -> changed.addCompare(addPrefix(compare)));
 		request.getSuccessList().forEach((operation) -> changed.addSuccess(addPrefix(operation)));
 		request.getFailureList().forEach((operation) -> changed.addFailure(addPrefix(operation)));

@@ -62,7 +62,7 @@ public final class SessionPool {
 		}
 		Session session = new Session();
 		try {
-			return requester.leaseAsync(this.timeToLive, (lost) -> session.onLost())
+			return requester.lockLeaseAsync(this.timeToLive, (lost) -> session.onLost())
 				.thenApply(session::begin)
 				.thenApply(this::retireLater);
 		}

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.spring.boot.internal.actuator.BudgetMeters;
 import dev.kvserver.spring.boot.internal.actuator.ClientMeters;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
 import dev.kvserver.spring.boot.internal.actuator.EncryptionMeters;
@@ -10,6 +11,7 @@ import dev.kvserver.spring.boot.internal.actuator.QueueMeters;
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import io.micrometer.core.instrument.MeterRegistry;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -22,7 +24,7 @@ import org.springframework.core.annotation.Order;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the meters of locks, leaders,
- * queues and listeners, and {@code grpc.client.*} for calls to external servers.
+ * queues, listeners and budgets, and {@code grpc.client.*} for calls to external servers.
  * <p>
  * All beans are binders, and none depends on the registry. The registry depends on the
  * application's filters and customizers, whose classes may need locks or a client.
@@ -43,6 +45,12 @@ public final class KvClientMetricsAutoConfiguration {
 	@ConditionalOnMissingBean
 	EncryptionMeters kvEncryptionMeters(ObjectProvider<KvClient> clients) {
 		return new EncryptionMeters(clients);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	BudgetMeters kvBudgetMeters(ObjectProvider<KvClient> clients) {
+		return new BudgetMeters(clients);
 	}
 
 	@Bean

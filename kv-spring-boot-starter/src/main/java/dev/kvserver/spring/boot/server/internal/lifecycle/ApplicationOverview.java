@@ -5,16 +5,9 @@ import java.util.List;
 import java.util.Locale;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import org.springframework.beans.factory.config.SingletonBeanRegistry;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ApplicationContext;
-import org.springframework.core.env.Environment;
-
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.inspectpb.Application;
 import dev.kvserver.proto.inspectpb.Feature;
@@ -23,6 +16,15 @@ import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.properties.KvConfigProperties;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
 
 /**
  * Adds the application to the console's overview. As an interceptor, it only responds to
@@ -88,6 +90,9 @@ final class ApplicationOverview implements KvServerInterceptor {
 		for (String name : this.clients) {
 			if (this.beans.getSingleton(name) instanceof KvClient client) {
 				addFeatures(application, client, readable);
+				if (overview.getViewer().getRoot()) {
+					addBudgets(application, ClientContext.of(client.store()));
+				}
 			}
 		}
 		return overview.toBuilder().setApplication(application).build();
@@ -104,6 +109,21 @@ final class ApplicationOverview implements KvServerInterceptor {
 					.addAllNames(whole ? names : List.of()));
 			}
 		});
+	}
+
+	private static void addBudgets(Application.Builder application, ClientContext client) {
+		for (Budget budget : Budgets.of(client).all()) {
+			Budget.Figures figures = budget.figures();
+			if (figures != null) {
+				application.addBudgetsBuilder()
+					.setKind(budget.kind().tag())
+					.setPrefix(ByteString.copyFromUtf8(client.settings().namespace() + budget.prefix()))
+					.setUsedBytes(figures.usedBytes())
+					.setLimitBytes(figures.limitBytes())
+					.setEvictionCount(budget.evictionCount())
+					.setRefusalCount(budget.refusalCount());
+			}
+		}
 	}
 
 	private static boolean contains(Interval range, ByteString key) {

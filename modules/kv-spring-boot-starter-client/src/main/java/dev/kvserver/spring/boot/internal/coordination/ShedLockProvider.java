@@ -21,6 +21,7 @@ import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.Reserve;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
@@ -175,11 +176,11 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 		Duration timeToLive = Duration.between(ClockProvider.now(), until);
 		LeaseGrantRequest request = Requests
 			.leaseGrant((timeToLive.toSeconds() < 1) ? Duration.ofSeconds(1) : timeToLive);
-		return limited(this.client.store().leaseGrant(request)).thenApply(LeaseGrantResponse::getID);
+		return limited(Reserve.grant(request, this.client.store()::leaseGrant)).thenApply(LeaseGrantResponse::getID);
 	}
 
 	private TxnResponse write(TxnRequest request) {
-		return await(limited(this.client.store().txn(request)), "The lock cannot be written");
+		return await(limited(Reserve.txn(request, this.client.store()::txn)), "The lock cannot be written");
 	}
 
 	/** If this fails, the lease expires. */
@@ -315,7 +316,8 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 
 		private CompletableFuture<Boolean> writeIfHeld(RequestOp write) {
 			TxnRequest request = Requests.txnIf(Requests.createdAt(this.key, this.token), write);
-			return limited(ShedLockProvider.this.client.store().txn(request)).thenApply(TxnResponse::getSucceeded);
+			return limited(Reserve.txn(request, ShedLockProvider.this.client.store()::txn))
+				.thenApply(TxnResponse::getSucceeded);
 		}
 
 	}

@@ -8,12 +8,17 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.update.Change;
@@ -28,7 +33,9 @@ import io.github.bucket4j.distributed.remote.Request;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Keeps Bucket4j's buckets in a hash table with a fixed number of {@link Slot slots}. So
@@ -44,7 +51,8 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private final ClientContext client;
 
-	private final QuotaGuard quota;
+	/** Applications that have Bucket4j and do not use it get no budget. */
+	private final Supplier<Budget> budget;
 
 	private final String prefix;
 
@@ -61,8 +69,8 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 					"Set it to 1 or more.");
 		}
 		this.client = ClientContext.of(client.store());
-		this.quota = new QuotaGuard(this.client);
 		this.prefix = properties.getPrefix();
+		this.budget = SingletonSupplier.of(() -> Budgets.of(this.client).get(BudgetKind.RATE_LIMITS, this.prefix));
 		this.slots = properties.getSlots();
 		this.secret = Objects.requireNonNullElse(properties.getSecret(), "").strip();
 	}
@@ -85,7 +93,6 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 	@Override
 	protected <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
 		this.client.features().use(FEATURE);
-		this.quota.poll();
 		ByteString id = hash(key);
 		return update(id, (slot, now) -> apply(request, id, slot, now));
 	}
@@ -118,7 +125,6 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		if (!entry.isStateModified()) {
 			return Change.none(result);
 		}
-		this.quota.checkWrite(stored == null);
 		long refillMillis = TimeUnit.NANOSECONDS.toMillis(entry.get().calculateFullRefillingTime(nanos)) + 1;
 		long fullAt = time + Math.min(refillMillis, Slot.REFILL_MILLIS_MAX);
 		ByteString state = ByteString.copyFrom(entry.getStateBytes(request.getBackwardCompatibilityVersion()));
@@ -127,9 +133,10 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 					+ BucketStates.BYTES_MAX + " are stored. Give it fewer limits, or shorter ids for them");
 		}
 		if (!slot.put(id, new Slot.StoredBucket(time, fullAt, state), now)) {
-			throw new NoRoomException("There is no room for the rate limit of a new key. Unless this is an attack, "
+			throw new OverBudgetException("There is no room for the rate limit of a new key. Unless this is an attack, "
 					+ "raise 'kv.rate-limit.slots' (now " + this.slots + ")");
 		}
+		this.budget.get().admit(slot.cost(stored == null));
 		return slot.toChange(now, result);
 	}
 
@@ -141,7 +148,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 			try {
 				return function.apply(decode(entry, now), now);
 			}
-			catch (NoRoomException | UnsupportedFormatException ex) {
+			catch (OverBudgetException | UnsupportedFormatException ex) {
 				// The reactive gateway hides the failures of its limiter.
 				warn(ex.getClass(), String.valueOf(ex.getMessage()));
 				throw ex;

@@ -9,6 +9,7 @@ import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.format.KeyFormats;
+import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.update.Change;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ final class Slot {
 
 	private long deadline;
 
+	/** The size of the value that was read, 0 if there was none. */
+	private int storedBytes;
+
 	/**
 	 * Reads the buckets that have not expired. Returns {@code null} if the value is not a
 	 * slot, and fails for a slot of another format. Any writer can compute the checksum,
@@ -58,6 +62,7 @@ final class Slot {
 		}
 		KeyFormats.require(LEVEL, Byte.toUnsignedInt(input.get()), "The rate limit", key);
 		Slot slot = new Slot();
+		slot.storedBytes = value.size();
 		slot.deadline = input.getLong();
 		input.limit(end);
 		for (int count = 0; input.hasRemaining(); count++) {
@@ -80,12 +85,24 @@ final class Slot {
 		return slot;
 	}
 
-	private ByteString encode() {
+	/**
+	 * Returns what writing this slot takes of the budget. A bucket that is in use may
+	 * always change, even if it grows.
+	 */
+	WriteCost cost(boolean hasNewBucket) {
+		return new WriteCost((this.storedBytes == 0) ? 1 : 0, size(), hasNewBucket ? this.storedBytes : size());
+	}
+
+	private int size() {
 		int size = HEADER_BYTES + Integer.BYTES;
 		for (StoredBucket bucket : this.buckets.values()) {
 			size += BUCKET_HEADER_BYTES + bucket.state().size();
 		}
-		ByteBuffer output = ByteBuffer.allocate(size).put(LEVEL).putLong(this.deadline);
+		return size;
+	}
+
+	private ByteString encode() {
+		ByteBuffer output = ByteBuffer.allocate(size()).put(LEVEL).putLong(this.deadline);
 		this.buckets.forEach((id, bucket) -> {
 			id.copyTo(output);
 			output.putLong(bucket.changedAt()).putLong(bucket.fullAt()).putInt(bucket.state().size());

@@ -4,7 +4,7 @@
  * {@code KvProxyManager} runs Bucket4j's commands through {@code KeyUpdates}. A key for
  * each bucket would need a count that all instances agree on. So buckets are hashed into
  * a fixed number of keys ({@code Slot}), and one comparison protects both the tokens and
- * the bound on their number. {@code QuotaGuard} watches the size of an external server.
+ * the bound on their number. Their size is within a {@code Budget}.
  */
 @NullMarked
 package dev.kvserver.spring.boot.internal.ratelimit;

@@ -24,11 +24,14 @@ final class UnavailableRequests {
 
 	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
-	/** Returns whether an unavailable store has caused a failure, and logs it if so. */
+	/**
+	 * Returns whether an unavailable or full store has caused a failure, and logs it if
+	 * so.
+	 */
 	boolean report(Throwable failure) {
 		Throwable cause = failure;
 		for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-			if (CallFailures.isUnavailable(cause)) {
+			if (CallFailures.isUnavailableOrFull(cause)) {
 				log(cause);
 				return true;
 			}

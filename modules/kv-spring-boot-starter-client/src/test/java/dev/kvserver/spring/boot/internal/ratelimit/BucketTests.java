@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -16,17 +17,27 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.SystemTimer;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.MovedClock;
+import dev.kvserver.spring.boot.internal.actuator.BudgetMeters;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 import dev.kvserver.testing.FormatFixtures;
 import dev.kvserver.testing.KeyLayoutPage;
@@ -36,14 +47,20 @@ import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.TokensInheritanceStrategy;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.grpc.MethodDescriptor;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Buckets on a server with a virtual clock. */
@@ -66,6 +83,35 @@ class BucketTests {
 		this.client.close();
 		this.server.close();
 		this.timer.close();
+	}
+
+	@Test
+	void newNamesEndAtTheBudgetAndNoLimitIsReset() {
+		KvServerOptions small = KvServerOptions.builder()
+			.store(StoreOptions.DEFAULTS.withQuotaBytes(100_000))
+			.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+			.build();
+		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
+			ProxyManager<String> manager = manager(own, 8192);
+			Budget budget = Budgets.of(ClientContext.of(own.store())).get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			MeterRegistry registry = new SimpleMeterRegistry();
+			BudgetMeters meters = new BudgetMeters(
+					new StaticListableBeanFactory(Map.of("client", own)).getBeanProvider(KvClient.class));
+			meters.bindTo(registry);
+			meters.findClients();
+			assertThat(bucket(manager, "known").tryConsume(9)).isTrue();
+			await("a measurement").until(() -> budget.figures() != null);
+
+			assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> IntStream.range(0, 1_000)
+				.forEach((name) -> bucket(manager, "stranger-" + name).tryConsume(1)));
+			assertThat(bucket(manager, "known").tryConsume(1)).isTrue();
+			assertThat(bucket(manager, "known").tryConsume(1)).isFalse();
+			assertThat(registry.get("kv.budget.limit").tag("feature", "rate-limits").gauge().value())
+				.isBetween(25_000.0, 30_000.0);
+			await("the size").until(() -> registry.get("kv.budget.used").gauge().value() > 25_000);
+			assertThat(registry.get("kv.budget.refusals").functionCounter().count()).isOne();
+			assertThat(registry.get("kv.budget.evictions").functionCounter().count()).isZero();
+		}
 	}
 
 	private void advance(Duration time) {

@@ -1,0 +1,28 @@
+package dev.kvserver.client.internal.budget;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
+import io.grpc.Status;
+
+/** An entry was not written, to protect the store. A web request gets 503. */
+public final class OverBudgetException extends KvException {
+
+	private static final long serialVersionUID = 1L;
+
+	public OverBudgetException(String message) {
+		super(Status.Code.UNAVAILABLE, message, null);
+	}
+
+	/** Whether a write has failed, since its budget or the whole store has no room. */
+	public static boolean isNoRoom(Throwable failure) {
+		return Futures.unwrap(failure) instanceof OverBudgetException
+				|| Futures.failedWith(failure, EtcdError.NO_SPACE);
+	}
+
+	@Override
+	public boolean isOutcomeUnknown() {
+		return false;
+	}
+
+}

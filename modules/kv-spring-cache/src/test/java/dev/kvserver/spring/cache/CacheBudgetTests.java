@@ -1,0 +1,94 @@
+package dev.kvserver.spring.cache;
+
+import java.time.Duration;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.CompactionOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.cache.Instances.Instance;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.cache.Cache;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Visitors cause more shared values than a small store can hold. */
+class CacheBudgetTests {
+
+	private static final int QUOTA_BYTES = 1_000_000;
+
+	private static final String VALUE = "x".repeat(20_000);
+
+	@AutoClose
+	private final KvServer server = KvServer.open(KvServerOptions.builder()
+		.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
+		.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+		.build());
+
+	private final Instances instances = new Instances(true);
+
+	@AfterEach
+	void storeWasNeverFull() {
+		this.instances.close();
+		assertThat(this.server.controls().hasAlarm(AlarmType.NOSPACE)).isFalse();
+	}
+
+	@Test
+	void oldestValuesAreEvictedAndNewOnesAreShared() {
+		Instance one = start();
+		int last = 2 * QUOTA_BYTES / VALUE.length();
+		for (int key = 0; key <= last; key++) {
+			one.cache().get(key, () -> VALUE);
+		}
+		Cache other = start().cache();
+		assertThat(other.get(0)).isNull();
+		assertThat(other.get(last, String.class)).isEqualTo(VALUE);
+		one.client().put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 2]));
+	}
+
+	@Test
+	void withoutRoomValuesStayLocalAndOldOnesAreNotServed() {
+		Instance one = start();
+		one.cache().put("a", "old");
+		one.client().put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 100 * 92]));
+		Budget budget = Budgets.of(ClientContext.of(one.client().store())).all().get(0);
+		await("a measurement").until(() -> {
+			one.cache().put("filler", VALUE.substring(10_000));
+			return !budget.hasRoom();
+		});
+
+		one.cache().put("a", "new");
+		assertThat(one.cache().get("b", () -> "loaded")).isEqualTo("loaded");
+		assertThat(one.client().getAll(this.instances.properties().getPrefix() + "values/")).isEmpty();
+		assertThat(one.cache().get("a", String.class)).isIn("new", null);
+	}
+
+	@Test
+	void largeValuesCountAsSeveralLocalEntries() {
+		long bytesMax = Runtime.getRuntime().maxMemory() / 16;
+		Instance one = start();
+		ChangeFeed feed = new ChangeFeed(ClientContext.of(one.client().store()), "other/", Instances.STALENESS);
+		FeedEpoch epoch = feed.confirm().join();
+		NearCache copy = new NearCache(feed, one.timer(), 10_000, Instances.TIME_TO_LIVE);
+		for (int key = 0; key < 100; key++) {
+			copy.store(copy.miss(key, CacheKeys.id(key), epoch), "value", (int) (bytesMax / 10));
+		}
+		await("the eviction").until(() -> copy.size() > 0 && copy.size() <= 10);
+		feed.close();
+	}
+
+	private Instance start() {
+		return this.instances.start(this.server.store(), Duration.ofMinutes(1), () -> {
+		});
+	}
+
+}

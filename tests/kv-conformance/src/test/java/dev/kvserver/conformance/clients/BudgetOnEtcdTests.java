@@ -1,0 +1,98 @@
+package dev.kvserver.conformance.clients;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.budget.Eviction;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.budget.WriteCost;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.conformance.process.EtcdBinary;
+import dev.kvserver.conformance.process.EtcdProcess;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** etcd does not tell the size of a range, and frees nothing before a compaction. */
+@Tag("real-etcd")
+class BudgetOnEtcdTests {
+
+	private static final int QUOTA_BYTES = 16 << 20;
+
+	private static final int LARGE = 50_000;
+
+	@AutoClose
+	private final EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference(),
+			"--quota-backend-bytes=" + QUOTA_BYTES, "--backend-batch-limit=1");
+
+	private final GrpcKvStore store = GrpcKvStore.builder(List.of("127.0.0.1:" + this.etcd.port()))
+		.requestTimeout(Duration.ofMinutes(1))
+		.build();
+
+	private final KvClient client = KvClient.builder(this.store)
+		.requestTimeout(Duration.ofMinutes(1))
+		.onClose(this.store::close)
+		.build();
+
+	private final Budget budget = Budgets.of(ClientContext.of(this.client.store()))
+		.get(BudgetKind.SESSIONS, "sessions/");
+
+	@AfterEach
+	void etcdWasNeverFull() {
+		try (this.client) {
+			assertThat(this.store.status().join().getErrorsList()).isEmpty();
+		}
+	}
+
+	@Test
+	void floodIsEvictedIfEtcdCompacts() {
+		write("returned", 3, 500);
+		for (int key = 0; key < 2 * QUOTA_BYTES / LARGE; key++) {
+			long revision = write("flood-" + key, 0, LARGE);
+			if (key % 20 == 0) {
+				this.store.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build())
+					.join();
+			}
+		}
+		assertThat(this.client.get("sessions/returned")).isNotNull();
+		assertThat(this.client.get("sessions/flood-0")).isNull();
+	}
+
+	@Test
+	void withoutCompactionLargeEntriesEndBeforeSmallOnes() {
+		assertThatThrownBy(
+				() -> IntStream.range(0, QUOTA_BYTES / LARGE).forEach((key) -> write("flood-" + key, 0, LARGE)))
+			.hasCauseInstanceOf(OverBudgetException.class)
+			.hasMessageContaining("compact the history");
+		write("login-page", 1, 500);
+		this.client.put("values/a", "still has room");
+	}
+
+	private long write(String key, int rank, int bytes) {
+		return this.budget
+			.write(WriteCost.ofNewKey(bytes), new Eviction(rank, Instant.now().plusSeconds(3_600)),
+					(lease) -> TxnRequest.newBuilder()
+						.addSuccess(Requests.putOp(Keys.of("sessions/" + key), ByteString.copyFrom(new byte[bytes]),
+								lease)))
+			.join()
+			.getHeader()
+			.getRevision();
+	}
+
+}
