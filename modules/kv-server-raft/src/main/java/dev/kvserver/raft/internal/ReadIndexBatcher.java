@@ -1,7 +1,9 @@
 package dev.kvserver.raft.internal;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -52,7 +54,7 @@ final class ReadIndexBatcher implements Agent {
 	private volatile boolean failing;
 
 	/** The reads of the next round; guarded by this. */
-	private List<Waiting> next = new ArrayList<>();
+	private Queue<Waiting> next = new ArrayDeque<>();
 
 	/** The round in progress; guarded by this. */
 	private @Nullable Round running;
@@ -105,7 +107,7 @@ final class ReadIndexBatcher implements Agent {
 			}
 			round = new Round(this.next, this.clock.nanoTime());
 			this.running = round;
-			this.next = new ArrayList<>();
+			this.next = new ArrayDeque<>();
 		}
 		try {
 			this.node.readIndex(ReadOnlyOption.ReadOnlySafe, NOTHING, round);
@@ -134,7 +136,11 @@ final class ReadIndexBatcher implements Agent {
 		}
 		if (successful) {
 			begin();
-			round.readers.forEach(Waiting::ready);
+			// A read can refer to its response, whose memory is only counted until it was
+			// sent. So the round must not keep the reads that it has started.
+			for (Waiting read = round.readers.poll(); read != null; read = round.readers.poll()) {
+				read.ready();
+			}
 		}
 		if (failed) {
 			round.readers.forEach((waiting) -> waiting.failed(EtcdError.STOPPED));
@@ -174,13 +180,13 @@ final class ReadIndexBatcher implements Agent {
 
 	/** Fails all waiting and later reads. SOFAJRaft may not respond any more. */
 	void stop() {
-		List<Waiting> failed;
+		Queue<Waiting> failed;
 		Round current;
 		synchronized (this) {
 			this.stopped = true;
 			current = this.running;
 			failed = this.next;
-			this.next = new ArrayList<>();
+			this.next = new ArrayDeque<>();
 		}
 		failed.forEach((waiting) -> waiting.failed(EtcdError.STOPPED));
 		if (current != null) {
@@ -219,11 +225,11 @@ final class ReadIndexBatcher implements Agent {
 	 */
 	private final class Round extends ReadIndexClosure {
 
-		private final List<Waiting> readers;
+		private final Queue<Waiting> readers;
 
 		private final long startNanos;
 
-		Round(List<Waiting> readers, long startNanos) {
+		Round(Queue<Waiting> readers, long startNanos) {
 			// Without SOFAJRaft's timeout, which would keep a thread busy.
 			super(-1);
 			this.readers = readers;
