@@ -48,6 +48,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvFormatStatus;
@@ -140,9 +141,15 @@ public final class KvServer implements AutoCloseable {
 		if (durable) {
 			RocksStorage.loadLibrary();
 		}
+		preload(KvServerOptions.builder());
+	}
+
+	static void preload(KvServerOptions.Builder options) {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 		PortOptions port = PortOptions.builder().addresses(List.of(address)).build();
-		try (KvServer server = open(KvServerOptions.builder().port(port).memoryBytes(MemoryPlan.SMALL_BYTES).build())) {
+		// Loading the classes makes the put slow, which is no reason for a warning.
+		options.requestLog(RequestLogOptions.DEFAULTS.withSlowApply(Duration.ofDays(1)));
+		try (KvServer server = open(options.port(port).memoryBytes(MemoryPlan.SMALL_BYTES).build())) {
 			server.listen();
 			server.store().put("key", ByteString.EMPTY, PRELOAD_TIMEOUT);
 		}

@@ -39,6 +39,7 @@ import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
 import dev.kvserver.server.internal.service.kv.KvService;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
+import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LogOptions;
@@ -53,6 +54,8 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 /** Options for optional services, syncs and the logging of requests. */
 @Timeout(300)
 class OperationOptionsTests {
+
+	private static final RequestLogOptions ALL_SLOW = new RequestLogOptions(Duration.ofNanos(1), Duration.ofNanos(1));
 
 	private static final KvServerExtensions AUDITED = new KvServerExtensions(List.of(), List.of(),
 			List.of(KvInterceptors.audit()));
@@ -115,8 +118,26 @@ class OperationOptionsTests {
 			AuthServer.call(server.anonymous(), KVGrpc.getPutMethod(), put("a", "secret"));
 			assertThat(logged.lines()).first()
 				.asString()
-				.matches("A request of kind \\S+ took \\d+ ms where 0 ms are expected.*");
+				.matches("A request of kind Put took \\d+ ms where 0 ms are expected.*");
 			assertThat(slow(server)).isPositive();
+		}
+	}
+
+	@Test
+	void preloadingLogsNoSlowRequest() {
+		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics")) {
+			KvServer.preload(KvServerOptions.builder().requestLog(ALL_SLOW));
+			assertThat(logged.lines()).isEmpty();
+		}
+	}
+
+	@Test
+	void ownRequestsOfTheServerAreCountedButNotLogged() {
+		AuthOptions declared = AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(AuthDeclaration.ENABLED);
+		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
+				AuthServer server = AuthServer.open(options().auth(declared).requestLog(ALL_SLOW).build())) {
+			assertThat(slow(server)).isPositive();
+			assertThat(logged.lines()).isEmpty();
 		}
 	}
 

@@ -6,7 +6,8 @@ import java.time.Duration;
  * Which requests are logged.
  *
  * @param slowApply how long it can take to apply a request before it is counted and
- * logged as slow; above 0
+ * logged as slow; above 0. Only reads, logins and writes of keys and leases are logged,
+ * by the member that has received them
  * @param slowCall how long a unary call can take before it is logged; above 0
  */
 public record RequestLogOptions(Duration slowApply, Duration slowCall) {

@@ -274,7 +274,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 	private void count(LogEntry entry, boolean success, long begin) {
 		RequestKind kind = RequestKind.of(entry.request());
 		if (kind.isCounted()) {
-			this.metrics.applied(kind.number(), success, begin, RequestKind.count(entry.request()));
+			// No caller waits for an entry that is replayed, or that another member got.
+			boolean logged = entry.completion() != null && RequestKind.isOnlyOfClients(entry.request());
+			this.metrics.applied(kind.number(), success, begin, RequestKind.count(entry.request()), logged);
 		}
 	}
 

@@ -92,6 +92,17 @@ public enum RequestKind {
 	}
 
 	/**
+	 * Whether only clients make such a request. The server itself also compacts, raises
+	 * alarms, lets leases expire, and stores its members and its declared users.
+	 * @param request the entry
+	 * @return {@code false} if it may be the server's own
+	 */
+	public static boolean isOnlyOfClients(InternalRaftRequest request) {
+		return request.hasPut() || request.hasTxn() || request.hasDeleteRange() || request.hasLeaseGrant()
+				|| request.hasLeaseRevoke() || request.hasAuthenticate();
+	}
+
+	/**
 	 * The position of its name in {@link #names()}.
 	 * @return the number, from 0
 	 */

@@ -29,11 +29,17 @@ public record ApplyMetrics(OutcomeHistograms operations, List<String> kinds, Slo
 	 * @param success whether they succeeded
 	 * @param begin when this began, see {@link Histogram#begin()}
 	 * @param count the number of requests, above 0
+	 * @param logged whether to log them if they are slow; they are always counted
 	 */
-	public void applied(int kind, boolean success, long begin, int count) {
+	public void applied(int kind, boolean success, long begin, int count, boolean logged) {
 		long nanos = Histogram.begin() - begin;
 		this.operations.of(kind, success).observe(nanos / count, count);
-		this.slow.note(this.kinds.get(kind), nanos);
+		if (logged) {
+			this.slow.note(this.kinds.get(kind), nanos);
+		}
+		else {
+			this.slow.noteSilently(nanos);
+		}
 	}
 
 	void register(MetricRegistry registry, StoreMetrics store) {

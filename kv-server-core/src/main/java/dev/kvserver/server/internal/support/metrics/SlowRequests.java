@@ -71,6 +71,16 @@ public final class SlowRequests {
 		}
 	}
 
+	/**
+	 * Records the duration of a request that is counted if it is slow, but not logged.
+	 * @param nanos the duration
+	 */
+	void noteSilently(long nanos) {
+		if (nanos > this.limitNanos) {
+			this.counter.increment();
+		}
+	}
+
 	private void report(Object what, long nanos) {
 		long now = System.nanoTime();
 		long before = this.reported.get();

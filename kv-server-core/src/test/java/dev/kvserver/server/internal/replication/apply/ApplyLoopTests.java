@@ -1,11 +1,13 @@
 package dev.kvserver.server.internal.replication.apply;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.support.metrics.SlowRequests;
 
 import static dev.kvserver.server.internal.replication.apply.AppliedState.deleteAll;
 import static dev.kvserver.server.internal.replication.apply.AppliedState.entry;
@@ -28,6 +30,14 @@ class ApplyLoopTests {
 		this.state.apply(deleteAll());
 		assertThat(stored).hasSize(1);
 		assertThat(stored.get(0)).isBetween(300_000L, 301_000L);
+	}
+
+	@Test
+	void replayedRequestsAreNotLoggedAsSlow() {
+		SlowRequests slow = this.state.loop().metrics().slow();
+		slow.limit(Duration.ofNanos(1));
+		this.state.apply(entry().setPut(put(1, 4)));
+		assertThat(slow.latest()).isEmpty();
 	}
 
 	@Test
