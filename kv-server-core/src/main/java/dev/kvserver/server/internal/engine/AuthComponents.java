@@ -103,7 +103,7 @@ public final class AuthComponents {
 		Logins logins = new Logins(this.store, this.passwords, this::randomLetters, engine.proposer(), engine.barrier(),
 				this.pool.executor());
 		return new AuthService(this.authorizer, logins, (request, completion) -> change(engine, request, completion),
-				engine.barrier(), engine.headers());
+				engine.barrier(), engine.headers(), engine.largeResponses());
 	}
 
 	/**

@@ -33,6 +33,8 @@ import dev.kvserver.server.internal.service.interceptor.LeaderInterceptor;
 import dev.kvserver.server.internal.service.kv.KvRequests;
 import dev.kvserver.server.internal.service.lease.LeaseTimes;
 import dev.kvserver.server.internal.service.maintenance.MaintenanceComponents;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.service.rpc.LargeResponses;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.WatchLoop;
@@ -127,7 +129,7 @@ public final class Engine implements AutoCloseable {
 		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers, options,
 				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.authorizer());
 
-		this.embedded = storeOf(Credentials.EMBEDDER, WatchAuthorizer.ALLOW_ALL);
+		this.embedded = storeOf(Credentials.EMBEDDER, WatchAuthorizer.ALLOW_ALL, null);
 		this.metrics = new EngineMetrics(this, options, this.replication.applyMetrics());
 	}
 
@@ -271,7 +273,7 @@ public final class Engine implements AutoCloseable {
 
 	public MaintenanceComponents maintenanceParts() {
 		return new MaintenanceComponents(store(), this.data.storage(), consensus(), alarms(), membership(), quota(),
-				gate());
+				gate(), largeResponses());
 	}
 
 	/** Returns the description of this member for a snapshot. */
@@ -363,6 +365,11 @@ public final class Engine implements AutoCloseable {
 		return this.resources.heap();
 	}
 
+	/** Lets responses wait for {@link #memory()}. */
+	public LargeResponses largeResponses() {
+		return new LargeResponses(memory(), workers().readers());
+	}
+
 	public KvRequests requests() {
 		return this.requests;
 	}
@@ -370,14 +377,14 @@ public final class Engine implements AutoCloseable {
 	/** Returns a store with the permissions of the current gRPC call. */
 	public KvStore callerStore() {
 		Authorizer authorizer = this.auth.authorizer();
-		return storeOf(authorizer.ofCall(), CallWatchAuthorizer.of(authorizer).get());
+		return storeOf(authorizer.ofCall(), CallWatchAuthorizer.of(authorizer).get(), CallMemoryTracker.CURRENT.get());
 	}
 
-	private EmbeddedKvStore storeOf(Credentials caller, WatchAuthorizer authorizer) {
+	private EmbeddedKvStore storeOf(Credentials caller, WatchAuthorizer authorizer, @Nullable CallMemoryTracker call) {
 		return new EmbeddedKvStore(
 				this.requests.as(caller), new EmbeddedLeases(lessor(), this.leaseTimes, proposer(), this.headers,
 						quota(), this.auth.authorizer(), caller, barrier()),
-				new EmbeddedWatches(this.watches, authorizer));
+				new EmbeddedWatches(this.watches, authorizer, call));
 	}
 
 	/** Whether the embedded store takes calls without waiting for a leader first. */

@@ -47,7 +47,7 @@ public final class LockKeys {
 	}
 
 	/**
-	 * Reads the newest keys that were created before a revision.
+	 * Reads the newest keys that were created before a revision, without values.
 	 * @param prefix see {@link #prefix}
 	 * @param createRevision the revision, above 0
 	 * @param limit the maximum number of keys, above 0
@@ -59,6 +59,7 @@ public final class LockKeys {
 			.setSortTarget(RangeRequest.SortTarget.CREATE)
 			.setSortOrder(RangeRequest.SortOrder.DESCEND)
 			.setLimit(limit)
+			.setKeysOnly(true)
 			.build();
 	}
 

@@ -121,14 +121,15 @@ public final class PredecessorWait {
 		}
 
 		void await(long revision) {
-			WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder().setStartRevision(revision);
+			WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder()
+				.setStartRevision(revision)
+				.addFilters(WatchCreateRequest.FilterType.NOPUT);
 			if (this.keys.size() == 1) {
 				request.setKey(this.keys.iterator().next());
 			}
 			else {
 				request.setKey(PredecessorWait.this.prefix)
 					.setRangeEnd(Keys.prefixEnd(PredecessorWait.this.prefix))
-					.addFilters(WatchCreateRequest.FilterType.NOPUT)
 					.setFragment(true);
 			}
 			this.watch = PredecessorWait.this.store.watch(request.build(), this);

@@ -9,6 +9,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.watch.ResponseBatch;
 import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.WatchLoop;
@@ -27,13 +28,17 @@ public final class EmbeddedWatches {
 
 	private final WatchAuthorizer authorizer;
 
-	public EmbeddedWatches(WatchLoop loop, WatchAuthorizer authorizer) {
+	/** The call for which the watches are kept; none for those of the application. */
+	private final @Nullable CallMemoryTracker call;
+
+	public EmbeddedWatches(WatchLoop loop, WatchAuthorizer authorizer, @Nullable CallMemoryTracker call) {
 		this.loop = loop;
 		this.authorizer = authorizer;
+		this.call = call;
 	}
 
 	KvStore.Watch open(WatchCreateRequest request, KvStore.WatchListener listener) {
-		ListenerSink sink = new ListenerSink(listener);
+		ListenerSink sink = new ListenerSink(listener, this.call);
 		WatchStream stream = this.loop.open(sink, this.authorizer);
 		sink.stream = stream;
 		stream.request(WatchRequest.newBuilder().setCreateRequest(request).build());
@@ -48,12 +53,22 @@ public final class EmbeddedWatches {
 
 		private final KvStore.WatchListener listener;
 
+		private final @Nullable CallMemoryTracker call;
+
 		private volatile boolean closed;
 
 		private volatile @Nullable WatchStream stream;
 
-		ListenerSink(KvStore.WatchListener listener) {
+		ListenerSink(KvStore.WatchListener listener, @Nullable CallMemoryTracker call) {
 			this.listener = listener;
+			this.call = call;
+		}
+
+		@Override
+		public void keep(long bytes) {
+			if (this.call != null) {
+				this.call.account().keep(bytes);
+			}
 		}
 
 		@Override

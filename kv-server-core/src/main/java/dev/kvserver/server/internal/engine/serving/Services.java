@@ -82,11 +82,11 @@ public final class Services {
 		this.engine = engine;
 		this.clientUrls = clientUrls;
 		this.cluster = new ClusterService(engine.headers(), engine.membership(), engine.consensus(), engine.barrier(),
-				engine.auth().authorizer(), InstantSource.system());
+				engine.auth().authorizer(), InstantSource.system(), engine.largeResponses());
 		this.leases = new LeaseService(engine.lessor(), engine.proposer(), engine.headers(), engine.leaseTimes(),
 				engine.quota(), engine.workers().readers(), engine.memory(), engine.auth().authorizer());
 		this.watch = new WatchService(engine.watches(), CallWatchAuthorizer.of(engine.auth().authorizer()));
-		this.elections = new ElectionService(engine::callerStore);
+		this.elections = new ElectionService(engine::callerStore, engine.requests());
 		this.locks = new LockService(engine::callerStore);
 	}
 
@@ -129,7 +129,7 @@ public final class Services {
 		Services services = new Services(options, engine, clientUrls);
 		services.others.add(ReportedCaller.service(engine.auth().authorizer()));
 		services.others.add(services.inspect(cluster));
-		services.others.add(leaseLookup(engine).service());
+		services.others.add(leaseLookup(engine).service(engine.largeResponses()));
 		services.cluster.advertise(clientUrls);
 		return services;
 	}

@@ -41,6 +41,7 @@ import dev.kvserver.proto.etcdserverpb.AuthenticateResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.rpc.LargeResponses;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
@@ -66,6 +67,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
 	private final ResponseHeaders headers;
 
+	private final LargeResponses large;
+
 	/**
 	 * Creates the service.
 	 * @param authorizer checks permissions
@@ -73,14 +76,16 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 	 * @param proposer adds requests to the log
 	 * @param barrier makes reads linearizable
 	 * @param headers creates response headers
+	 * @param large lets long lists wait for memory
 	 */
 	public AuthService(Authorizer authorizer, Logins logins, Proposer proposer, ReadBarrier barrier,
-			ResponseHeaders headers) {
+			ResponseHeaders headers, LargeResponses large) {
 		this.authorizer = authorizer;
 		this.logins = logins;
 		this.proposer = proposer;
 		this.barrier = barrier;
 		this.headers = headers;
+		this.large = large;
 	}
 
 	@Override
@@ -238,7 +243,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 		UnaryCompletion<T> completion = new UnaryCompletion<>(observer);
 		Credentials credentials = this.authorizer.ofCall();
 		this.barrier.await(RequestStep.afterLoggedRead(completion,
-				() -> completion.done(reader.apply(this.authorizer.identify(credentials)))));
+				() -> this.large.respond(completion, () -> reader.apply(this.authorizer.identify(credentials)))));
 	}
 
 }

@@ -27,6 +27,7 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.rpc.LargeResponses;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
@@ -52,6 +53,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
 	private final InstantSource time;
 
+	private final LargeResponses large;
+
 	private volatile Supplier<List<String>> clientUrls = List::of;
 
 	/**
@@ -62,15 +65,17 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	 * @param barrier makes lists linearizable
 	 * @param authorizer checks permissions
 	 * @param time part of the IDs of new members
+	 * @param large lets long lists wait for memory
 	 */
 	public ClusterService(ResponseHeaders headers, Membership membership, Consensus consensus, ReadBarrier barrier,
-			Authorizer authorizer, InstantSource time) {
+			Authorizer authorizer, InstantSource time, LargeResponses large) {
 		this.headers = headers;
 		this.membership = membership;
 		this.consensus = consensus;
 		this.barrier = barrier;
 		this.authorizer = authorizer;
 		this.time = time;
+		this.large = large;
 	}
 
 	/** Sets the client URLs of this member. Any thread. */
@@ -81,8 +86,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	@Override
 	public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
 		UnaryCompletion<MemberListResponse> completion = new UnaryCompletion<>(observer);
-		Runnable list = () -> completion
-			.done(MemberListResponse.newBuilder().setHeader(header()).addAllMembers(members()).build());
+		Runnable list = () -> this.large.respond(completion,
+				() -> MemberListResponse.newBuilder().setHeader(header()).addAllMembers(members()).build());
 		if (request.getLinearizable()) {
 			this.barrier.await(RequestStep.afterBarrier(completion, list));
 		}
@@ -111,18 +116,20 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 			.addAllPeerURLs(urls)
 			.setIsLearner(learner)
 			.build();
-		change(InternalRaftRequest.newBuilder().setMemberAdd(added).build(), completion,
-				() -> MemberAddResponse.newBuilder()
-					.setHeader(header())
-					.setMember(added)
-					.addAllMembers(members())
-					.build());
+		change(InternalRaftRequest.newBuilder().setMemberAdd(added).build(),
+				listing(completion,
+						() -> MemberAddResponse.newBuilder()
+							.setHeader(header())
+							.setMember(added)
+							.addAllMembers(members())
+							.build()));
 	}
 
 	@Override
 	public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> observer) {
-		change(InternalRaftRequest.newBuilder().setMemberRemove(request).build(), new UnaryCompletion<>(observer),
-				() -> MemberRemoveResponse.newBuilder().setHeader(header()).addAllMembers(members()).build());
+		change(InternalRaftRequest.newBuilder().setMemberRemove(request).build(),
+				listing(new UnaryCompletion<>(observer),
+						() -> MemberRemoveResponse.newBuilder().setHeader(header()).addAllMembers(members()).build()));
 	}
 
 	/**
@@ -136,14 +143,16 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 			if (this.membership.member(request.getID()) != null) {
 				PeerUrls.parse(request.getPeerURLsList());
 			}
-			propose(InternalRaftRequest.newBuilder().setMemberUpdate(request).build(), completion,
-					() -> MemberUpdateResponse.newBuilder().setHeader(header()).addAllMembers(members()).build());
+			this.consensus.proposer()
+				.propose(InternalRaftRequest.newBuilder().setMemberUpdate(request).build(), listing(completion,
+						() -> MemberUpdateResponse.newBuilder().setHeader(header()).addAllMembers(members()).build()));
 		});
 	}
 
 	@Override
 	public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> observer) {
-		UnaryCompletion<MemberPromoteResponse> completion = new UnaryCompletion<>(observer);
+		Completion completion = listing(new UnaryCompletion<>(observer),
+				() -> MemberPromoteResponse.newBuilder().setHeader(header()).addAllMembers(members()).build());
 		MemberMetrics metrics = this.membership.metrics();
 		change(Membership.promotion(request.getID()), Completion.of((response) -> {
 			metrics.promoted().increment();
@@ -151,7 +160,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 		}, (failure) -> {
 			metrics.promotionRefused(reason(failure));
 			completion.failed(failure);
-		}), () -> MemberPromoteResponse.newBuilder().setHeader(header()).addAllMembers(members()).build());
+		}));
 	}
 
 	/** The label of the metric, which has etcd's internal error texts. */
@@ -166,9 +175,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	}
 
 	/** Changes the members if the leader allows it. */
-	private void change(InternalRaftRequest request, Completion completion, Supplier<Message> response) {
+	private void change(InternalRaftRequest request, Completion completion) {
 		this.consensus.callLeader(LeaderCall.MAY_CHANGE_MEMBERS, request,
-				Completion.of((allowed) -> propose(request, whenInForce(request, completion), response),
+				Completion.of((allowed) -> this.consensus.proposer().propose(request, whenInForce(request, completion)),
 						(failure) -> completion.failed(error(request, failure))));
 	}
 
@@ -193,8 +202,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 		return (failure == EtcdError.NO_LEADER.exception() && !promotion) ? EtcdError.UNHEALTHY.exception() : failure;
 	}
 
-	private void propose(InternalRaftRequest request, Completion completion, Supplier<Message> response) {
-		this.consensus.proposer().propose(request, UnaryCompletion.replacing(response, completion));
+	/** Returns the completion of a change, whose response lists the members. */
+	private Completion listing(Completion call, Supplier<Message> response) {
+		return Completion.of((applied) -> this.large.respond(call, response), call::failed);
 	}
 
 	/** As in etcd, the headers of Cluster responses have no revision. */

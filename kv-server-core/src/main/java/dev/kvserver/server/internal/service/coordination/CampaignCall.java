@@ -39,7 +39,7 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 			TxnRequest enter = TxnRequest.newBuilder()
 				.addCompare(Requests.createdAt(key, 0))
 				.addSuccess(Requests.putOp(key, this.request.getValue(), lease))
-				.addFailure(Requests.getOp(key))
+				.addFailure(Requests.op(keysOnly(Requests.range(key))))
 				.build();
 			return store().txn(enter).thenCompose((entered) -> entered(key, lease, entered));
 		});
@@ -53,11 +53,12 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 		}
 		KeyValue existing = entered.getResponses(0).getResponseRange().getKvs(0);
 		LeaderKey own = leader.setRev(existing.getCreateRevision()).build();
-		if (existing.getValue().equals(this.request.getValue())) {
-			return await(own, header);
-		}
-		return CandidateUpdates.proclaim(store(), own, this.request.getValue())
-			.thenCompose((proclaimed) -> await(own, header));
+		// The store compares the value, so that it does not become part of a response.
+		TxnRequest same = TxnRequest.newBuilder().addCompare(Requests.hasValue(key, this.request.getValue())).build();
+		return store().txn(same)
+			.thenCompose((compared) -> compared.getSucceeded() ? await(own, header)
+					: CandidateUpdates.proclaim(store(), own, this.request.getValue())
+						.thenCompose((proclaimed) -> await(own, header)));
 	}
 
 	private CompletableFuture<CampaignResponse> await(LeaderKey own, ResponseHeader header) {

@@ -10,6 +10,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,11 @@ abstract class CoordinationCall<T> {
 		}
 		LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(SESSION_TTL_SECONDS).build();
 		return store.leaseGrant(grant).thenApply((granted) -> granted.getID());
+	}
+
+	/** Leaves the values out, which can be large and would have to wait for memory. */
+	static RangeRequest keysOnly(RangeRequest request) {
+		return request.toBuilder().setKeysOnly(true).build();
 	}
 
 	/** Waits to be first in the queue, unless the call is cancelled or drained. */

@@ -16,6 +16,7 @@ import dev.kvserver.proto.v3electionpb.ProclaimRequest;
 import dev.kvserver.proto.v3electionpb.ProclaimResponse;
 import dev.kvserver.proto.v3electionpb.ResignRequest;
 import dev.kvserver.proto.v3electionpb.ResignResponse;
+import dev.kvserver.server.internal.service.kv.KvRequests;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
@@ -24,15 +25,20 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
 	private final Supplier<KvStore> stores;
 
+	private final KvRequests requests;
+
 	private final OpenCalls calls = new OpenCalls();
 
 	/**
 	 * Creates the service.
 	 * @param stores returns the store with the permissions of the current caller; called
 	 * at the start of each call
+	 * @param requests reads leaders. Unlike the store, it passes the memory of a response
+	 * on, and stops waiting for memory when the client leaves
 	 */
-	public ElectionService(Supplier<KvStore> stores) {
+	public ElectionService(Supplier<KvStore> stores, KvRequests requests) {
 		this.stores = stores;
+		this.requests = requests;
 	}
 
 	/**
@@ -59,17 +65,12 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	@Override
 	public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
 		RangeRequest oldest = LockKeys.oldest(LockKeys.prefix(request.getName()));
-		CoordinationStatuses.respond(this.stores.get().range(oldest).thenApply((found) -> {
-			if (found.getKvsCount() == 0) {
-				throw CoordinationException.noLeader();
-			}
-			return LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(found.getKvs(0)).build();
-		}), observer);
+		this.requests.ofCall().range(oldest, new LeaderCompletion(observer));
 	}
 
 	@Override
 	public void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
-		new ObserveCall(this.stores.get(), this.calls, request.getName(),
+		new ObserveCall(this.stores.get(), this.requests.ofCall(), this.calls, request.getName(),
 				(ServerCallStreamObserver<LeaderResponse>) observer)
 			.start();
 	}

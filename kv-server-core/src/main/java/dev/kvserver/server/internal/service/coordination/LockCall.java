@@ -9,6 +9,7 @@ import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -41,12 +42,13 @@ final class LockCall extends CoordinationCall<LockResponse> {
 	}
 
 	private TxnRequest enter(ByteString key, long id) {
+		RequestOp oldest = Requests.op(keysOnly(LockKeys.oldest(this.prefix)));
 		return TxnRequest.newBuilder()
 			.addCompare(Requests.createdAt(key, 0))
 			.addSuccess(Requests.putOp(key, ByteString.EMPTY, id))
-			.addSuccess(Requests.op(LockKeys.oldest(this.prefix)))
-			.addFailure(Requests.getOp(key))
-			.addFailure(Requests.op(LockKeys.oldest(this.prefix)))
+			.addSuccess(oldest)
+			.addFailure(Requests.op(keysOnly(Requests.range(key))))
+			.addFailure(oldest)
 			.build();
 	}
 
@@ -65,7 +67,7 @@ final class LockCall extends CoordinationCall<LockResponse> {
 
 	/** The lease may have expired during the wait, which deletes the key. */
 	private CompletableFuture<LockResponse> verifyOwnership(ByteString key) {
-		return store().range(Requests.range(key)).thenApply((found) -> {
+		return store().range(keysOnly(Requests.range(key))).thenApply((found) -> {
 			if (found.getKvsCount() == 0) {
 				throw CoordinationException.expired();
 			}

@@ -3,9 +3,9 @@ package dev.kvserver.server.internal.service.coordination;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -15,6 +15,8 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.proto.v3electionpb.LeaderResponse;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.service.kv.KvRequests;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -39,6 +41,8 @@ final class ObserveCall {
 
 	private final KvStore store;
 
+	private final KvRequests requests;
+
 	private final OpenCalls calls;
 
 	private final Runnable stop = this::stop;
@@ -58,8 +62,13 @@ final class ObserveCall {
 
 	private volatile @Nullable Step step;
 
-	ObserveCall(KvStore store, OpenCalls calls, ByteString name, ServerCallStreamObserver<LeaderResponse> observer) {
+	/** Lets the last read stop waiting for memory. */
+	private volatile @Nullable Runnable abandon;
+
+	ObserveCall(KvStore store, KvRequests requests, OpenCalls calls, ByteString name,
+			ServerCallStreamObserver<LeaderResponse> observer) {
 		this.store = store;
+		this.requests = requests;
 		this.calls = calls;
 		this.prefix = LockKeys.prefix(name);
 		this.observer = observer;
@@ -76,6 +85,10 @@ final class ObserveCall {
 
 	private void cancel() {
 		finish();
+		Runnable waiting = this.abandon;
+		if (waiting != null) {
+			waiting.run();
+		}
 	}
 
 	private void stop() {
@@ -107,15 +120,12 @@ final class ObserveCall {
 
 	private void readLeader() {
 		if (!this.ended) {
-			Futures.onDone(this.store.range(LockKeys.oldest(this.prefix)), this::onLeader);
+			this.requests.range(LockKeys.oldest(this.prefix), new LeaderRead());
 		}
 	}
 
-	private void onLeader(@Nullable RangeResponse found, @Nullable Throwable failure) {
-		if (found == null) {
-			fail((failure != null) ? failure : EtcdError.STOPPED.exception());
-		}
-		else if (found.getKvsCount() == 0) {
+	private void onLeader(RangeResponse found) {
+		if (found.getKvsCount() == 0) {
 			watch(new FirstCandidate(),
 					WatchCreateRequest.newBuilder()
 						.setKey(this.prefix)
@@ -165,6 +175,34 @@ final class ObserveCall {
 		else {
 			this.observer.onError(error);
 		}
+	}
+
+	/** Receives the leader. Its memory is reserved until the stream has taken it. */
+	private final class LeaderRead implements Completion {
+
+		@Override
+		public void done(Message found) {
+			onLeader((RangeResponse) found);
+		}
+
+		@Override
+		public void failed(Throwable failure) {
+			fail(failure);
+		}
+
+		@Override
+		public void onAbandoned(Runnable action) {
+			ObserveCall.this.abandon = action;
+			if (isAbandoned()) {
+				action.run();
+			}
+		}
+
+		@Override
+		public boolean isAbandoned() {
+			return ObserveCall.this.ended;
+		}
+
 	}
 
 	/** A watch that ends with the next step. */

@@ -16,16 +16,17 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.replicapb.LeaseKeys;
 import dev.kvserver.proto.replicapb.LeaseKeysRequest;
+import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
-import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.rpc.LargeResponses;
+import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
 
@@ -94,21 +95,22 @@ public record LeaseLookup(Function<LeaseKeysRequest, CompletableFuture<LeaseKeys
 	}
 
 	/** Returns the implementation of {@link #SERVICE}. */
-	public ServerServiceDefinition service() {
+	public ServerServiceDefinition service(LargeResponses large) {
 		return ServerServiceDefinition.builder(SERVICE)
-			.addMethod(METHOD, ServerCalls.asyncUnaryCall(this::respond))
+			.addMethod(METHOD,
+					ServerCalls.asyncUnaryCall(
+							(request, observer) -> respond(request, new UnaryCompletion<>(observer), large)))
 			.build();
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-	private void respond(LeaseKeysRequest request, StreamObserver<LeaseKeys> observer) {
+	private void respond(LeaseKeysRequest request, Completion completion, LargeResponses large) {
 		this.keys.apply(request).whenComplete((found, failure) -> {
 			if (failure != null) {
-				observer.onError(Statuses.of(Throwables.getRootCause(failure)));
+				completion.failed(Throwables.getRootCause(failure));
 			}
 			else {
-				observer.onNext(found);
-				observer.onCompleted();
+				large.respond(completion, () -> found);
 			}
 		});
 	}

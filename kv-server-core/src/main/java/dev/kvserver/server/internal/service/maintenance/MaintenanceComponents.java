@@ -5,6 +5,7 @@ import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
+import dev.kvserver.server.internal.service.rpc.LargeResponses;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.Storage;
 
@@ -18,7 +19,8 @@ import dev.kvserver.server.internal.store.storage.Storage;
  * @param membership the members
  * @param quota the limit for the size of the store
  * @param gate whether this member has caught up after its start
+ * @param large lets long lists of alarms wait for memory
  */
 public record MaintenanceComponents(MvccStore store, Storage storage, Consensus consensus, AlarmStore alarms,
-		Membership membership, SpaceQuota quota, StartGate gate) {
+		Membership membership, SpaceQuota quota, StartGate gate, LargeResponses large) {
 }

@@ -79,6 +79,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
 	@Override
 	public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
+		this.state.large().respond(new UnaryCompletion<>(observer), this::status);
+	}
+
+	private StatusResponse status() {
 		StoreView view = this.state.store().view();
 		ResponseHeader header = this.headers.current();
 		StatusResponse.Builder response = StatusResponse.newBuilder()
@@ -103,8 +107,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 		for (AlarmMember alarm : this.state.alarms().active(AlarmType.NONE)) {
 			response.addErrors(text(alarm));
 		}
-		observer.onNext(response.build());
-		observer.onCompleted();
+		return response.build();
 	}
 
 	/** The text format of protobuf for Go, which omits zero fields. */
@@ -126,10 +129,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 				UnaryCompletion<AlarmResponse> completion = new UnaryCompletion<>(observer);
 				this.state.consensus()
 					.readIndex(RequestStep.afterLoggedRead(completion,
-							() -> completion.done(AlarmResponse.newBuilder()
-								.setHeader(this.headers.current())
-								.addAllAlarms(this.state.alarms().active(request.getAlarm()))
-								.build())));
+							() -> this.state.large()
+								.respond(completion,
+										() -> AlarmResponse.newBuilder()
+											.setHeader(this.headers.current())
+											.addAllAlarms(this.state.alarms().active(request.getAlarm()))
+											.build())));
 			}
 			case ACTIVATE, DEACTIVATE -> this.proposer
 				.propose(InternalRaftRequest.newBuilder().setAlarm(request).build(), new UnaryCompletion<>(observer));

@@ -2,7 +2,9 @@ package dev.kvserver.server.internal.service.rpc;
 
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
+import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
@@ -55,6 +57,27 @@ public final class LargeResponses {
 				}
 			});
 		}
+	}
+
+	/**
+	 * Responds with data that is in memory anyway, such as roles or members. Encoding
+	 * copies it, so a large response waits. It is not kept meanwhile, but created again.
+	 * @param completion receives the response, or what its creation throws
+	 * @param response creates the response without blocking; may run more than once
+	 */
+	public void respond(Completion completion, Supplier<? extends Message> response) {
+		RequestStep.now(completion, () -> {
+			Message first = response.get();
+			if (first.getSerializedSize() <= ResponseMemory.FREE_BYTES) {
+				completion.done(first);
+				return;
+			}
+			read(first.getSerializedSize(), completion, (counted) -> {
+				Message current = response.get();
+				counted.memory().add(current.getSerializedSize());
+				counted.done(current);
+			});
+		});
 	}
 
 	/** Throws {@code RESPONSE_TOO_LARGE} for a size that exceeds the whole budget. */

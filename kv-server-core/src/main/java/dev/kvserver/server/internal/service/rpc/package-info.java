@@ -11,6 +11,10 @@
  * and nothing is written. Sizes that the index does not know, such as those of earlier
  * values, are taken from the budget while the response is built ({@code ResponseMemory}).
  * <p>
+ * This holds for each method that returns stored bytes, and {@code StoredBytesTests}
+ * fails for a method that it does not know. A service must not pass such a response
+ * through a future, which would keep it after its memory was released.
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

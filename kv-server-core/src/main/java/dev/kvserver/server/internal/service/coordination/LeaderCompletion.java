@@ -1,0 +1,60 @@
+package dev.kvserver.server.internal.service.coordination;
+
+import com.google.protobuf.Message;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.v3electionpb.LeaderResponse;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import io.grpc.stub.StreamObserver;
+
+/**
+ * Responds to a call of Leader with the result of a range, and hands the memory of that
+ * range over to the call.
+ */
+final class LeaderCompletion implements Completion {
+
+	private final StreamObserver<LeaderResponse> observer;
+
+	private final Completion call;
+
+	/** Must be called in the gRPC context of the call. */
+	LeaderCompletion(StreamObserver<LeaderResponse> observer) {
+		this.observer = observer;
+		this.call = new UnaryCompletion<>(observer);
+	}
+
+	@Override
+	public void done(Message range) {
+		this.call.done(leader((RangeResponse) range));
+	}
+
+	@Override
+	public void done(Message range, ResponseMemory taken) {
+		this.call.done(leader((RangeResponse) range), taken);
+	}
+
+	/** A read passes what this throws to {@link #failed}, and releases its memory. */
+	private static LeaderResponse leader(RangeResponse found) {
+		if (found.getKvsCount() == 0) {
+			throw CoordinationException.noLeader();
+		}
+		return LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(found.getKvs(0)).build();
+	}
+
+	@Override
+	public void failed(Throwable failure) {
+		this.observer.onError(CoordinationStatuses.status(failure));
+	}
+
+	@Override
+	public void onAbandoned(Runnable action) {
+		this.call.onAbandoned(action);
+	}
+
+	@Override
+	public boolean isAbandoned() {
+		return this.call.isAbandoned();
+	}
+
+}
