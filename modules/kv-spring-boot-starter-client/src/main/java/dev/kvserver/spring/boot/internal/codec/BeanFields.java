@@ -2,19 +2,33 @@ package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedMethod;
+import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 
@@ -22,48 +36,148 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
  * Learns from Jackson which classes it writes property by property, and which fields make
  * up their state. That includes the fields that Jackson does not see, but not those that
  * are left out on purpose. It changes no serializer. Thread-safe.
+ * <p>
+ * Jackson's own properties do not tell these two apart, so the annotations are read here.
+ * A field, its methods and its parameters belong together if they have the same
+ * {@link #stem}.
  */
 @SuppressWarnings("serial") // the mapper is never serialized
 final class BeanFields extends ValueSerializerModifier {
 
-	private final Map<Class<?>, List<Field>> fields = new ConcurrentHashMap<>();
+	private static final Pattern DECORATION = Pattern.compile("^(get|set|is|m)(?=\\p{Lu})|^is_|[_-]");
+
+	private final Map<Class<?>, List<StateField>> fields = new ConcurrentHashMap<>();
 
 	/**
-	 * Returns accessible fields, or {@code null} if the class was not written as a bean.
+	 * Returns the state of a class, or {@code null} if it was not written as a bean, or
+	 * its module hides its fields.
 	 */
-	@Nullable List<Field> of(Class<?> type) {
+	@Nullable List<StateField> of(Class<?> type) {
 		return this.fields.get(type);
 	}
 
 	@Override
 	public List<BeanPropertyWriter> changeProperties(SerializationConfig config, BeanDescription.Supplier bean,
 			List<BeanPropertyWriter> properties) {
-		Set<String> ignored = ignoredNames(config, bean.getClassInfo());
-		List<Field> state = new ArrayList<>();
-		for (AnnotatedField field : bean.getClassInfo().fields()) {
+		Class<?> plain = bean.getBeanClass();
+		if (!plain.getModule().isOpen(plain.getPackageName(), BeanFields.class.getModule())) {
+			return properties;
+		}
+		AnnotatedClass type = bean.getClassInfo();
+		Map<String, List<AnnotatedMember>> members = membersByStem(config, type);
+		Predicate<Set<String>> selected = selection(config, type);
+		List<StateField> state = new ArrayList<>();
+		for (AnnotatedField field : type.fields()) {
+			List<AnnotatedMember> related = members.getOrDefault(stem(field.getName()), List.of());
+			Set<String> names = names(config, field, related);
 			// Compilers and proxies have fields with a dollar sign, such as Kotlin's for
 			// lazy properties.
-			if (!field.isTransient() && !field.getName().contains("$") && !ignored.contains(field.getName())
-					&& !config.getAnnotationIntrospector().hasIgnoreMarker(config, field)
-					&& field.getAnnotated().trySetAccessible()) {
-				state.add(field.getAnnotated());
+			if (field.isTransient() || field.getName().contains("$") || !selected.test(names)
+					|| hasIgnoredType(config, field) || related.stream().anyMatch((each) -> isLeftOut(config, each))) {
+				continue;
+			}
+			if (field.getAnnotated().trySetAccessible()) {
+				state.add(new StateField(field.getAnnotated(), names,
+						related.stream().map((each) -> selection(config, each)).reduce(StateField.ALL, Predicate::and),
+						properties.stream()
+							.map(BeanPropertyWriter::getMember)
+							.filter((member) -> member instanceof AnnotatedMethod && related.contains(member))
+							.findFirst()
+							.orElse(null)));
 			}
 		}
-		this.fields.put(bean.getBeanClass(), List.copyOf(state));
+		this.fields.put(plain, List.copyOf(state));
 		return properties;
 	}
 
-	private static Set<String> ignoredNames(SerializationConfig config, AnnotatedClass type) {
-		AnnotationIntrospector annotations = config.getAnnotationIntrospector();
-		Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-		names.addAll(annotations.findPropertyIgnoralByName(config, type).getIgnored());
-		for (AnnotatedMethod method : type.memberMethods()) {
-			if (annotations.hasIgnoreMarker(config, method)) {
-				names.add(method.getName());
-				names.add(method.getName().replaceFirst("^(get|set|is)", ""));
+	/** The same for {@code isLocked}, {@code setLocked} and {@code _locked}. */
+	static String stem(String name) {
+		return DECORATION.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
+	}
+
+	private static Map<String, List<AnnotatedMember>> membersByStem(SerializationConfig config, AnnotatedClass type) {
+		List<AnnotatedMember> all = new ArrayList<>();
+		type.fields().forEach(all::add);
+		type.memberMethods().forEach(all::add);
+		Stream.concat(type.getConstructors().stream(), type.getFactoryMethods().stream())
+			.flatMap((creator) -> IntStream.range(0, creator.getParameterCount()).mapToObj(creator::getParameter))
+			.forEach(all::add);
+		Map<String, List<AnnotatedMember>> members = new HashMap<>();
+		for (AnnotatedMember member : all) {
+			String name = (member instanceof AnnotatedParameter) ? parameterName(config, member) : member.getName();
+			if (name != null) {
+				members.computeIfAbsent(stem(name), (any) -> new ArrayList<>()).add(member);
 			}
 		}
-		return names;
+		return members;
+	}
+
+	private static @Nullable String parameterName(SerializationConfig config, AnnotatedMember parameter) {
+		String implicit = config.getAnnotationIntrospector().findImplicitPropertyName(config, parameter);
+		return (implicit != null) ? implicit : explicitName(config, parameter);
+	}
+
+	private static @Nullable String explicitName(SerializationConfig config, AnnotatedMember member) {
+		PropertyName name = config.getAnnotationIntrospector().findNameForDeserialization(config, member);
+		return (name != null && name.hasSimpleName()) ? name.getSimpleName() : null;
+	}
+
+	private static Set<String> names(SerializationConfig config, AnnotatedField field, List<AnnotatedMember> related) {
+		Set<String> names = new HashSet<>(Set.of(stem(field.getName())));
+		for (AnnotatedMember member : related) {
+			String explicit = explicitName(config, member);
+			if (explicit != null) {
+				names.add(stem(explicit));
+			}
+		}
+		return Set.copyOf(names);
+	}
+
+	/** Applies {@code @JsonIgnoreProperties} and {@code @JsonIncludeProperties}. */
+	private static Predicate<Set<String>> selection(SerializationConfig config, Annotated annotated) {
+		AnnotationIntrospector annotations = config.getAnnotationIntrospector();
+		Set<String> ignored = stems(annotations.findPropertyIgnoralByName(config, annotated).getIgnored());
+		Set<String> listed = annotations.findPropertyInclusionByName(config, annotated).getIncluded();
+		Set<String> included = (listed != null) ? stems(listed) : null;
+		return (names) -> Collections.disjoint(ignored, names)
+				&& (included == null || !Collections.disjoint(included, names));
+	}
+
+	private static Set<String> stems(Set<String> names) {
+		return names.stream().map(BeanFields::stem).collect(Collectors.toUnmodifiableSet());
+	}
+
+	private static boolean hasIgnoredType(SerializationConfig config, AnnotatedField field) {
+		AnnotatedClass type = config.classIntrospectorInstance().introspectClassAnnotations(field.getType());
+		return Boolean.TRUE.equals(config.getAnnotationIntrospector().isIgnorableType(config, type));
+	}
+
+	private static boolean isLeftOut(SerializationConfig config, AnnotatedMember member) {
+		AnnotationIntrospector annotations = config.getAnnotationIntrospector();
+		JsonProperty.Access access = annotations.findPropertyAccess(config, member);
+		AnnotationIntrospector.ReferenceProperty reference = annotations.findReferenceType(config, member);
+		return annotations.hasIgnoreMarker(config, member) || access == JsonProperty.Access.READ_ONLY
+				|| access == JsonProperty.Access.WRITE_ONLY || (reference != null && reference.isBackReference());
+	}
+
+	/**
+	 * A field that has to come back.
+	 *
+	 * @param field the field, which is accessible
+	 * @param names the stems of its names in Java and in JSON
+	 * @param selection tells by their names which properties of its value are stored
+	 * @param getter the method by which Jackson writes it, if there is one
+	 */
+	record StateField(Field field, Set<String> names, Predicate<Set<String>> selection,
+			@Nullable AnnotatedMember getter) {
+
+		/** The selection of all properties. */
+		static final Predicate<Set<String>> ALL = (names) -> true;
+
+		@Nullable Object of(Object bean) {
+			return ReflectionUtils.getField(this.field, bean);
+		}
+
 	}
 
 }

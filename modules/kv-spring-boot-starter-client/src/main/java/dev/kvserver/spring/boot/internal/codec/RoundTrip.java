@@ -1,9 +1,12 @@
 package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -13,13 +16,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import dev.kvserver.spring.boot.internal.codec.BeanFields.StateField;
 
 /**
  * Compares a value with the copy that was read from its JSON. Thread-safe.
@@ -35,6 +46,9 @@ final class RoundTrip {
 			+ "the same name, or annotate the field with @JsonProperty. If it need not be stored, make it transient, "
 			+ "or annotate it with @JsonIgnore";
 
+	private static final Set<Class<?>> BOXES = Set.of(Byte.class, Short.class, Integer.class, Long.class,
+			BigInteger.class, Float.class, Double.class);
+
 	private final JsonMapper mapper;
 
 	private final BeanFields fields;
@@ -49,7 +63,7 @@ final class RoundTrip {
 	 * has no values, since they may be secret.
 	 */
 	@Nullable String difference(Object written, @Nullable Object read) {
-		Difference found = new Comparison().compare(written, read);
+		Difference found = new Comparison().compare(written, read, StateField.ALL);
 		if (found == null) {
 			return null;
 		}
@@ -58,12 +72,49 @@ final class RoundTrip {
 				: "It") + " would have " + found.outcome();
 	}
 
-	/** Jackson reads {@code null} as an empty {@code Optional}, or as a node. */
+	/** Jackson reads {@code null} as an empty holder, or as a node. */
 	private static @Nullable Object unwrap(@Nullable Object value) {
 		if (value instanceof Optional<?> optional) {
-			return optional.orElse(null);
+			return unwrap(optional.orElse(null));
 		}
-		return (value instanceof JsonNode node && node.isNull()) ? null : value;
+		if (value instanceof AtomicReference<?> reference) {
+			return unwrap(reference.get());
+		}
+		boolean empty = (value instanceof JsonNode node && (node.isNull() || node.isMissingNode()))
+				|| (value instanceof OptionalInt small && small.isEmpty())
+				|| (value instanceof OptionalLong large && large.isEmpty())
+				|| (value instanceof OptionalDouble real && real.isEmpty());
+		return empty ? null : value;
+	}
+
+	private static boolean isEmptyContainer(@Nullable Object value) {
+		return value != null && !(value instanceof CharSequence) && ObjectUtils.isEmpty(value);
+	}
+
+	/**
+	 * Jackson chooses the box of a number that is declared as {@code Object}. A
+	 * {@code BigDecimal} in a {@code Double} is never the same, since it would lose its
+	 * scale at once, and digits with the next calculation.
+	 */
+	private static boolean isSameInAnotherForm(Object written, Object read) {
+		if (written instanceof Calendar time && read instanceof Calendar copy) {
+			return time.getTimeInMillis() == copy.getTimeInMillis();
+		}
+		return BOXES.contains(written.getClass()) && BOXES.contains(read.getClass())
+				&& written.toString().equals(read.toString());
+	}
+
+	/** Lets a bean fill the fields in which it caches results, such as its hash. */
+	@SuppressWarnings("ReturnValueIgnored") // only the effect is needed
+	private static void fillCaches(Object bean, JsonMapper mapper) {
+		try {
+			mapper.writeValueAsBytes(bean);
+			bean.hashCode();
+			bean.toString();
+		}
+		catch (RuntimeException | StackOverflowError ex) {
+			// Such methods fail for cycles and lost fields. The comparison decides.
+		}
 	}
 
 	private static @Nullable Difference lostUnless(boolean same) {
@@ -79,23 +130,29 @@ final class RoundTrip {
 		/** The beans that are the same, or are being compared. That ends cycles. */
 		private final IdentityHashMap<Object, Object> pairs = new IdentityHashMap<>();
 
-		@Nullable Difference compare(@Nullable Object writtenOrEmpty, @Nullable Object readOrEmpty) {
+		/** The selection passes through containers to the next beans, as in Jackson. */
+		@Nullable Difference compare(@Nullable Object writtenOrEmpty, @Nullable Object readOrEmpty,
+				Predicate<Set<String>> selection) {
 			Object written = unwrap(writtenOrEmpty);
 			Object read = unwrap(readOrEmpty);
 			if (written == null || read == null) {
-				return lostUnless(written == null && read == null);
+				return lostUnless(written == null && (read == null || isEmptyContainer(read)));
 			}
 			if (written instanceof Map<?, ?> map && read instanceof Map<?, ?> copy) {
-				return compareMaps(map, copy);
+				return compareMaps(map, copy, selection);
 			}
 			if (written instanceof Collection<?> all && read instanceof Collection<?> copy) {
-				return (copy instanceof Set) ? compareInAnyOrder(all, copy) : compareInOrder(all, copy);
+				return (copy instanceof Set) ? compareInAnyOrder(all, copy, selection)
+						: compareInOrder(all, copy, selection);
 			}
 			if (written instanceof Object[] all && read instanceof Object[] copy) {
-				return compareInOrder(Arrays.asList(all), Arrays.asList(copy));
+				return compareInOrder(Arrays.asList(all), Arrays.asList(copy), selection);
 			}
-			List<Field> state = RoundTrip.this.fields.of(written.getClass());
-			if (state == null && Objects.deepEquals(read, written)) {
+			if (written instanceof JsonNode tree && read instanceof JsonNode copy) {
+				return lostUnless(tree.equals((leaf, other) -> isSameLeaf(leaf, other) ? 0 : 1, copy));
+			}
+			List<StateField> state = RoundTrip.this.fields.of(written.getClass());
+			if (state == null && (Objects.deepEquals(read, written) || isSameInAnotherForm(written, read))) {
 				return null;
 			}
 			if (written.getClass() != read.getClass()) {
@@ -103,34 +160,49 @@ final class RoundTrip {
 						"a " + read.getClass().getName() + " in place of a " + written.getClass().getName()
 								+ ". Declare that type, or name the subtypes with @JsonTypeInfo");
 			}
-			return (state != null) ? compareFields(state, written, read) : lostUnless(hasSameJson(written, read));
+			if (state == null) {
+				// The last resort for a class without equals, such as AtomicLong. Writing
+				// it can show that it is a bean, in a field that Jackson does not see.
+				boolean sameJson = json(written).equals(json(read));
+				state = RoundTrip.this.fields.of(written.getClass());
+				if (state == null) {
+					return lostUnless(sameJson && !hasEquals(written));
+				}
+			}
+			return compareBeans(state, written, read, selection);
 		}
 
-		private @Nullable Difference compareMaps(Map<?, ?> written, Map<?, ?> read) {
+		private @Nullable Difference compareMaps(Map<?, ?> written, Map<?, ?> read, Predicate<Set<String>> selection) {
 			// The keys of a sorted map must not be compared with those of another type.
 			Map<?, ?> copy = new HashMap<>(read);
 			for (Map.Entry<?, ?> entry : written.entrySet()) {
-				Difference found = copy.containsKey(entry.getKey())
-						? compare(entry.getValue(), copy.get(entry.getKey()))
-						: new Difference(null, "other keys. Declare their type, which needs an equals method");
+				Difference found = null;
+				if (copy.containsKey(entry.getKey())) {
+					found = compare(entry.getValue(), copy.remove(entry.getKey()), selection);
+				}
+				else if (selection.test(Set.of(BeanFields.stem(String.valueOf(entry.getKey()))))) {
+					found = new Difference(null, "other keys. Declare their type, which needs an equals method");
+				}
 				if (found != null) {
 					return found;
 				}
 			}
-			return lostUnless(written.size() == read.size());
+			return lostUnless(copy.isEmpty());
 		}
 
-		private @Nullable Difference compareInOrder(Collection<?> written, Collection<?> read) {
+		private @Nullable Difference compareInOrder(Collection<?> written, Collection<?> read,
+				Predicate<Set<String>> selection) {
 			Difference found = lostUnless(written.size() == read.size());
 			Iterator<?> copies = read.iterator();
 			for (Iterator<?> all = written.iterator(); found == null && all.hasNext() && copies.hasNext();) {
-				found = compare(all.next(), copies.next());
+				found = compare(all.next(), copies.next(), selection);
 			}
 			return found;
 		}
 
 		/** Only elements without an equal one are searched for, which takes longer. */
-		private @Nullable Difference compareInAnyOrder(Collection<?> written, Collection<?> read) {
+		private @Nullable Difference compareInAnyOrder(Collection<?> written, Collection<?> read,
+				Predicate<Set<String>> selection) {
 			Map<@Nullable Object, @Nullable Object> copies = new HashMap<>();
 			read.forEach((copy) -> copies.put(copy, copy));
 			Difference found = lostUnless(written.size() == read.size());
@@ -138,34 +210,40 @@ final class RoundTrip {
 			for (Iterator<?> all = written.iterator(); found == null && all.hasNext();) {
 				Object each = all.next();
 				if (each == null || copies.containsKey(each)) {
-					found = compare(each, copies.remove(each));
+					found = compare(each, copies.remove(each), selection);
 				}
 				else {
 					unmatched.add(each);
 				}
 			}
-			Map<Integer, Collection<@Nullable Object>> similar = new HashMap<>();
+			Map<Integer, List<@Nullable Object>> similar = new HashMap<>();
 			for (Object copy : copies.values()) {
-				similar.computeIfAbsent(hashOfSimpleFields(copy), (hash) -> new ArrayList<>()).add(copy);
+				similar.computeIfAbsent(hashOfSimpleFields(copy, selection), (hash) -> new ArrayList<>()).add(copy);
 			}
 			while (found == null && !unmatched.isEmpty()) {
 				Object each = unmatched.remove();
-				// Without a similar copy, any other one tells which field differs.
-				found = removeCopy(each, similar.getOrDefault(hashOfSimpleFields(each), copies.values()));
+				found = removeCopy(each, similar.getOrDefault(hashOfSimpleFields(each, selection), List.of()),
+						selection);
+				// The copy has another hash if a getter or a cache has changed a field.
+				for (Iterator<List<@Nullable Object>> all = similar.values().iterator(); found != null
+						&& all.hasNext();) {
+					List<@Nullable Object> others = all.next();
+					found = others.isEmpty() ? found : removeCopy(each, others, selection);
+				}
 			}
 			return found;
 		}
 
-		/** The same for a bean and its copy, so that few pairs need to be compared. */
-		private int hashOfSimpleFields(@Nullable Object element) {
+		/** Mostly the same for a bean and its copy, so that few pairs are compared. */
+		private int hashOfSimpleFields(@Nullable Object element, Predicate<Set<String>> selection) {
 			Object bean = unwrap(element);
-			List<Field> state = (bean != null) ? RoundTrip.this.fields.of(bean.getClass()) : null;
-			if (state == null) {
-				return 0;
+			List<StateField> state = (bean != null) ? RoundTrip.this.fields.of(bean.getClass()) : null;
+			if (bean == null || state == null) {
+				return (bean instanceof Number) ? bean.toString().hashCode() : 0;
 			}
 			int hash = 0;
-			for (Field field : state) {
-				Object value = unwrap(ReflectionUtils.getField(field, bean));
+			for (StateField field : state) {
+				Object value = selection.test(field.names()) ? unwrap(field.of(bean)) : null;
 				if (value instanceof String || value instanceof Integer || value instanceof Long
 						|| value instanceof UUID) {
 					hash = 31 * hash + value.hashCode();
@@ -174,10 +252,10 @@ final class RoundTrip {
 			return hash;
 		}
 
-		private @Nullable Difference removeCopy(Object written, Collection<?> copies) {
+		private @Nullable Difference removeCopy(Object written, List<?> copies, Predicate<Set<String>> selection) {
 			Difference found = lostUnless(false);
 			for (Iterator<?> all = copies.iterator(); found != null && all.hasNext();) {
-				found = compare(written, all.next());
+				found = compare(written, all.next(), selection);
 				if (found == null) {
 					all.remove();
 				}
@@ -186,32 +264,53 @@ final class RoundTrip {
 		}
 
 		@SuppressWarnings("ReferenceEquality") // the same pair of objects
-		private @Nullable Difference compareFields(List<Field> state, Object written, Object read) {
+		private @Nullable Difference compareBeans(List<StateField> state, Object written, Object read,
+				Predicate<Set<String>> selection) {
 			if (this.pairs.put(written, read) == read) {
 				return null;
 			}
-			for (Field field : state) {
-				Difference found = compare(ReflectionUtils.getField(field, written),
-						ReflectionUtils.getField(field, read));
+			for (StateField field : state) {
+				Difference found = selection.test(field.names()) ? compareField(field, written, read) : null;
 				if (found != null) {
 					this.pairs.remove(written);
-					return (found.field() != null) ? found : new Difference(field, found.outcome());
+					return (found.field() != null) ? found : new Difference(field.field(), found.outcome());
 				}
 			}
 			return null;
 		}
 
-		/**
-		 * The last resort for a class without {@code equals}, such as {@code AtomicLong},
-		 * and for a tree, in which the width of a number has no meaning.
-		 */
-		private boolean hasSameJson(Object written, Object read) {
-			boolean hasEquals = Objects
-				.requireNonNull(ReflectionUtils.findMethod(written.getClass(), "equals", Object.class))
+		private @Nullable Difference compareField(StateField field, Object written, Object read) {
+			Difference found = compare(field.of(written), field.of(read), field.selection());
+			// A difference within another bean has had its second look there.
+			if (found == null || found.field() != null) {
+				return found;
+			}
+			if (field.getter() != null && field.of(written) == null) {
+				// The getter has a default. A value that it changes would be lost.
+				return compare(field.getter().getValue(written), field.getter().getValue(read), field.selection());
+			}
+			if (Modifier.isFinal(field.field().getModifiers())) {
+				return found;
+			}
+			fillCaches(written, RoundTrip.this.mapper);
+			fillCaches(read, RoundTrip.this.mapper);
+			return compare(field.of(written), field.of(read), field.selection());
+		}
+
+		/** In a tree, the width and the scale of a number have no meaning. */
+		private boolean isSameLeaf(JsonNode written, JsonNode read) {
+			return written.equals(read) || json(written).equals(json(read))
+					|| (written.isNumber() && read.isNumber() && Double.isFinite(read.doubleValue())
+							&& written.decimalValue().compareTo(read.decimalValue()) == 0);
+		}
+
+		private String json(Object value) {
+			return RoundTrip.this.mapper.writeValueAsString(value);
+		}
+
+		private static boolean hasEquals(Object value) {
+			return Objects.requireNonNull(ReflectionUtils.findMethod(value.getClass(), "equals", Object.class))
 				.getDeclaringClass() != Object.class;
-			JsonMapper json = RoundTrip.this.mapper;
-			return (!hasEquals || written instanceof JsonNode)
-					&& Arrays.equals(json.writeValueAsBytes(written), json.writeValueAsBytes(read));
 		}
 
 	}

@@ -2,14 +2,18 @@ package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.net.URI;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Currency;
 import java.util.Date;
@@ -19,11 +23,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.annotation.JsonBackReference;
@@ -31,15 +39,22 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.Nulls;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -49,6 +64,8 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonPOJOBuilder;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,10 +105,44 @@ class JsonCodecTests {
 	}
 
 	@Test
+	void leniencyHidesNoLoss() {
+		assertRefused(type(AtomicReference.class, Hidden.class), new AtomicReference<>(new Hidden(1)), "'count'");
+		assertRefused(Masked.class, new Masked("1234"), "'number'");
+		assertRefused(Owner.class, new Owner(new Account("ada", true)), "'isLocked'");
+		assertRefused(BitSet.class, BitSet.valueOf(new long[] { 1 }), "another value");
+		Tally tally = new Tally();
+		tally.steps.count++;
+		assertRefused(Tally.class, tally, "'count'");
+	}
+
+	@Test
+	void eachWayToWriteRefuses() {
+		KvTemplate kv = this.context.getBean(KvTemplate.class);
+		KvValues<Account> accounts = kv.values("ways/", Account.class);
+		Account locked = new Account("ada", true);
+		Duration hour = Duration.ofHours(1);
+		try (KvQueues queues = new KvQueues(kv.client(), "ways/", hour)) {
+			KvQueue<Account> queue = queues.queue("queue", kv.codec(Account.class));
+			List<ThrowingCallable> writes = List.of(() -> accounts.put("a", locked, hour),
+					() -> accounts.encrypted().put("a", locked), () -> accounts.putIfAbsent("a", locked),
+					() -> accounts.update("a", (old) -> locked),
+					() -> kv.txn().then().put(accounts, "a", locked).commit(),
+					() -> kv.atomically((stm) -> stm.update(accounts, "a", (old) -> locked)),
+					() -> kv.atomically((stm) -> {
+						stm.put(accounts, "a", locked);
+						return true;
+					}), () -> queue.add(locked), () -> queue.add(locked, hour));
+			assertThat(writes).allSatisfy((write) -> assertThatIllegalArgumentException().isThrownBy(write)
+				.withMessageContaining("'isLocked'"));
+		}
+		assertThat(kv.client().getAll("ways/")).isEmpty();
+	}
+
+	@Test
 	void typeThatWouldChangeIsNamed() {
 		assertRefused(Details.class, new Details(Map.of("price", EXACT)), "'values'",
 				"a java.lang.Double in place of a java.math.BigDecimal");
-		assertRefused(Details.class, new Details(Map.of("count", 1L)), "java.lang.Long");
+		assertRefused(Details.class, new Details(Map.of("price", new BigDecimal("1.5"))), "java.math.BigDecimal");
 		assertRefused(Details.class, new Details(Map.of("at", Instant.EPOCH)), "java.time.Instant");
 		assertRefused(Map.class, Map.of(1, "one"), "other keys");
 		assertRefused(JsonNode.class, JsonNodeFactory.instance.objectNode().put("price", EXACT), "another value");
@@ -139,6 +190,39 @@ class JsonCodecTests {
 	}
 
 	@Test
+	void annotationsThatLeaveStateOutAreFollowed() {
+		Pair pair = new Pair("a", "b");
+		assertStored(Access.class, new Access("a", "b", new Connection(1)));
+		assertStored(Renamed.class, new Renamed("a", "b"));
+		assertStored(Narrowed.class, new Narrowed(pair, Set.of(pair), Map.of("left", 1, "right", 2)));
+		Node child = new Node();
+		child.parent = new Node();
+		assertStored(Node.class, child);
+	}
+
+	@Test
+	void sameValueInAnotherFormIsStored() {
+		assertStored(Holders.class, new Holders(null, null, null, null));
+		assertStored(Calendar.class, Calendar.getInstance(TimeZone.getTimeZone("Asia/Tokyo")));
+		assertStored(OffsetDateTime.class, OffsetDateTime.parse("2030-07-01T23:00:00.000000001+02:00"));
+		assertStored(JsonNode.class, JsonNodeFactory.instance.objectNode().put("price", new BigDecimal("1.10")));
+		assertStored(Details.class, new Details(Map.of("a", 5L, "b", 0.1f, "c", BigInteger.TEN)));
+		assertStored(Set.class, Set.of(5L, 6L));
+		assertStored(Built.class, new Built.Builder().name("a").build());
+		assertStored(Defaults.class, new Defaults());
+		assertStored(type(Set.class, Defaults.class), Set.of(new Defaults()));
+	}
+
+	@Test
+	void cachedResultsAreNoState() {
+		Cached cached = new Cached("a");
+		assertStored(Cached.class, cached);
+		assertThat(Set.of(cached.hashCode(), cached.toString())).hasSize(2);
+		assertStored(Cached.class, cached);
+		assertStored(type(Set.class, Cached.class), new HashSet<>(List.of(cached, new Cached("b"))));
+	}
+
+	@Test
 	void elementsWithoutEqualsAreNotComparedWithAllOthers() {
 		Set<Item> items = new HashSet<>();
 		for (int id = 0; id < 1000; id++) {
@@ -175,6 +259,150 @@ class JsonCodecTests {
 
 	@SuppressWarnings("NullableOptional") // as in a class that never sets the field
 	record Sparse(@Nullable Optional<String> name, @Nullable JsonNode tree) {
+	}
+
+	record Pair(String left, String right) {
+	}
+
+	record Owner(@JsonIncludeProperties("locked") Account account) {
+	}
+
+	@JsonIgnoreType
+	record Connection(int port) {
+	}
+
+	record Access(@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String password,
+			@JsonProperty(access = JsonProperty.Access.READ_ONLY) String id, Connection connection) {
+	}
+
+	@JsonIncludeProperties("first")
+	record Renamed(@JsonProperty("first") String left, String right) {
+	}
+
+	record Narrowed(@JsonIgnoreProperties("left") Pair one, @JsonIncludeProperties("left") Set<Pair> many,
+			@JsonIgnoreProperties("left") Map<String, Integer> map) {
+	}
+
+	@SuppressWarnings("NullableOptional") // as in a class that never sets the fields
+	record Holders(@Nullable OptionalInt small, @Nullable OptionalDouble real, @Nullable AtomicReference<String> text,
+			@JsonSetter(nulls = Nulls.AS_EMPTY) @Nullable List<String> list) {
+	}
+
+	@JsonDeserialize(builder = Built.Builder.class)
+	static final class Built {
+
+		private final String name;
+
+		private Built(String name) {
+			this.name = name;
+		}
+
+		public String getName() {
+			return this.name;
+		}
+
+		@JsonPOJOBuilder(withPrefix = "")
+		static class Builder {
+
+			private String text = "";
+
+			public Builder name(String name) {
+				this.text = name;
+				return this;
+			}
+
+			public Built build() {
+				return new Built(this.text);
+			}
+
+		}
+
+	}
+
+	static class Defaults {
+
+		@Nullable List<String> tags;
+
+		@Nullable String title;
+
+		public List<String> getTags() {
+			return (this.tags != null) ? this.tags : List.of();
+		}
+
+		public String getTitle() {
+			return (this.title != null) ? this.title : "none";
+		}
+
+	}
+
+	public static class Masked {
+
+		private final String number;
+
+		@JsonCreator
+		public Masked(@JsonProperty("number") String number) {
+			this.number = number;
+		}
+
+		public String getNumber() {
+			return "**" + this.number.substring(2);
+		}
+
+	}
+
+	static class Tally {
+
+		final Steps steps = new Steps();
+
+		static class Steps {
+
+			int count;
+
+			public boolean isEnabled() {
+				return true;
+			}
+
+		}
+
+	}
+
+	public static class Cached {
+
+		public final String name;
+
+		private int hash;
+
+		private @Nullable String text;
+
+		private @Nullable String upper;
+
+		@JsonCreator
+		public Cached(@JsonProperty("name") String name) {
+			this.name = name;
+		}
+
+		public String getTitle() {
+			this.upper = (this.upper != null) ? this.upper : this.name.toUpperCase(Locale.ROOT);
+			return this.upper;
+		}
+
+		@Override
+		public boolean equals(@Nullable Object other) {
+			return other instanceof Cached cached && this.name.equals(cached.name);
+		}
+
+		@Override
+		public int hashCode() {
+			this.hash = (this.hash != 0) ? this.hash : this.name.hashCode();
+			return this.hash;
+		}
+
+		@Override
+		public String toString() {
+			this.text = (this.text != null) ? this.text : "Cached " + this.name;
+			return this.text;
+		}
+
 	}
 
 	record Id(@JsonValue String text) {
