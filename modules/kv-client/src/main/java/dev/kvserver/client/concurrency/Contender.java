@@ -310,7 +310,7 @@ final class Contender {
 		RangeResponse older = entered.getResponses(0).getResponseRange();
 		boolean free = older.getCount() < this.spec.permits();
 		if (!entered.getResponses(1).getResponseTxn().getSucceeded()) {
-			String permits = older.getKvs(0).getValue().toStringUtf8().split(" ", 2)[0];
+			String permits = LockSpec.permitsOf(older.getKvs(0).getValue());
 			reject(session,
 					new KvException(Status.Code.FAILED_PRECONDITION,
 							"The semaphore '%s' was requested with %d permits, but is in use with '%s'"

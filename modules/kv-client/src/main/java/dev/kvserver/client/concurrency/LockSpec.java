@@ -24,6 +24,11 @@ import dev.kvserver.api.internal.LockKeys;
  */
 record LockSpec(Kind kind, String name, String key, ByteString value, int permits) {
 
+	/** Returns the first word of a semaphore's value, cut off for use in a message. */
+	static String permitsOf(ByteString value) {
+		return value.substring(0, Math.min(value.size(), 40)).toStringUtf8().split(" ", 2)[0];
+	}
+
 	/** The prefix of the own key. */
 	ByteString ownPrefix() {
 		return prefix(switch (this.kind) {

@@ -1,16 +1,18 @@
 package dev.kvserver.client.queue;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -247,10 +249,7 @@ final class QueueItems {
 		RangeResponse held = response.getResponses(0).getResponseRange();
 		RangeResponse first = response.getResponses(1).getResponseRange();
 		RangeResponse soon = response.getResponses(2).getResponseRange();
-		Set<ByteString> claimed = held.getKvsList()
-			.stream()
-			.flatMap((claim) -> idsOfClaim(claim.getKey()))
-			.collect(Collectors.toSet());
+		Predicate<ByteString> claimed = claimedIds(this.claims, held);
 		List<ItemKey> queued = first.getKvsList().stream().map(this::parse).toList();
 		List<ItemKey> timed = soon.getKvsList().stream().map(this::parse).toList();
 		List<ItemKey> all = Stream.concat(timed.stream(), queued.stream()).toList();
@@ -261,13 +260,12 @@ final class QueueItems {
 			Set<ItemKey> existing = Set.copyOf(all);
 			this.unreadable.keySet().removeIf((item) -> item.modRevision() <= revision && !existing.contains(item));
 			List<ByteString> ids = queued.stream().filter((item) -> freeAt(item) <= now).map(ItemKey::id).toList();
-			if (ids.stream().filter((id) -> !claimed.contains(id)).count() > CANDIDATES_MAX) {
-				this.window = new Window(ids.get(0), ids.get(Math.min(ids.size(), claimed.size() + WINDOW_ITEMS) - 1));
+			if (ids.stream().filter((id) -> !claimed.test(id)).count() > CANDIDATES_MAX) {
+				this.window = new Window(ids.get(0),
+						ids.get(Math.min(ids.size(), held.getKvsCount() + WINDOW_ITEMS) - 1));
 			}
 		}
-		List<ItemKey> free = all.stream()
-			.filter((item) -> freeAt(item) <= now && !claimed.contains(item.id()))
-			.toList();
+		List<ItemKey> free = all.stream().filter((item) -> freeAt(item) <= now && !claimed.test(item.id())).toList();
 		long nextRead = all.stream()
 			.mapToLong(this::freeAt)
 			.filter((time) -> time > now)
@@ -347,11 +345,18 @@ final class QueueItems {
 		return Requests.prefix(prefix).setKeysOnly(true);
 	}
 
-	/** Returns the IDs that a claim key blocks: a claim of a/b also blocks a. */
-	private Stream<ByteString> idsOfClaim(ByteString key) {
-		return IntStream.range(this.claims.size(), key.size())
-			.filter((index) -> key.byteAt(index) == '/')
-			.mapToObj((slash) -> key.substring(this.claims.size(), slash));
+	/**
+	 * Tells which IDs the claims block: a claim of a/b also blocks a. The IDs are not
+	 * listed, since a forged key can have a million slashes.
+	 */
+	static Predicate<ByteString> claimedIds(ByteString prefix, RangeResponse claims) {
+		NavigableSet<ByteString> keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+		claims.getKvsList().forEach((claim) -> keys.add(claim.getKey().substring(prefix.size())));
+		return (id) -> {
+			ByteString start = id.concat(Keys.of("/"));
+			ByteString next = keys.ceiling(start);
+			return next != null && next.startsWith(start);
+		};
 	}
 
 	private @Nullable Claimed claimOneOf(QueueConsumer consumer, Page page) throws InterruptedException {
@@ -516,7 +521,14 @@ final class QueueItems {
 		List<ByteString> deleted = new ArrayList<>();
 		for (KvEvent event : events) {
 			if (event.key().startsWith(this.claims) && event.isDelete()) {
-				idsOfClaim(event.key()).forEach(freed::add);
+				ByteString claim = event.key().substring(this.claims.size());
+				int slash = claim.toString(StandardCharsets.ISO_8859_1).lastIndexOf('/');
+				ByteString id = claim.substring(0, Math.max(0, slash));
+				if (id.toStringUtf8().contains("/")) {
+					// It has also blocked the items with shorter IDs.
+					return true;
+				}
+				freed.add(id);
 			}
 			else if (event.key().startsWith(this.items) || event.key().startsWith(this.delayed)) {
 				if (event.isDelete()) {

@@ -1,6 +1,7 @@
 package dev.kvserver.client.queue;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
@@ -10,7 +11,7 @@ import dev.kvserver.testing.DecoderFuzzing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The keys of items, and the mark of the layout. */
+/** The keys of items and of claims, and the mark of the layout. */
 class QueueFuzzTests extends DecoderFuzzing {
 
 	@Override
@@ -19,12 +20,20 @@ class QueueFuzzTests extends DecoderFuzzing {
 	}
 
 	@Override
+	protected Stream<ByteString> attacks() {
+		return Stream.of(text("/".repeat(VALUE_BYTES_MAX)));
+	}
+
+	@Override
 	protected void decode(ByteString value) {
 		KeyValue stored = KeyValue.newBuilder().setKey(value).setValue(value).build();
 		assertThat(ItemKey.delayed(ByteString.EMPTY, stored).age(0)).isNotNegative();
 		assertThat(ItemKey.queued(ByteString.EMPTY, stored).age(0)).isNotNegative();
+		RangeResponse read = RangeResponse.newBuilder().addKvs(stored).build();
+		assertThat(QueueItems.claimedIds(ByteString.EMPTY, read).test(ByteString.EMPTY))
+			.isEqualTo(value.startsWith(text("/")));
 		try {
-			new QueueFormat("queue/").check(RangeResponse.newBuilder().addKvs(stored).build());
+			new QueueFormat("queue/").check(read);
 		}
 		catch (UnsupportedFormatException ex) {
 			// Another release may have written it.

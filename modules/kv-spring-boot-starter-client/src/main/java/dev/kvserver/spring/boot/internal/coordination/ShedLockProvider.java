@@ -136,9 +136,9 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 	}
 
 	/** Whether the expiry time in the value has passed. Other locks store none. */
-	private static boolean hasEnded(KeyValue key) {
+	static boolean hasEnded(KeyValue key) {
 		try {
-			return Instant.parse(key.getValue().toStringUtf8()).plus(CLOCK_DIFFERENCE).isBefore(ClockProvider.now());
+			return Instant.parse(key.getValue().toStringUtf8()).isBefore(ClockProvider.now().minus(CLOCK_DIFFERENCE));
 		}
 		catch (DateTimeParseException ex) {
 			return false;

@@ -10,6 +10,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.util.Assert;
 import org.springframework.util.unit.DataSize;
 
 import static java.util.Objects.requireNonNull;
@@ -18,6 +19,9 @@ import static java.util.Objects.requireNonNull;
 public final class ApplicationValueConverter implements KvValueConverter {
 
 	private static final TypeDescriptor TEXT = TypeDescriptor.valueOf(String.class);
+
+	/** The time to parse a number grows with the square of its length. */
+	private static final int SIMPLE_BYTES_MAX = 10_000;
 
 	private final ConversionService conversions;
 
@@ -57,7 +61,11 @@ public final class ApplicationValueConverter implements KvValueConverter {
 		boolean quoted = this.json != null && type != String.class && value.size() > 1 && value.byteAt(0) == '"';
 		if (isConverted(type) && !quoted) {
 			Class<?> plain = requireNonNull(ResolvableType.forType(type).resolve());
-			return requireNonNull(this.conversions.convert(value.toStringUtf8(), plain), "The value is empty");
+			Assert.isTrue(value.size() <= SIMPLE_BYTES_MAX || CharSequence.class.isAssignableFrom(plain),
+					() -> "The value is too long for a " + plain.getName());
+			Object converted = this.conversions.convert(value.toStringUtf8(), plain);
+			Assert.notNull(converted, "The value is empty");
+			return converted;
 		}
 		return requireNonNull(this.json).read(value, type);
 	}

@@ -1,0 +1,35 @@
+package dev.kvserver.client.concurrency;
+
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.value.KvDecodeException;
+import dev.kvserver.testing.DecoderFuzzing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The values of counters, adders and semaphores, and the keys of an adder's cells. */
+class CoordinationFuzzTests extends DecoderFuzzing {
+
+	@Override
+	protected List<ByteString> samples() {
+		return List.of(text("-9223372036854775808"), text("3 holder=one"), text("visits/cell-07"));
+	}
+
+	@Override
+	protected void decode(ByteString value) {
+		assertThat(LockSpec.permitsOf(value).length()).isLessThan(100);
+		if (KvAdder.isCell(value.toStringUtf8())) {
+			assertThat(value.toStringUtf8()).contains("/cell-");
+		}
+		try {
+			KvCounter.parse(new KvEntry(text("key"), value, 1, 1, 1, 0));
+		}
+		catch (KvDecodeException ex) {
+			assertThat(ex.getMessage()).contains("'key'").hasSizeLessThan(200);
+		}
+	}
+
+}

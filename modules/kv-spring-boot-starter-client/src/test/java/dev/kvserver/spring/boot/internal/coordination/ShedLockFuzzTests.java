@@ -1,0 +1,24 @@
+package dev.kvserver.spring.boot.internal.coordination;
+
+import java.time.Instant;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.testing.DecoderFuzzing;
+
+/** The end of a lock of ShedLock. Any other value is a lock that has not ended. */
+class ShedLockFuzzTests extends DecoderFuzzing {
+
+	@Override
+	protected List<ByteString> samples() {
+		return List.of(text("2030-01-01T00:00:00.123Z"), text(Instant.MAX.toString()), text(Instant.MIN.toString()));
+	}
+
+	@Override
+	protected void decode(ByteString value) {
+		ShedLockProvider.hasEnded(KeyValue.newBuilder().setValue(value).build());
+	}
+
+}
