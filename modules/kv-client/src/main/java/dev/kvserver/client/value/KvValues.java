@@ -23,6 +23,7 @@ import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ExpiringLeases;
 import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.update.BufferedWrite;
 import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.internal.update.KeyUpdates;
@@ -94,11 +95,12 @@ public final class KvValues<T> {
 	 * the client. If a value was not written for its key with that secret, then reading,
 	 * listing, comparing or updating it throws a {@link KvDecodeException}, and watches
 	 * skip it. The same calls fail for the unknown format of a later release. Keys are
-	 * not encrypted. Fails if the client has no secret.
+	 * not encrypted. Fails if the client has no secret. In a running Spring Boot
+	 * application, the first view of a prefix blocks to check the secret, and fails if
+	 * that cannot read the values.
 	 * @return the view
 	 */
 	public KvValues<T> encrypted() {
-		this.client.encryption().requireSecret();
 		this.client.encryption().addPrefix(this.prefix);
 		return new KvValues<>(this.client, this.prefix, this.codec, true);
 	}
@@ -295,7 +297,7 @@ public final class KvValues<T> {
 		return Stream.iterate(firstPage, (page) -> page.getKvsCount() > 0, (page) -> after(page, further))
 			.flatMap((page) -> page.getKvsList().stream())
 			.map(KvEntry::of)
-			.filter(this::isLive);
+			.filter((entry) -> isLive(entry) && !(this.encrypted && entry.key().startsWith(ValueEncryption.CHECKS)));
 	}
 
 	private RangeResponse after(RangeResponse page, RangeRequest request) {

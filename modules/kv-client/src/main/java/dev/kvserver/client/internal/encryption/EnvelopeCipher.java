@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -71,6 +72,14 @@ final class EnvelopeCipher {
 	EnvelopeCipher(List<String> secrets) {
 		this.masterKeys = secrets.stream()
 			.map((secret) -> hmac(HKDF_SALT).doFinal(secret.getBytes(StandardCharsets.UTF_8)))
+			.toList();
+	}
+
+	/** The input is shorter than a header, so no wrapping key is derived from it. */
+	List<String> fingerprints() {
+		return this.masterKeys.stream()
+			.map((key) -> hmac(key).doFinal("fingerprint".getBytes(StandardCharsets.UTF_8)))
+			.map((hash) -> HexFormat.of().formatHex(hash, 0, TAG_BYTES))
 			.toList();
 	}
 

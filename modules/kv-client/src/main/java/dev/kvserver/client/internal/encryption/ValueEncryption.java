@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
@@ -29,14 +30,17 @@ public final class ValueEncryption {
 	/** The maximum number of secrets, which limits the work for a forged value. */
 	public static final int SECRETS_MAX = 8;
 
+	/** Limits the prefixes that are checked, since applications can make up more. */
+	public static final int PREFIXES_MAX = 100;
+
+	/** The prefix of the keys that have a {@link #checkValue()}. */
+	public static final ByteString CHECKS = ByteString.copyFromUtf8("secret-checks/");
+
 	private static final int CHARACTERS_MIN = 32;
 
 	private static final int DIFFERENT_CHARACTERS_MIN = 8;
 
 	private static final int LOGGED_KEY_BYTES_MAX = 200;
-
-	/** Applications can make up prefixes without end. */
-	private static final int PREFIXES_MAX = 100;
 
 	private static final Logger logger = LoggerFactory.getLogger(ValueEncryption.class);
 
@@ -51,6 +55,9 @@ public final class ValueEncryption {
 	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
 	private volatile @Nullable EnvelopeCipher cipher;
+
+	private volatile Consumer<ByteString> prefixCheck = (prefix) -> {
+	};
 
 	/** The secrets are only requested when they are needed. */
 	public ValueEncryption(String namespace, Supplier<List<String>> secrets) {
@@ -75,11 +82,31 @@ public final class ValueEncryption {
 		cipher();
 	}
 
-	/** Records that the application keeps durable encrypted values below a prefix. */
+	/**
+	 * Records that the application keeps durable encrypted values below a prefix. May
+	 * block, and throws what the check of a new prefix throws.
+	 */
 	public void addPrefix(ByteString prefix) {
-		if (this.prefixes.size() < PREFIXES_MAX) {
+		requireSecret();
+		if (this.prefixes.size() < PREFIXES_MAX && !this.prefixes.contains(prefix)) {
+			this.prefixCheck.accept(prefix);
 			this.prefixes.add(prefix);
 		}
+	}
+
+	/** Sets the check that further prefixes have to pass. */
+	public void checkNewPrefixes(Consumer<ByteString> check) {
+		this.prefixCheck = check;
+	}
+
+	/** Returns a text that identifies the secrets, and does not reveal them. */
+	public ByteString checkValue() {
+		return ByteString.copyFromUtf8(String.join(" ", cipher().fingerprints()));
+	}
+
+	/** Whether any bytes are a check value, of secrets that this client has all of. */
+	public boolean hasSecretsOf(ByteString checkValue) {
+		return cipher().fingerprints().containsAll(List.of(checkValue.toStringUtf8().split(" ", SECRETS_MAX)));
 	}
 
 	/** Returns the prefixes that were recorded first, without the namespace. */
@@ -172,6 +199,9 @@ public final class ValueEncryption {
 		public void onEvents(List<KvEvent> events) {
 			List<KvEvent> authentic = new ArrayList<>();
 			for (KvEvent event : events) {
+				if (event.entry().key().startsWith(CHECKS)) {
+					continue;
+				}
 				KvEntry entry = event.isDelete() ? event.entry() : decryptOrLog(event.entry());
 				if (entry != null) {
 					authentic.add(new KvEvent(event.type(), entry, decryptOrLog(event.previous())));

@@ -7,7 +7,7 @@ import dev.kvserver.testing.DecoderFuzzing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Encrypted values. Their salt is random, but no outcome depends on it. */
+/** Encrypted values and check values. No outcome depends on the random salt. */
 class EnvelopeCipherFuzzTests extends DecoderFuzzing {
 
 	private static final ByteString NAME = text("name");
@@ -16,13 +16,18 @@ class EnvelopeCipherFuzzTests extends DecoderFuzzing {
 
 	private final EnvelopeCipher cipher = new EnvelopeCipher(List.of("a".repeat(32), "b".repeat(32)));
 
+	private final ValueEncryption encryption = new ValueEncryption("", () -> List.of("01234567".repeat(4)));
+
 	@Override
 	protected List<ByteString> samples() {
-		return List.of(this.cipher.encrypt(NAME, PLAINTEXT));
+		return List.of(this.cipher.encrypt(NAME, PLAINTEXT), this.encryption.checkValue());
 	}
 
 	@Override
 	protected void decode(ByteString value) {
+		if (this.encryption.hasSecretsOf(value)) {
+			assertThat(value.startsWith(this.encryption.checkValue())).isTrue();
+		}
 		ByteString plaintext = this.cipher.decrypt(NAME, value);
 		if (plaintext != null) {
 			assertThat(plaintext).isEqualTo(PLAINTEXT);

@@ -8,7 +8,6 @@ import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.internal.codec.JsonCodec;
-import dev.kvserver.spring.boot.internal.config.SecretCheck;
 import dev.kvserver.spring.boot.internal.listener.ApplicationValueConverter;
 import dev.kvserver.spring.boot.internal.listener.ApplicationValueConverter.JsonValues;
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
@@ -69,8 +68,8 @@ public final class KvListenerAutoConfiguration {
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
 	KvListenerLifecycle kvListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvClient> clients,
-			ObjectProvider<KvValueConverter> converters, ObjectProvider<SecretCheck> secretCheck) {
-		return new KvListenerLifecycle(listeners, clients, converters, secretCheck);
+			ObjectProvider<KvValueConverter> converters) {
+		return new KvListenerLifecycle(listeners, clients, converters);
 	}
 
 	@Bean

@@ -86,6 +86,12 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 		return files.isEmpty() ? GeneratedSecrets.ofProcess() : GeneratedSecrets.ofFile(files.get(0));
 	}
 
+	/** After a restore, the values are there without the file of their secret. */
+	@Override
+	public boolean mayHaveEarlierValues() {
+		return this.server.options().cluster().peers() == null && this.server.status().revision() > 1;
+	}
+
 	/** A member of a cluster has the file if it was a single server before. */
 	@Override
 	public List<Path> secretFiles() {

@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
@@ -20,7 +21,6 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.JetcdAutoConfiguration;
@@ -54,7 +54,6 @@ import org.springframework.context.annotation.Configuration;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * The beans of the client starter with the embedded server. That module tests what they
@@ -134,7 +133,8 @@ class EmbeddedClientTests {
 				KvOwnership lock = context.getBean(KvLocks.class).acquire("a");
 				context.stop();
 				assertThat(lock.isHeld()).isFalse();
-				assertThat(context.getBean(KvServer.class).status().keys()).isZero();
+				assertThat(context.getBean(KvClient.class).getAll("")).extracting(KvEntry::keyText)
+					.containsExactly("secret-checks/application/cards/");
 				context.start();
 				cards(context).put("a", "private");
 				assertThat(context.getBean(Cards.class).received.poll(30, TimeUnit.SECONDS)).isEqualTo("private");
@@ -156,6 +156,14 @@ class EmbeddedClientTests {
 		if (!OS.WINDOWS.isCurrentOs()) {
 			assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
 		}
+		ApplicationContextRunner withoutFile = this.contextRunner
+			.withPropertyValues("kv.server.store.data-dir=" + directory.resolve("other"));
+		withoutFile.withPropertyValues("kv.server.store.restore-from=" + snapshot)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("'cards/a'", "the file 'encryption-secret'"));
+		withoutFile.withPropertyValues("kv.encryption.secret=" + Files.readString(file).strip())
+			.run((context) -> assertThat(cards(context).get("a")).isEqualTo("private"));
 		Path restored = Files.createDirectory(directory.resolve("restored"));
 		Files.copy(file, restored.resolve("encryption-secret"));
 		this.contextRunner
@@ -173,10 +181,7 @@ class EmbeddedClientTests {
 		configured.run((context) -> assertThat(cards(context).update("a", (old) -> old + "+1")).isEqualTo("100+1"));
 		// A damaged file is as good as none.
 		Files.writeString(file, "damaged");
-		configured.run((context) -> {
-			assertThat(cards(context).get("a")).isEqualTo("100+1");
-			assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> cards(context).get("b"));
-		});
+		configured.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("'cards/b'"));
 	}
 
 	@ParameterizedTest

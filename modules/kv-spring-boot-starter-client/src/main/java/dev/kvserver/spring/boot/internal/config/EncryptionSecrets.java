@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -69,6 +70,13 @@ public final class EncryptionSecrets {
 		return secrets;
 	}
 
+	/** Whether a property sets the current secret. */
+	public static boolean isConfigured(ConfigurableEnvironment environment) {
+		Binder binder = ImportPolicyPostProcessor.binderWithoutStore(environment);
+		return Stream.of(SECRET, "kv.cluster.secret")
+			.anyMatch((property) -> !binder.bind(property, String.class).orElseGet(() -> "").isBlank());
+	}
+
 	private static void addGenerated(List<String> secrets, Path file) {
 		if (!Files.exists(file)) {
 			return;
@@ -77,8 +85,9 @@ public final class EncryptionSecrets {
 			String secret = ValueEncryption.requireStrong(Files.readString(file));
 			if (!secrets.contains(secret)) {
 				secrets.add(secret);
-				logger.info("The generated secret in " + file + " is a previous secret now, so it can still read and "
-						+ "forge values. Delete the file when all values have been rewritten or have expired");
+				logger.warn("The generated secret in " + file + " is a previous secret now, which can still read and "
+						+ "forge values. Instances without this file need its content in '" + PREVIOUS + "'. Delete "
+						+ "the file when all values have been rewritten or have expired");
 			}
 		}
 		catch (IOException | IllegalArgumentException ex) {

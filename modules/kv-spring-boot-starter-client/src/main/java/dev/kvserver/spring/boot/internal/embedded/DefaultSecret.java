@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.internal.embedded;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -21,6 +22,13 @@ public interface DefaultSecret {
 	 */
 	default List<Path> secretFiles() {
 		return List.of();
+	}
+
+	/**
+	 * Whether the store may have values from an earlier start that had a default secret.
+	 */
+	default boolean mayHaveEarlierValues() {
+		return secretFiles().stream().anyMatch(Files::exists);
 	}
 
 }

@@ -4,11 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
-import dev.kvserver.spring.boot.internal.config.SecretCheck;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
@@ -29,8 +30,6 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	private final ObjectProvider<KvValueConverter> converters;
 
-	private final ObjectProvider<SecretCheck> secretCheck;
-
 	/** Guarded by this. */
 	private final List<KvWatch> watches = new ArrayList<>();
 
@@ -47,14 +46,12 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	 * @param clients provides the client, only used if there is a listener
 	 * @param converters provides the converter for values, only used if there is a
 	 * listener
-	 * @param secretCheck checks the values of encrypted listeners
 	 */
 	public KvListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvClient> clients,
-			ObjectProvider<KvValueConverter> converters, ObjectProvider<SecretCheck> secretCheck) {
+			ObjectProvider<KvValueConverter> converters) {
 		this.listeners = listeners;
 		this.clients = clients;
 		this.converters = converters;
-		this.secretCheck = secretCheck;
 	}
 
 	@Override
@@ -73,9 +70,8 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 		ClientContext client = ClientContext.of(client(listener).store());
 		KvValueConverter converter = this.converters.getObject();
 		if (listener.isEncrypted()) {
-			client.encryption().requireSecret();
-			this.secretCheck
-				.ifAvailable((check) -> check.check(client, listener.request().key(), listener.request().rangeEnd()));
+			ByteString key = listener.request().key();
+			client.encryption().addPrefix(key.equals(Keys.prefixStart(ByteString.EMPTY)) ? ByteString.EMPTY : key);
 		}
 		synchronized (this) {
 			if (isRunning()) {

@@ -1,31 +1,40 @@
 package dev.kvserver.spring.boot.internal.config;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
+import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
-import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
 import dev.kvserver.spring.boot.internal.config.EncryptionSecretsTests.Cards;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import dev.kvserver.testing.KeyLayoutPage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 @Timeout(120)
@@ -46,18 +55,52 @@ class SecretCheckTests {
 
 	private final ApplicationContextRunner application = this.withoutValues.withBean(Wallet.class);
 
+	private final KvClient root = KvClient.builder(this.server.server().store())
+		.requestTimeout(Duration.ofMinutes(1))
+		.build();
+
 	@AfterEach
 	void close() {
+		this.root.close();
 		this.server.close();
 	}
 
 	@Test
-	void wrongSecretFailsTheStartUntilTheValuesAreRewritten() {
-		write(OLD, "cards/a");
+	void secretIsReplacedInSteps() throws IOException {
+		ApplicationContextRunner old = this.application.withPropertyValues("kv.encryption.secret=" + OLD);
+		ApplicationContextRunner both = this.application.withPropertyValues("kv.encryption.previous-secrets=" + OLD);
+		old.run((context) -> List.of("a", "b").forEach((key) -> cards(context).put(key, "100")));
+		KeyLayoutPage.assertDescribes("Checks of the secret",
+				this.root.getAll("secret-checks/")
+					.stream()
+					.map((key) -> key.keyText().replaceFirst("/$", ""))
+					.toList());
 		assertRefused(this.application);
-		this.application.withPropertyValues("kv.encryption.previous-secrets=" + OLD)
-			.run((context) -> cards(context).update("a", (value) -> value));
-		this.application.run((context) -> assertThat(cards(context).get("a")).isEqualTo("100"));
+		both.run((context) -> cards(context).update("b", (value) -> value));
+		// The rollback works, and the old secret cannot be removed while 'a' needs it.
+		old.run((context) -> assertThat(cards(context).get("b")).isEqualTo("100"));
+		assertRefused(this.application);
+		both.run((context) -> cards(context).update("a", (value) -> value));
+		this.application.run((context) -> cards(context).update("a", (value) -> value + "+1"));
+		assertRefused(old);
+		both.run((context) -> assertThat(cards(context).get("a")).isEqualTo("100+1"));
+	}
+
+	@Test
+	void checkValueOfTwoSecretsDoesNotLetOneOfThemPass() {
+		write(OLD, "cards/a");
+		assertStarts(this.application.withPropertyValues("kv.encryption.previous-secrets=" + OLD));
+		assertRefused(this.application);
+	}
+
+	@Test
+	void viewThatIsCreatedLaterIsChecked() {
+		this.withoutValues.withPropertyValues("kv.encryption.secret=" + OLD)
+			.run((context) -> new Wallet(context.getBean(KvClient.class)).cards.put("a", "100"));
+		assertRefused(this.withoutValues);
+		this.withoutValues.withPropertyValues("spring.application.name=other")
+			.run((context) -> assertThatException().isThrownBy(() -> new Wallet(context.getBean(KvClient.class)))
+				.withMessageContainingAll("'cards/a'", "spring.application.name"));
 	}
 
 	@Test
@@ -67,21 +110,59 @@ class SecretCheckTests {
 	}
 
 	@Test
-	void valuesOfALostSecretCanBeDeleted() {
-		write(OLD, "cards/a");
+	void valuesOfALostSecretCanBeReplacedOrDeleted() {
+		this.application.withPropertyValues("kv.encryption.secret=" + OLD)
+			.run((context) -> List.of("a", "b").forEach((key) -> cards(context).put(key, "100")));
 		this.application.withPropertyValues("kv.encryption.check-at-start=false").run((context) -> {
 			assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> cards(context).get("a"));
-			context.getBean(KvClient.class).deleteAll("cards/");
+			cards(context).put("b", "200");
 		});
+		assertRefused(this.application);
+		this.root.delete("cards/a");
+		this.application.run((context) -> assertThat(cards(context).get("b")).isEqualTo("200"));
+	}
+
+	@Test
+	void strayValuesSessionsAndForgedCheckValuesStopNothing() {
+		write(OLD, "other/a", "sessions/application/data/a", "caches/values/a/b");
+		this.root.put("cards/plain", "1".repeat(200));
+		this.root.put("secret-checks/application/cards/", "forged");
+		this.application.run((context) -> cards(context).put("b", "100"));
+		write(OLD, "cards/a");
 		assertStarts(this.application);
 	}
 
 	@Test
-	void strayValuesAndOtherApplicationsStopNothing() {
-		write(OLD, "cards/a", "other/a", "sessions/application/data/a");
-		write(NEW, "cards/b", "cards/c");
-		this.server.server().store().put("cards/plain", KvCodec.text().encode("1".repeat(200)), Duration.ofMinutes(1));
-		assertStarts(this.application);
+	void instancesThatStartTogetherWithDifferentSecretsDoNotLockEachOtherOut() {
+		ApplicationContextRunner old = this.application.withPropertyValues("kv.encryption.secret=" + OLD);
+		old.run((first) -> {
+			assertStarts(this.application);
+			cards(first).put("a", "100");
+		});
+		assertStarts(old);
+		assertRefused(this.application);
+	}
+
+	@Test
+	void viewOfAllKeysShowsNoCheckValue() {
+		this.application.run((context) -> {
+			KvValues<String> all = KvValues.of(context.getBean(KvClient.class), "", KvCodec.text()).encrypted();
+			all.put("a", "100");
+			assertThat(all.list().map(KvTypedEntry::key)).containsExactly("a");
+			CompletableFuture<String> first = new CompletableFuture<>();
+			all.watch((change) -> first.complete(change.key()));
+			this.root.deleteAll("secret-checks/");
+			all.put("b", "100");
+			assertThat(first.get()).isEqualTo("b");
+		});
+	}
+
+	@Test
+	void fullStoreStopsNothingAndIsStillChecked() {
+		write(OLD, "cards/a");
+		this.server.server().controls().alarm(AlarmType.NOSPACE, true, Duration.ofMinutes(1));
+		assertRefused(this.application);
+		assertStarts(this.application.withPropertyValues("kv.encryption.secret=" + OLD));
 	}
 
 	@Test
@@ -91,18 +172,27 @@ class SecretCheckTests {
 	}
 
 	@Test
-	void userThatMustNotReadStarts() {
-		write(OLD, "cards/a");
+	@ExtendWith(OutputCaptureExtension.class)
+	void userWithoutPermissionStarts(CapturedOutput output) {
 		this.server.enableAuth();
 		assertStarts(this.application.withPropertyValues("kv.client.username=app", "kv.client.password=secret"));
+		assertThat(output).contains("permission denied", "writes 'secret-checks/application/'");
 	}
 
 	@Test
-	void startDoesNotWaitForAMajority() {
-		assertStarts(this.base.withConfiguration(AutoConfigurations.of(InMemoryServer.class))
-			.withBean(Wallet.class)
-			.withPropertyValues("kv.client.request-timeout=10ms")
-			.withBean(KvClientCustomizer.class, () -> (builder) -> builder.startAfter(new CompletableFuture<>())));
+	@Tag("integration")
+	@ExtendWith(OutputCaptureExtension.class)
+	void storeThatAnswersLateIsCheckedThen(CapturedOutput output) {
+		write(OLD, "cards/a");
+		CompletableFuture<Boolean> majority = new CompletableFuture<>();
+		KvClientBuilder member = KvClient.builder(this.server.server().store())
+			.secrets(() -> List.of(NEW))
+			.startAfter(majority);
+		this.application.withBean(KvClient.class, member::build).run((context) -> {
+			assertThat(context).hasNotFailed();
+			majority.complete(true);
+			await("the error").until(() -> output.getAll().contains("kv.encryption.check-at-start=false"));
+		});
 	}
 
 	@Test
