@@ -253,9 +253,10 @@
 			</exclusions>
 		</dependency>
 		<dependency>
-			<groupId>org.webjars.npm</groupId>
+			<groupId>org.mvnpm</groupId>
 			<artifactId>diff</artifactId>
-			<version>5.1.0</version>
+			<!-- The later versions in Maven Central lack the fix of CVE-2026-24001. -->
+			<version>4.0.4</version>
 			<optional>true</optional>
 			<exclusions>
 				<exclusion>
@@ -265,9 +266,9 @@
 			</exclusions>
 		</dependency>
 		<dependency>
-			<groupId>org.webjars.npm</groupId>
-			<artifactId>js-yaml</artifactId>
-			<version>4.3.1</version>
+			<groupId>org.mvnpm</groupId>
+			<artifactId>yaml</artifactId>
+			<version>2.9.0</version>
 			<optional>true</optional>
 			<exclusions>
 				<exclusion>
@@ -342,7 +343,7 @@
 												<regexpmapper from="^META-INF/resources/.*?/\d+\.\d+\.\d+/(LICENSE|@{files})$" to="\1" />
 												<firstmatchmapper>
 													<globmapper from="LICENSE" to="LICENSE.txt" />
-													<regexpmapper from="^(?:dist/|lib/|src/)?(.*)" to="\1" />
+													<regexpmapper from="^(?:browser/dist/|dist/|lib/|src/)?(.*)" to="\1" />
 												</firstmatchmapper>
 											</chainedmapper>
 										</copy>
@@ -368,8 +369,8 @@
 								<library jar="org.mvnpm:crelt" name="crelt" files="index.js" />
 								<library jar="org.mvnpm:style-mod" name="style-mod" files="src/style-mod.js" />
 								<library jar="org.mvnpm:w3c-keyname" name="w3c-keyname" files="index.js" />
-								<library jar="org.webjars.npm:diff" name="diff" files="lib/index.mjs" />
-								<library jar="org.webjars.npm:js-yaml" name="js-yaml" files="dist/js-yaml.mjs" />
+								<library jar="org.mvnpm:diff" name="diff" files="lib/index.es6.js" />
+								<library jar="org.mvnpm:yaml" name="yaml" files="browser/dist/.*\.js" />
 								<library jar="org.webjars.npm:uplot" name="uplot" files="dist/uPlot.esm.js|dist/uPlot.min.css" />
 							</target>
 						</configuration>

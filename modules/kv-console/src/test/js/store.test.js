@@ -165,8 +165,23 @@ describe('with a server', () => {
 	it('names a document that cannot be read', async () => {
 		await put('broken/', { 'application.yml': '{' });
 		const { sources } = await readConfiguration({ prefix: 'broken/', profiles: [], format: 'files' });
-		assert.match(sources[0].errors[0], /^broken\/application.yml cannot be read: unexpected end.*$/);
+		assert.match(sources[0].errors[0], /^broken\/application.yml cannot be read: Flow map .* in line 1$/);
 	});
+
+	const doubling = Array.from({ length: 40 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`).join('\n');
+	const chain = Array.from({ length: 60 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}]`).join('\n');
+	for (const [what, name, text] of [
+		['aliases that double', 'yml', `a0: &a0 x\n${doubling}`],
+		['aliases that nest', 'yml', `a0: &a0 x\n${chain}`],
+		['aliases of a long value', 'yml', `a: &a ${'x'.repeat(100_000)}\nb: [${'*a,'.repeat(100)}]`],
+		['a list with a long name', 'properties', `${'a'.repeat(10_000)}[]=${','.repeat(1000)}`],
+	]) {
+		it(`refuses to expand ${what}`, async () => {
+			await put(`${what}/`, { [`application.${name}`]: text });
+			const { sources } = await readConfiguration({ prefix: `${what}/`, profiles: [], format: 'files' });
+			assert.match(sources[0].errors[0], /cannot be read: It is too large/);
+		});
+	}
 
 	for (const [format, text, expected] of [
 		['yaml', 'a: {b: [1.0, null]}', { 'a.b[0]': '1.0', 'a.b[1]': '' }],

@@ -48,7 +48,12 @@ test('only JSON and YAML can have syntax errors', async () => {
 	assert.equal(await syntaxError('{', 'text'), undefined);
 });
 
+test('YAML beyond the limits is not called invalid', async () => {
+	assert.match(await syntaxError('- '.repeat(1000), 'yaml'), /^This cannot be checked as YAML: It is too large/);
+});
+
 test('these tests have the YAML parser of the page', () => {
-	const [, version] = /js-yaml<\/artifactId>\s*<version>(.*)</.exec(readFileSync('pom.xml', 'utf8'));
-	assert.equal(JSON.parse(readFileSync('package.json', 'utf8')).devDependencies['js-yaml'], version);
+	const pom = readFileSync('pom.xml', 'utf8');
+	const [, version] = /mvnpm<\/groupId>\s*<artifactId>yaml<\/artifactId>\s*<version>(.*)</.exec(pom);
+	assert.equal(JSON.parse(readFileSync('package.json', 'utf8')).devDependencies.yaml, version);
 });

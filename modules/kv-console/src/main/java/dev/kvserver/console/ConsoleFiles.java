@@ -29,14 +29,13 @@ final class ConsoleFiles implements KvHttpHandler {
 
 	private static final String PAGE = "index.html";
 
-	private static final String JAVASCRIPT = "text/javascript; charset=utf-8";
+	private static final Map<String, String> TYPES = Map.of("html", "text/html; charset=utf-8", "js",
+			"text/javascript; charset=utf-8", "css", "text/css; charset=utf-8", "svg", "image/svg+xml", "json",
+			"application/json", "txt", "text/plain; charset=utf-8");
 
-	private static final Map<String, String> TYPES = Map.of("html", "text/html; charset=utf-8", "js", JAVASCRIPT, "mjs",
-			JAVASCRIPT, "css", "text/css; charset=utf-8", "svg", "image/svg+xml", "json", "application/json", "txt",
-			"text/plain; charset=utf-8");
-
-	/** Folders have no dots, so a name cannot leave the folder of the console. */
-	private static final Pattern NAME = Pattern.compile("([\\w@-]{1,64}/){0,8}[\\w-]{1,64}(\\.[\\w-]{1,64}){1,3}");
+	/** No folder begins with a dot, so a name cannot leave the folder of the console. */
+	private static final Pattern NAME = Pattern
+		.compile("([\\w@-][\\w.-]{0,63}/){0,8}[\\w-]{1,64}(\\.[\\w-]{1,64}){1,3}");
 
 	private static final String POLICY = "default-src 'none'; script-src 'self' 'sha256-%s'; style-src 'self'; "
 			+ "img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "

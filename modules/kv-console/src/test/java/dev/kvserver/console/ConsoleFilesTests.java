@@ -68,7 +68,7 @@ class ConsoleFilesTests {
 
 	@ParameterizedTest
 	@CsvSource({ "'', text/html", "importmap.json, application/json", "lib/@lezer/lr/index.js, text/javascript",
-			"lib/diff/index.mjs, text/javascript", "lib/uplot/uPlot.min.css, text/css",
+			"lib/diff/index.es6.js, text/javascript", "lib/uplot/uPlot.min.css, text/css",
 			"lib/lit/LICENSE.txt, text/plain" })
 	void fileHasATypeAndIsRevalidated(String name, String type) throws Exception {
 		Reply file = CONSOLE.send("GET", "/console/" + name);

@@ -224,6 +224,22 @@ class SafetyTests {
 	}
 
 	@Test
+	void hostileDocumentsAndDifferencesDoNotFreezeThePage() {
+		this.kv.client.put("config/a.yml",
+				"a: &a [" + "{},".repeat(10_000) + "]\nb: [" + "{<<: *a},".repeat(10_000) + "]");
+		this.kv.client.put("config/a.properties", "a=1\n".repeat(5_000));
+		this.kv.client.put("replaced", "a\n".repeat(500_000));
+		this.kv.client.put("replaced", "b\n".repeat(500_000));
+		this.kv.client.put("grown", "a");
+		this.kv.client.put("grown", "\n".repeat(1_000_000));
+		expect(this.tab.logIn("root").show("configuration?format=files&application=a").main())
+			.containsText("config/a.yml cannot be read: It is too large");
+		expect(this.tab.find("td del")).hasCount(999);
+		expect(this.tab.show("keys?view=versions&key=replaced").find("del")).hasCount(1_000);
+		expect(this.tab.show("keys?view=versions&key=grown").find("del")).hasText("a");
+	}
+
+	@Test
 	void secretsAreRecognizedInValues() {
 		List<String> secrets = List.of("{\"secretKey\":\"abc\"}", "aws_secret_access_key=abc", "private_key: abc",
 				"password  = abc", "redis://:pw@h", "<password>x</password>");

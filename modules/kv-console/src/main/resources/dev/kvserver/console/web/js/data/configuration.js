@@ -2,9 +2,9 @@
  * The properties that an application imports with "spring.config.import=kv:". This follows the starter's
  * KvConfigDataLocationResolver and ConfigDocuments.
  */
-import { FAILSAFE_SCHEMA, YAMLException, loadAll, types } from 'js-yaml';
 import { printable, toText } from '../core/bytes.js';
 import { readPrefix } from './keys.js';
+import { limit, readYaml } from './yaml.js';
 
 /**
  * @import { StoredKey } from './keys.js'
@@ -13,14 +13,10 @@ import { readPrefix } from './keys.js';
  * @typedef {{ name: string, value: string, key: Bytes }} Property
  */
 
-/** As in the starter. Aliases of YAML can expand to any size. */
+/** As in the starter. An alias repeats any number of nodes, and each property repeats the names of its parents. */
 const NODES_MAX = 50_000;
-
-/** Scalars stay as they are written: 1.0 is not 1, and a date has no time. */
-const SCHEMA = FAILSAFE_SCHEMA.extend({
-	implicit: [types.null, types.merge],
-	explicit: [types.bool, types.int, types.float],
-});
+const DEPTH_MAX = 50;
+const CHARACTERS_MAX = 8_000_000;
 
 /** A line of a properties file, with its name and its value. */
 const PROPERTY = /^\s*((?:\\.|[^\s\\=:])+)\s*[=:]?\s*(.*)$/s;
@@ -81,8 +77,7 @@ function readSource(prefix, kvs, format, profiles) {
 		try {
 			source.properties.push(...(kv ? fromDocuments(kv, parse, profiles) : []));
 		} catch (error) {
-			const reason = error instanceof YAMLException ? error.reason : /** @type {Error} */ (error).message;
-			source.errors.push(`${printable(prefix + name)} cannot be read: ${reason}`);
+			source.errors.push(`${printable(prefix + name)} cannot be read: ${/** @type {Error} */ (error).message}`);
 		}
 	}
 	return source;
@@ -118,7 +113,11 @@ function fromKeys(prefix, kvs) {
  * @param {string[]} profiles
  */
 function fromDocuments(kv, parse, profiles) {
-	return parse(textOf(kv.value))
+	const documents = parse(textOf(kv.value));
+	const pairs = documents.flat();
+	const characters = pairs.reduce((sum, [name, value]) => sum + name.length + value.length, 0);
+	limit(pairs.length > NODES_MAX || characters > CHARACTERS_MAX);
+	return documents
 		.filter((document) => isActive(document, profiles))
 		.flat()
 		.filter(([name]) => !ON_PROFILE.test(name))
@@ -133,23 +132,21 @@ function textOf(bytes) {
 /** @param {string} text */
 function parseYaml(text) {
 	let nodes = 0;
-	/** @type {(name: string, node: unknown) => Pair[]} */
-	const flatten = (name, node) => {
-		if (++nodes > NODES_MAX) {
-			throw new Error('it is too large');
+	/** @type {(name: string, node: YamlValue, depth: number) => Pair[]} */
+	const flatten = (name, node, depth) => {
+		limit(++nodes > NODES_MAX || depth > DEPTH_MAX);
+		if (Array.isArray(node) && node.length > 0) {
+			return node.flatMap((element, i) => flatten(`${name}[${i}]`, element, depth + 1));
 		}
-		const scalar = typeof node !== 'object';
-		if (scalar || !node || Object.keys(node).length === 0) {
-			const value = scalar ? String(node) : '';
-			return name ? [[name, value]] : [];
+		if (node instanceof Map && node.size > 0) {
+			return [...node].flatMap(([field, value]) => {
+				const separator = name && !field.startsWith('[') ? '.' : '';
+				return flatten(name + separator + field, value, depth + 1);
+			});
 		}
-		if (Array.isArray(node)) {
-			return node.flatMap((element, i) => flatten(`${name}[${i}]`, element));
-		}
-		return Object.entries(node)
-			.flatMap(([field, value]) => flatten(name + (name && !field.startsWith('[') ? '.' : '') + field, value));
+		return name ? [[name, typeof node === 'string' ? node : '']] : [];
 	};
-	return loadAll(text, null, { schema: SCHEMA }).map((document) => flatten('', document));
+	return readYaml(text).map((document) => flatten('', document, 0));
 }
 
 /**
@@ -208,10 +205,11 @@ function isActive(document, profiles) {
  * @param {string[]} profiles
  */
 function matches(expression, profiles) {
-	const tokens = expression.match(/[()&|!]|[^()&|!\s]+/g) ?? [];
+	// Reversed, since taking the first element of a long array moves all others.
+	const tokens = (expression.match(/[()&|!]|[^()&|!\s]+/g) ?? []).reverse();
 	/** @type {() => boolean} */
 	const operand = () => {
-		const token = tokens.shift() ?? '';
+		const token = tokens.pop() ?? '';
 		if (token === '!') {
 			return !operand();
 		}
@@ -219,7 +217,7 @@ function matches(expression, profiles) {
 	};
 	const sequence = () => {
 		let result = operand();
-		for (let operator; (operator = tokens.shift()) && operator !== ')'; ) {
+		for (let operator; (operator = tokens.pop()) && operator !== ')'; ) {
 			result = operator === '&' ? operand() && result : operand() || result;
 		}
 		return result;

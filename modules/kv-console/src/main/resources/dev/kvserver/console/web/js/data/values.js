@@ -64,8 +64,8 @@ export function describeBinary(value) {
  */
 export async function display(value, format) {
 	if (format === 'kubernetes') {
-		const [{ decodeKubernetes }, { dump }] = await Promise.all([import('./kubernetes.js'), import('js-yaml')]);
-		return dump(await decodeKubernetes(value), { lineWidth: -1, noArrayIndent: true });
+		const [{ decodeKubernetes }, yaml] = await Promise.all([import('./kubernetes.js'), import('./yaml.js')]);
+		return yaml.writeYaml(await decodeKubernetes(value));
 	}
 	return format === 'hex' ? toHex(value) : toText(value);
 }
@@ -86,14 +86,15 @@ export function parse(text, format) {
  */
 export async function syntaxError(text, format) {
 	/** @type {(text: string) => unknown} */
-	const check = format === 'yaml' ? (await import('js-yaml')).loadAll : JSON.parse;
+	const check = format === 'yaml' ? (await import('./yaml.js')).readYaml : JSON.parse;
 	try {
 		if (format === 'json' || format === 'yaml') {
 			check(text);
 		}
 		return undefined;
 	} catch (error) {
-		return `This is not valid ${FORMATS[format]}: ${/** @type {Error} */ (error).message.split('\n')[0]}`;
+		const verdict = error instanceof RangeError ? 'This cannot be checked as' : 'This is not valid';
+		return `${verdict} ${FORMATS[format]}: ${/** @type {Error} */ (error).message.split('\n')[0]}`;
 	}
 }
 

@@ -1,7 +1,7 @@
 /* What an application would import. The parameters are "application", "profiles", "prefix" and "format". */
 import { html, nothing } from 'lit';
 import { call } from '../core/api.js';
-import { fromText, printableName } from '../core/bytes.js';
+import { fromText } from '../core/bytes.js';
 import { integer } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { session } from '../core/session.js';
@@ -77,11 +77,13 @@ async function applications(prefix, format, signal) {
 }
 
 function propertiesCard(properties) {
-	const content = properties.length > 0
-		? table(['Property', 'Value', 'Key'], properties.slice(0, ROWS_MAX).flatMap(rows))
+	// A property has a row for each document that sets it.
+	const all = properties.slice(0, ROWS_MAX + 1).flatMap(rows);
+	const content = all.length > 0
+		? table(['Property', 'Value', 'Key'], all.slice(0, ROWS_MAX))
 		: nothingFound('Nothing would be imported',
 			html`Try <code>etcdctl put config/orders/mail/host mx.example.org</code>.`);
-	return card('Properties', content, properties.length > ROWS_MAX ? `The first ${integer(ROWS_MAX)}` : nothing);
+	return card('Properties', content, all.length > ROWS_MAX ? `The first ${integer(ROWS_MAX)} rows` : nothing);
 }
 
 function sourcesCard(sources) {
@@ -101,7 +103,7 @@ function rows({ candidates, restricted }) {
 			return ['', html`<del class="key muted">${shown}</del>`, keyLink(key)];
 		}
 		return [
-			html`<span class="first key">${printableName(name)}</span>`,
+			html`<span class="first key">${keyText(fromText(name))}</span>`,
 			html`<b class="key">${shown}</b> ${warning}`,
 			html`${keyLink(key)} ${candidates.length > 1 ? badge('good', 'wins') : nothing}`,
 		];

@@ -14,8 +14,10 @@ const LINE_LENGTH_MAX = 2000;
 /** For each run of removed or added lines. */
 const LINES_MAX = 1000;
 
-/** The search for the shortest difference takes quadratic time. */
+/** The search for the shortest difference takes quadratic time, and also the edits times the lines that repeat. */
 const EDITS_MAX = 1000;
+const MISMATCHES_MAX = EDITS_MAX ** 2 / 2;
+const MATCHES_MAX = 10_000_000;
 
 /** Shows the changed lines between the values "before" and "after" of a key. Either can be undefined. */
 class Difference extends Component {
@@ -83,7 +85,7 @@ async function compare(key, before, after) {
 		return [{ kind: 'gap', text: 'The value is the same.' }];
 	}
 	const [{ diffArrays }, [removed, added]] = await Promise.all([import('diff'), linesOf(key, [before, after])]);
-	const parts = diffArrays(removed, added, { maxEditLength: EDITS_MAX })
+	const parts = shortestDifference(diffArrays, removed, added)
 		?? [{ removed: true, value: removed }, { added: true, value: added }];
 	return parts.flatMap((part, i) => {
 		if (part.removed) {
@@ -94,6 +96,28 @@ async function compare(key, before, after) {
 		}
 		return sameLines(part.value, i === 0, i === parts.length - 1);
 	});
+}
+
+/** Returns undefined if the search takes too long. The library has no limit, so its comparisons are counted. */
+function shortestDifference(diffArrays, removed, added) {
+	// Beyond the end of the shorter text, the search goes on without any comparison.
+	if (Math.abs(removed.length - added.length) > EDITS_MAX) {
+		return undefined;
+	}
+	let matches = 0;
+	let mismatches = 0;
+	const comparator = (a, b) => {
+		const same = a === b;
+		if (same ? ++matches > MATCHES_MAX : ++mismatches > MISMATCHES_MAX) {
+			throw new RangeError('The texts differ too much.');
+		}
+		return same;
+	};
+	try {
+		return diffArrays(removed, added, { comparator });
+	} catch {
+		return undefined;
+	}
 }
 
 /** Uses the most readable form in which the values differ. */
