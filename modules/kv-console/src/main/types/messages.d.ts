@@ -30,6 +30,15 @@ type Queue = { prefix: Bytes, contenders: KeyState[] };
 type PageRequest = { prefix?: Bytes, start?: Bytes, limit?: number };
 type SearchRequest = PageRequest & { text?: Bytes, in_values?: boolean };
 
+interface Budget {
+	kind: string;
+	prefix?: Bytes;
+	used_bytes?: number;
+	limit_bytes?: number;
+	eviction_count?: number;
+	refusal_count?: number;
+}
+
 interface DifferenceRequest extends PageRequest {
 	exact?: boolean;
 	from_revision: number;
@@ -49,7 +58,7 @@ interface WatchResponse {
 
 interface Overview {
 	viewer: { user?: string, root?: boolean, readable?: Interval[], writable?: Interval[] };
-	application?: { namespace?: string, features?: Feature[] };
+	application?: { namespace?: string, features?: Feature[], budgets?: Budget[] };
 	member_id: string;
 	leader_id?: string;
 	now_millis: number;

@@ -46,6 +46,9 @@ final class GuardedOverview<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		if (!this.administrator) {
 			overview.getViewerBuilder().clearRoot();
 			overview.clearResources().clearActivity().clearBackup().clearDeclaredUsers().clearDeclaredRoles();
+			if (overview.hasApplication()) {
+				overview.getApplicationBuilder().clearBudgets();
+			}
 		}
 		if (!this.readsAllKeys) {
 			overview.setKeyCount(UNKNOWN_COUNT).clearDataBytes();

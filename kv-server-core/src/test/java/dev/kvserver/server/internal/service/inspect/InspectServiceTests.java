@@ -131,6 +131,7 @@ class InspectServiceTests {
 			server.put("b", "1", 0);
 			OverviewResponse overview = server.anonymous().overview(OverviewRequest.getDefaultInstance());
 			assertThat(overview.hasResources()).isEqualTo(overview.getViewer().getRoot());
+			assertThat(overview.getApplication().getBudgetsList()).hasSize(overview.getViewer().getRoot() ? 1 : 0);
 			return List.of(overview.getViewer().getRoot(), overview.getKeyCount(),
 					overview.getApplication().getFeatures(0).getNamesCount());
 		}
@@ -146,6 +147,7 @@ class InspectServiceTests {
 			public void sendMessage(A message) {
 				OverviewResponse.Builder overview = ((OverviewResponse) message).toBuilder();
 				overview.getApplicationBuilder().addFeaturesBuilder().setKind("caches").addNames("salaries");
+				overview.getApplicationBuilder().addBudgetsBuilder().setKind("caches");
 				super.sendMessage((A) overview.build());
 			}
 

@@ -3,11 +3,12 @@ import { printableName } from '../core/bytes.js';
 import { count, hex, integer, latency, period, short, size } from '../core/format.js';
 import { link } from '../core/route.js';
 import { session } from '../core/session.js';
+import { describeBudget } from '../data/budgets.js';
 import { ALARMS, alarmOwner, memberName, membersByName } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
 import '../ui/chart.js';
 import { Screen } from '../ui/component.js';
-import { badge, bar, card, heading, notice, numeric, table } from '../ui/parts.js';
+import { badge, bar, card, heading, keyText, notice, numeric, table } from '../ui/parts.js';
 
 const RATES = [
 	{ label: 'Reads', color: '--series-1', of: (sample) => sample.reads },
@@ -40,6 +41,7 @@ class Overview extends Screen {
 			</div>` : nothing}
 			${card('Members', table(MEMBER_COLUMNS, positions(overview)))}
 			${overview.resources ? card('Space', space(overview.resources)) : nothing}
+			${overview.application?.budgets ? card('Budgets', budgets(overview.application.budgets)) : nothing}
 			${overview.backup ? backupCard(overview) : nothing}`;
 	}
 }
@@ -146,6 +148,25 @@ function toneOf(share) {
 		return 'bad';
 	}
 	return share > 0.75 ? 'warn' : '';
+}
+
+function budgets(all) {
+	return html`<div class="gauges budgets">${all.map(budgetGauge)}</div>
+		<p class="more">The limits follow the free space of the store. From two thirds of a limit on, the least valuable
+			sessions and cache values are evicted in groups. At the limit, new entries are refused. The counts are those
+			of this instance since its start.</p>`;
+}
+
+function budgetGauge(budget) {
+	const { prefix = '', used_bytes: bytes, limit_bytes: bytesMax } = budget;
+	const { label, share, tone, state, counts } = describeBudget(budget);
+	return html`<div role="group" aria-label=${label}>
+		<span>${label} ${state ? badge(tone, state) : nothing}</span>
+		<span><b>${size(bytes)}</b> <small>of ${size(bytesMax)}</small></span>
+		${bar(share, tone)}
+		<a class="key" href=${link('keys', { prefix })}>${keyText(prefix)}</a>
+		<small>${counts}</small>
+	</div>`;
 }
 
 customElements.define('kv-overview', Overview);
