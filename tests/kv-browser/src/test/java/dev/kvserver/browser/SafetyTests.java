@@ -16,7 +16,10 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.console.KvConsole;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.KvServerOptions;
 
 import static dev.kvserver.browser.Tab.expect;
@@ -83,6 +86,21 @@ class SafetyTests {
 		expect(this.tab.show("live").main()).containsText("Waiting for changes");
 		List.of("stock/sku-1", "flags/new").forEach((key) -> this.kv.client.put(key, "1"));
 		expect(this.tab.find(".change a")).hasText("flags/new");
+	}
+
+	@Test
+	void aUserBehindAGuardSeesNoTotalsAndOpensItsPrefix() {
+		this.kv.client.put("flags/beta", "on");
+		this.kv.server.stopListening();
+		this.kv.server.listen(new KvServerExtensions(List.of(), List.of(),
+				List.of(KvInterceptors.guard((effect) -> effect.isWithin("flags/"))))
+			.withWebUi(new KvConsole(false).webUi()));
+		expect(this.tab.mayFail("inspect/children").logIn("root").main())
+			.containsText("the application restricts them");
+		expect(this.tab.main()).not().containsText("Heap");
+		this.tab.find(".tile:has-text('Keys')").click();
+		this.tab.loaded("keys").enter("Prefix", "flags/");
+		expect(this.tab.row("beta")).containsText("on");
 	}
 
 	@Test

@@ -21,6 +21,7 @@ class Keys extends Screen {
 		const place = { separator, revision, linkTo: (target) => link('keys', { ...this.#kept(), ...target }) };
 		return html`
 			${heading('Keys', 'Counts follow each change. Sizes include the names of keys.', html`
+				${session.overview.key_count < 0 ? this.#prefixField() : nothing}
 				${bytesField('Separator', separator, 'none', (next) => this.#change({ separator: next }))}
 				${bytesField('Revision', typed, 'current', (next) => this.#change({ revision: next || undefined }))}`)}
 			${revision ? this.#past(revision) : nothing}
@@ -29,6 +30,12 @@ class Keys extends Screen {
 				<section class="card side">${revision ? nothing : this.#finder()}${this.#list(place)}</section>
 				<section class="card detail">${this.#detail(place)}</section>
 			</div>`;
+	}
+
+	/** A guard refuses the root of the tree and does not tell what it allows, so the user has to name a folder. */
+	#prefixField() {
+		const open = (prefix) => go('keys', { ...this.#kept(), prefix });
+		return bytesField('Prefix', this.parameters.prefix, 'none', open);
 	}
 
 	#past(revision) {
