@@ -3,8 +3,10 @@ package dev.kvserver.browser;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
+import com.microsoft.playwright.Locator;
 import io.grpc.Metadata;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -117,6 +119,15 @@ class ApplicationTests {
 		}
 		SHOP.getBean(KvClient.class).put("settings/shop/mail/host", "mx");
 		expect(this.tab.show("configuration").row("mail.host")).containsText("mx");
+	}
+
+	@Test
+	void overviewShowsTheBudgetOfSessions() {
+		Locator budget = this.tab.logIn("alice").find(".budgets [aria-label=Sessions]");
+		expect(budget.locator("a")).containsText("eu/logins/");
+		expect(budget).containsText(Pattern.compile("B\\s+of [1-9]"));
+		expect(budget).containsText("0 evictions, 0 writes refused");
+		assertThat(new AxeBuilder(this.tab.page).analyze().getViolations()).isEmpty();
 	}
 
 	@Test
