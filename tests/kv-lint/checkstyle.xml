@@ -128,10 +128,10 @@
 		<property name="id" value="spinningInTests"/>
 		<property name="files" value="[\\/]src[\\/]main[\\/]|[\\/](Http2ConnectionTests|LeaseRaceTests|ProposalQueueTests)\.java$"/>
 	</module>
-	<!-- Apart from the plan, these classes only report the size of the heap. -->
+	<!-- HeapLimit is the plan of the client, which cannot use the server. JvmMetrics only reports the size. -->
 	<module name="SuppressionSingleFilter">
 		<property name="id" value="heapSize"/>
-		<property name="files" value="[\\/]src[\\/]test[\\/]|[\\/](MemoryPlan|JvmMetrics)\.java$"/>
+		<property name="files" value="[\\/]src[\\/]test[\\/]|[\\/](MemoryPlan|HeapLimit|JvmMetrics)\.java$"/>
 	</module>
 	<module name="SuppressionSingleFilter">
 		<property name="id" value="heapShare"/>

@@ -99,6 +99,7 @@ public final class KvClient implements AutoCloseable {
 	 * that of each page.
 	 * @param prefix the prefix; empty for all keys
 	 * @return the keys in their order
+	 * @throws KvException if they take more than a quarter of the maximum heap
 	 */
 	public List<KvEntry> getAll(String prefix) {
 		return BlockingCall.run(() -> getAllAsync(prefix));
@@ -108,7 +109,8 @@ public final class KvClient implements AutoCloseable {
 	 * Reads all keys with a prefix as of one revision, in pages. The request timeout is
 	 * that of each page.
 	 * @param prefix the prefix; empty for all keys
-	 * @return the keys in their order
+	 * @return the keys in their order; fails if they take more than a quarter of the
+	 * maximum heap
 	 */
 	public CompletableFuture<List<KvEntry>> getAllAsync(String prefix) {
 		return this.context.getAllAsync(prefix);

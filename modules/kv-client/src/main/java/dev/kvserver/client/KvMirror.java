@@ -14,7 +14,6 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
-import dev.kvserver.client.watch.KvWatchRequest;
 
 /**
  * A local copy of all keys with a prefix. It is updated by a watch, so reads neither
@@ -28,8 +27,9 @@ import dev.kvserver.client.watch.KvWatchRequest;
  * KvEntry darkMode = flags.get("flags/dark-mode");
  * </pre>
  *
- * Thread-safe. The copy is updated until the cache or the client is closed, or the server
- * rejects the watch. It can be read even then.
+ * Thread-safe. The copy is updated until the cache or the client is closed, the server
+ * rejects the watch, or the copy would take more than a quarter of the maximum heap. It
+ * can be read even then.
  */
 public final class KvMirror implements KvWatch {
 
@@ -46,7 +46,7 @@ public final class KvMirror implements KvWatch {
 
 	private KvMirror(ClientContext client, String prefix, KvWatchListener listener) {
 		this.listener = client.traced(listener);
-		this.watch = client.background().watch(KvWatchRequest.prefix(prefix).initialValues(), new Updater());
+		this.watch = client.background().copy(prefix, new Updater());
 	}
 
 	/**

@@ -30,7 +30,6 @@ import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
-import dev.kvserver.client.watch.KvWatchRequest;
 
 /**
  * A candidate in an election until it is closed. After it has lost the leadership, it
@@ -442,7 +441,7 @@ public final class KvElection implements AutoCloseable {
 		private volatile @Nullable KvEntry first;
 
 		Candidates(String election) {
-			this.watch = KvElection.this.client.watch(KvWatchRequest.prefix(election + "/").initialValues(), this);
+			this.watch = KvElection.this.client.copy(election + "/", this);
 		}
 
 		@Override

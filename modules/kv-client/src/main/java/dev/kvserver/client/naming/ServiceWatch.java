@@ -18,7 +18,6 @@ import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
-import dev.kvserver.client.watch.KvWatchRequest;
 
 /**
  * Watches the instances of a service, for all its users in this process.
@@ -75,7 +74,7 @@ final class ServiceWatch implements KvWatchListener {
 		this.onFailure = onFailure;
 		this.timer = client.timer();
 		this.timeToLive = timeToLive;
-		this.watch = client.watch(KvWatchRequest.prefix(this.prefix).initialValues(), this);
+		this.watch = client.copy(this.prefix, this);
 		// Without instances there are no events.
 		this.watch.started().thenRun(this::publish);
 	}

@@ -15,6 +15,7 @@ import io.netty.channel.ChannelOption;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.endpoint.Endpoint;
 import dev.kvserver.client.internal.endpoint.EndpointsResolverProvider;
@@ -183,7 +184,7 @@ public final class GrpcKvStoreBuilder {
 		NettyChannelBuilder builder = NettyChannelBuilder
 			.forTarget(EndpointsResolverProvider.target(this.endpoints), resolvedCredentials())
 			.defaultLoadBalancingPolicy(this.loadBalancing)
-			.maxInboundMessageSize(Integer.MAX_VALUE)
+			.maxInboundMessageSize((int) Math.min(Integer.MAX_VALUE, HeapLimit.BYTES))
 			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) this.connectTimeout.toMillis())
 			.keepAliveTime(this.keepaliveTime.toNanos(), TimeUnit.NANOSECONDS)
 			.keepAliveTimeout(this.keepaliveTimeout.toNanos(), TimeUnit.NANOSECONDS)

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -19,6 +20,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ExpiringLeases;
@@ -34,8 +36,6 @@ import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -265,7 +265,8 @@ public final class KvValues<T> {
 
 	/**
 	 * Reads one page. Each page has the current values, so a token never expires.
-	 * @param limit the maximum number of entries, above 0
+	 * @param limit the maximum number of entries, above 0; a page also ends when it takes
+	 * a quarter of the maximum heap
 	 * @param token {@link KvPage#next()} of the previous page; {@code null} for the first
 	 * @return the page
 	 * @throws IllegalArgumentException if the limit or the token is invalid
@@ -280,30 +281,26 @@ public final class KvValues<T> {
 				Math.min(limit + 1L, PagedRead.FIRST_PAGE))
 			.iterator();
 		List<KvTypedEntry<T>> entries = new ArrayList<>();
-		while (entries.size() < limit && all.hasNext()) {
-			entries.add(typed(all.next()));
+		long bytes = 0;
+		while (entries.size() < limit && bytes < HeapLimit.BYTES && all.hasNext()) {
+			KvEntry entry = all.next();
+			entries.add(typed(entry));
+			bytes += HeapLimit.bytes(entry);
 		}
 		if (!all.hasNext()) {
 			return new KvPage<>(entries, null);
 		}
-		ByteString next = Keys.after(entries.get(limit - 1).entry().key()).substring(this.prefix.size());
+		ByteString next = Keys.after(entries.get(entries.size() - 1).entry().key()).substring(this.prefix.size());
 		return new KvPage<>(entries, Base64.getUrlEncoder().withoutPadding().encodeToString(next.toByteArray()));
 	}
 
-	private Stream<KvEntry> from(ByteString start, long pageSize) {
-		RangeRequest first = Requests.prefix(this.prefix).setKey(start).setLimit(pageSize).build();
-		RangeResponse firstPage = this.client.range(first);
-		RangeRequest further = first.toBuilder().setRevision(firstPage.getHeader().getRevision()).build();
-		return Stream.iterate(firstPage, (page) -> page.getKvsCount() > 0, (page) -> after(page, further))
-			.flatMap((page) -> page.getKvsList().stream())
-			.map(KvEntry::of)
+	private Stream<KvEntry> from(ByteString start, long partKeys) {
+		PagedRead read = new PagedRead(this.client, Requests.prefix(this.prefix).setKey(start).build());
+		Supplier<List<KvEntry>> next = () -> read.hasMore()
+				? BlockingCall.run(() -> read.next(partKeys, HeapLimit.PART_BYTES)) : List.of();
+		return Stream.iterate(next.get(), (part) -> !part.isEmpty(), (part) -> next.get())
+			.flatMap(List::stream)
 			.filter((entry) -> isLive(entry) && !(this.encrypted && entry.key().startsWith(ValueEncryption.CHECKS)));
-	}
-
-	private RangeResponse after(RangeResponse page, RangeRequest request) {
-		ByteString last = page.getKvs(page.getKvsCount() - 1).getKey();
-		return page.getMore() ? this.client.range(request.toBuilder().setKey(Keys.after(last)).build())
-				: RangeResponse.getDefaultInstance();
 	}
 
 	/**

@@ -19,10 +19,11 @@ public interface KvWatchListener {
 	void onEvents(List<KvEvent> events);
 
 	/**
-	 * Whether a revision that the server sends in fragments may be delivered in several
-	 * calls. Otherwise, all of its events are in memory at once, and one deletion can
-	 * have all watched keys and their previous values. In both cases, a reconnect neither
-	 * loses nor repeats events. {@link #onCompacted} can follow a part of a revision.
+	 * Whether a revision or initial values of several megabytes may be delivered in
+	 * several calls. Otherwise, all of their events are in memory at once, and the watch
+	 * fails if they take more than a quarter of the maximum heap. In both cases, a
+	 * reconnect neither loses nor repeats events. {@link #onCompacted} can follow a part
+	 * of a revision.
 	 * @return {@code false} by default
 	 */
 	default boolean acceptsPartialRevisions() {
@@ -46,7 +47,8 @@ public interface KvWatchListener {
 
 	/**
 	 * Called when the watch has ended because the server rejects it, for example since
-	 * the user may not read the keys. The listener is not called again.
+	 * the user may not read the keys, or because it would take more than a quarter of the
+	 * maximum heap. The listener is not called again.
 	 * @param cause the reason
 	 */
 	default void onFailed(RuntimeException cause) {

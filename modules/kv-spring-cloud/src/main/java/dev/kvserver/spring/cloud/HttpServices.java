@@ -11,8 +11,11 @@ import java.util.function.Consumer;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.PagedRead;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServiceListener;
 import dev.kvserver.client.naming.KvServices;
@@ -95,7 +98,7 @@ final class HttpServices {
 		if (this.namesWatched.compareAndSet(false, true)) {
 			this.client.watch(KvWatchRequest.prefix(this.prefix), new NameListener());
 		}
-		return this.client.getAllAsync(this.prefix)
+		return PagedRead.all(this.client, Requests.prefix(Keys.of(this.prefix)).setKeysOnly(true).build())
 			.thenApply((entries) -> entries.stream().map((entry) -> name(entry.keyText())).distinct().toList());
 	}
 

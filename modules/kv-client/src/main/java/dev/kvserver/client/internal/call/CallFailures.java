@@ -42,6 +42,10 @@ public final class CallFailures {
 		if (error != null) {
 			return error.exception();
 		}
+		if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && text != null
+				&& text.contains("gRPC message exceeds maximum size " + HeapLimit.BYTES)) {
+			return new HeapLimit.Exceeded("The response", "Read fewer keys at once, in pages");
+		}
 		return switch (status.getCode()) {
 			case DEADLINE_EXCEEDED -> timeout(status);
 			case UNAVAILABLE -> new KvUnavailableException(text, status.asRuntimeException());
@@ -80,8 +84,17 @@ public final class CallFailures {
 		if (isTokenRejection(failure) || Futures.failedWith(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
 			return true;
 		}
-		return !(failure instanceof KvException known)
-				|| (TRANSIENT.contains(known.code()) && !Futures.failedWith(failure, EtcdError.NO_SPACE));
+		return !(failure instanceof KvException known) || (TRANSIENT.contains(known.code())
+				&& !Futures.failedWith(failure, EtcdError.NO_SPACE) && !(failure instanceof HeapLimit.Exceeded));
+	}
+
+	/**
+	 * Whether a read may have failed for the size of its response. Servers, proxies and
+	 * transports have different texts for that.
+	 */
+	public static boolean isTooLarge(RuntimeException failure) {
+		return (failure instanceof EtcdException etcd) ? etcd.error() == EtcdError.RESPONSE_TOO_LARGE
+				: failure instanceof KvException known && known.code() == Status.Code.RESOURCE_EXHAUSTED;
 	}
 
 	/** Whether the store could not serve a call, as opposed to rejecting its request. */

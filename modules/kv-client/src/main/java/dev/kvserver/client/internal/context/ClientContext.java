@@ -16,7 +16,6 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
@@ -165,9 +164,7 @@ public final class ClientContext {
 
 	/** Reads all keys with a prefix as of one revision. */
 	public CompletableFuture<List<KvEntry>> getAllAsync(String prefix) {
-		ByteString bytes = Keys.of(prefix);
-		return PagedRead.of(this.store, this.settings.timeouts(), Keys.prefixStart(bytes), Keys.prefixEnd(bytes))
-			.thenApply(PagedRead.Result::entries);
+		return PagedRead.all(this, Requests.prefix(Keys.of(prefix)).build());
 	}
 
 	/** Revokes a lease, and returns whether it existed. */
@@ -226,8 +223,21 @@ public final class ClientContext {
 
 	/** Opens a watch that reconnects. */
 	public KvWatch watch(KvWatchRequest request, KvWatchListener listener) {
+		return watch(request, listener, false);
+	}
+
+	/**
+	 * Watches a prefix with its initial values, for a listener that keeps them. The watch
+	 * fails when they exceed the limit of the heap.
+	 */
+	public KvWatch copy(String prefix, KvWatchListener listener) {
+		return watch(KvWatchRequest.prefix(prefix).initialValues(), listener, true);
+	}
+
+	private KvWatch watch(KvWatchRequest request, KvWatchListener listener, boolean copied) {
 		checkOpen();
-		ResumingWatch watch = new ResumingWatch(background(), request, traced(listener), this.state.watches()::remove);
+		ResumingWatch watch = new ResumingWatch(background(), request, traced(listener), copied,
+				this.state.watches()::remove);
 		this.state.watches().add(watch);
 		watch.open();
 		if (isClosed()) {

@@ -1,13 +1,14 @@
 package dev.kvserver.client.internal.context;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -23,7 +24,30 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
  */
 final class DeliveredKeys {
 
+	/** What helps a watch that exceeds the {@link HeapLimit}. */
+	static final String REMEDY = "Watch fewer keys, or take them in parts with a listener that overrides "
+			+ "acceptsPartialRevisions()";
+
 	private final Map<ByteString, Change> revisions = new HashMap<>();
+
+	/** Whether the listener keeps the values, which then count for the limit. */
+	private final boolean withValues;
+
+	private long bytes;
+
+	DeliveredKeys(boolean withValues) {
+		this.withValues = withValues;
+	}
+
+	Set<ByteString> keys() {
+		return this.revisions.keySet();
+	}
+
+	/** Whether this version of a key was delivered. */
+	boolean has(KvEntry entry) {
+		Change known = this.revisions.get(entry.key());
+		return known != null && known.revision() == entry.modRevision();
+	}
 
 	/**
 	 * Returns an equal event that uses the known instance of its key, so that the
@@ -42,32 +66,20 @@ final class DeliveredKeys {
 	/** Adds events that are about to be delivered. */
 	void add(List<KvEvent> events) {
 		for (KvEvent event : events) {
-			if (event.isDelete()) {
-				this.revisions.remove(event.key());
-			}
-			else {
-				this.revisions.put(event.key(), new Change(event.key(), event.revision()));
+			Change before = this.revisions.remove(event.key());
+			this.bytes -= (before != null) ? before.bytes() : 0;
+			if (!event.isDelete()) {
+				int size = HeapLimit.ENTRY_BYTES + event.key().size() + (this.withValues ? event.value().size() : 0);
+				this.revisions.put(event.key(), new Change(event.key(), event.revision(), size));
+				this.bytes += size;
 			}
 		}
 	}
 
-	/**
-	 * Returns the events to deliver after all keys were read again.
-	 * @param read the current keys
-	 * @return deletions of the missing keys, then puts of all current ones
-	 */
-	List<KvEvent> replace(PagedRead.Result read) {
-		List<KvEvent> puts = read.entries().stream().map(DeliveredKeys::initial).toList();
-		puts.forEach((event) -> this.revisions.remove(event.key()));
-		List<KvEvent> events = new ArrayList<>(this.revisions.size() + puts.size());
-		this.revisions.keySet()
-			.stream()
-			.sorted(ByteString.unsignedLexicographicalComparator())
-			.forEach((key) -> events.add(deleted(key, read.revision())));
-		events.addAll(puts);
-		this.revisions.clear();
-		add(puts);
-		return events;
+	/** Throws {@link HeapLimit.Exceeded} if too much is kept. */
+	void checkSize() {
+		HeapLimit.check(this.bytes, this.withValues ? "The local copy of the watched keys" : "The watched keys",
+				"Watch fewer keys");
 	}
 
 	/** An initial value. */
@@ -97,14 +109,17 @@ final class DeliveredKeys {
 			.addSuccess(RequestOp.newBuilder().setRequestRange(count));
 		Change last = this.revisions.values().stream().max(Comparator.comparingLong(Change::revision)).orElse(null);
 		if (last != null) {
-			RangeRequest.Builder newest = RangeRequest.newBuilder().setKey(last.key()).setRevision(revision);
+			RangeRequest.Builder newest = RangeRequest.newBuilder()
+				.setKey(last.key())
+				.setRevision(revision)
+				.setKeysOnly(true);
 			comparison.addSuccess(RequestOp.newBuilder().setRequestRange(newest));
 		}
 		return new Check(comparison.build(), this.revisions.size(), (last != null) ? last.revision() : 0);
 	}
 
-	/** The last change of a key. */
-	private record Change(ByteString key, long revision) {
+	/** The last change of a key, and the memory that is kept for it. */
+	private record Change(ByteString key, long revision, int bytes) {
 	}
 
 	/**

@@ -7,122 +7,72 @@ import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
-import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range of any size as of one revision, in pages of limited size. If the revision
- * is compacted meanwhile, the read starts again.
+ * Reads a range of any size as of one revision, in parts that consist of pages.
+ * <p>
+ * etcd's limit only counts keys, and each value can have megabytes. So the first page has
+ * few keys, and each further one as many as should fill a megabyte. If the values turn
+ * out to be much larger, the server or the transport refuses the response, and the page
+ * is requested again with fewer keys. Not thread-safe: one part is read at a time.
  */
 public final class PagedRead {
 
+	/** The number of keys that a stream reads before it returns the first one. */
 	public static final int FIRST_PAGE = 500;
 
-	private static final int PAGE_MAX = 10_000;
+	private static final int PROBE_KEYS = 16;
+
+	private static final int PAGE_KEYS_MAX = 10_000;
 
 	private static final int PAGE_BYTES = 1 << 20;
 
 	private static final int RESTARTS_MAX = 5;
 
-	private final KvStore store;
+	private final ClientContext client;
 
-	private final RequestTimeout timeouts;
+	private final RangeRequest range;
 
-	private final ByteString start;
-
-	private final ByteString end;
-
-	private final CompletableFuture<Result> result = new CompletableFuture<>();
-
-	private final List<KvEntry> entries = new ArrayList<>();
-
+	/** The first key of the next part. */
 	private ByteString next;
 
 	private long revision;
 
-	private int pageSize = FIRST_PAGE;
+	private long count = -1;
 
-	private int restarts;
+	private boolean more = true;
 
-	private PagedRead(KvStore store, RequestTimeout timeouts, ByteString start, ByteString end) {
-		this.store = store;
-		this.timeouts = timeouts;
-		this.start = start;
-		this.next = start;
-		this.end = end;
+	private int pageKeys = PROBE_KEYS;
+
+	/** Falls when a page is refused, and rises slowly, since refusals are expensive. */
+	private int pageKeysMax = PAGE_KEYS_MAX;
+
+	/** Prepares the read of a request without a limit or an order. */
+	public PagedRead(ClientContext client, RangeRequest range) {
+		this.client = client;
+		this.range = range;
+		this.next = range.getKey();
+		this.revision = range.getRevision();
 	}
 
-	/**
-	 * Returns all keys of a range in their order, and the revision as of which they were
-	 * read.
-	 */
-	static CompletableFuture<Result> of(KvStore store, RequestTimeout timeouts, ByteString start, ByteString end) {
-		PagedRead read = new PagedRead(store, timeouts, start, end);
-		read.continueReading();
-		return read.result;
-	}
-
-	/**
-	 * Loops over responses that are already there, so that the stack does not grow with
-	 * the number of pages.
-	 */
-	private void continueReading() {
-		try {
-			readPages();
-		}
-		catch (RuntimeException ex) {
-			this.result.completeExceptionally(ex);
-		}
-	}
-
-	@SuppressWarnings("FutureReturnValueIgnored") // the result has the outcome
-	private void readPages() {
-		while (!this.result.isDone()) {
-			CompletableFuture<RangeResponse> page = this.timeouts.withTimeout(this.store.range(request()));
-			if (!page.isDone()) {
-				page.whenComplete((response, failure) -> {
-					take(response, failure);
-					continueReading();
-				});
-				return;
+	/** Reads a whole range. Fails with {@link HeapLimit.Exceeded} if it is too large. */
+	public static CompletableFuture<List<KvEntry>> all(ClientContext client, RangeRequest range) {
+		PagedRead read = new PagedRead(client, range);
+		return read.next(Long.MAX_VALUE, HeapLimit.BYTES).thenApply((entries) -> {
+			if (read.hasMore()) {
+				throw new HeapLimit.Exceeded("The keys from '" + range.getKey().toStringUtf8() + "' on",
+						"Read them in pages, as KvValues.list does");
 			}
-			if (page.isCompletedExceptionally()) {
-				page.whenComplete(this::take);
-			}
-			else {
-				take(page.join(), null);
-			}
-		}
-	}
-
-	private RangeRequest request() {
-		return RangeRequest.newBuilder()
-			.setKey(this.next)
-			.setRangeEnd(this.end)
-			.setRevision(this.revision)
-			.setLimit(this.pageSize)
-			.build();
-	}
-
-	private void take(@Nullable RangeResponse response, @Nullable Throwable failure) {
-		if (response != null) {
-			add(response);
-		}
-		else if (failure != null && isRevisionLost(failure) && this.restarts++ < RESTARTS_MAX) {
-			this.entries.clear();
-			this.next = this.start;
-			this.revision = 0;
-		}
-		else {
-			this.result.completeExceptionally(
-					(failure != null) ? Futures.unwrap(failure) : new IllegalStateException("no response"));
-		}
+			return List.copyOf(entries);
+		});
 	}
 
 	/** Whether a revision was compacted, or the server has lost its data. */
@@ -130,31 +80,151 @@ public final class PagedRead {
 		return Futures.failedWith(failure, EtcdError.COMPACTED) || Futures.failedWith(failure, EtcdError.FUTURE_REV);
 	}
 
-	private void add(RangeResponse response) {
-		if (this.revision == 0) {
-			this.revision = response.getHeader().getRevision();
-		}
-		long bytes = 0;
-		for (KeyValue pair : response.getKvsList()) {
-			this.entries.add(KvEntry.of(pair));
-			bytes += pair.getKey().size() + pair.getValue().size();
-		}
-		int count = response.getKvsCount();
-		if (!response.getMore() || count == 0) {
-			this.result.complete(new Result(List.copyOf(this.entries), this.revision));
-			return;
-		}
-		this.next = Keys.after(response.getKvs(count - 1).getKey());
-		this.pageSize = (int) Math.max(1, Math.min(PAGE_MAX, PAGE_BYTES * (long) count / Math.max(1, bytes)));
+	/**
+	 * Reads the next part. A failed part can be requested again. The first part starts
+	 * again by itself if its revision is compacted.
+	 * @param keysMax the maximum number of keys, above 0
+	 * @param enoughBytes the memory use after which no further page is read
+	 * @return the entries in the order of their keys; none only at the end
+	 */
+	public CompletableFuture<List<KvEntry>> next(long keysMax, long enoughBytes) {
+		Part part = new Part(keysMax, enoughBytes);
+		part.continueReading();
+		return part.result;
 	}
 
-	/**
-	 * The result of a read.
-	 *
-	 * @param entries in the order of the keys
-	 * @param revision as of which
-	 */
-	record Result(List<KvEntry> entries, long revision) {
+	/** Whether {@link #next} may be called. */
+	public boolean hasMore() {
+		return this.more;
+	}
+
+	/** The revision of the last part. */
+	long revision() {
+		return this.revision;
+	}
+
+	/** The number of keys in the range at the first part, regardless of filters. */
+	long count() {
+		return this.count;
+	}
+
+	/** Lets the further parts have the revision that is current at the next one. */
+	void leaveRevision() {
+		this.revision = 0;
+	}
+
+	/** Prepares another read of the same range, for the keys that have changed. */
+	PagedRead changedAfter(long since) {
+		PagedRead changes = new PagedRead(this.client, this.range.toBuilder().setMinModRevision(since + 1).build());
+		changes.pageKeys = this.pageKeys;
+		return changes;
+	}
+
+	/** A part that is being read. The position only moves when it is complete. */
+	private final class Part {
+
+		private final CompletableFuture<List<KvEntry>> result = new CompletableFuture<>();
+
+		private final List<KvEntry> entries = new ArrayList<>();
+
+		private final RangeRequest.Builder request = PagedRead.this.range.toBuilder();
+
+		private final long keysMax;
+
+		private final long enoughBytes;
+
+		private long bytes;
+
+		private int restarts;
+
+		Part(long keysMax, long enoughBytes) {
+			this.keysMax = keysMax;
+			this.enoughBytes = enoughBytes;
+			begin();
+		}
+
+		private void begin() {
+			this.entries.clear();
+			this.bytes = 0;
+			this.request.setKey(PagedRead.this.next).setRevision(PagedRead.this.revision);
+		}
+
+		void continueReading() {
+			try {
+				readPages();
+			}
+			catch (RuntimeException ex) {
+				this.result.completeExceptionally(ex);
+			}
+		}
+
+		/**
+		 * Loops over responses that are already there, so that the stack does not grow
+		 * with the number of pages.
+		 */
+		private void readPages() {
+			ClientContext client = PagedRead.this.client;
+			while (!this.result.isDone()) {
+				this.request.setLimit(Math.min(PagedRead.this.pageKeys, this.keysMax - this.entries.size()));
+				CompletableFuture<RangeResponse> page = client.withTimeout(client.store().range(this.request.build()));
+				if (!page.isDone()) {
+					Futures.onDone(page, (response, failure) -> {
+						take(response, failure);
+						continueReading();
+					});
+					return;
+				}
+				Futures.onDone(page, this::take);
+			}
+		}
+
+		private void take(@Nullable RangeResponse response, @Nullable Throwable failure) {
+			if (response != null) {
+				add(response);
+				return;
+			}
+			RuntimeException cause = (failure != null) ? Futures.unwrap(failure)
+					: new IllegalStateException("no response");
+			if (CallFailures.isTooLarge(cause) && this.request.getLimit() > 1) {
+				PagedRead.this.pageKeysMax = (int) Math.max(1, this.request.getLimit() / 8);
+				PagedRead.this.pageKeys = PagedRead.this.pageKeysMax;
+			}
+			else if (isRevisionLost(cause) && PagedRead.this.revision == 0 && this.restarts++ < RESTARTS_MAX) {
+				begin();
+			}
+			else {
+				this.result.completeExceptionally(cause);
+			}
+		}
+
+		private void add(RangeResponse response) {
+			if (this.request.getRevision() == 0) {
+				this.request.setRevision(response.getHeader().getRevision());
+			}
+			if (this.request.getKey().equals(PagedRead.this.range.getKey())) {
+				PagedRead.this.count = response.getCount();
+			}
+			long pageBytes = 0;
+			for (KeyValue pair : response.getKvsList()) {
+				this.entries.add(KvEntry.of(pair));
+				pageBytes += pair.getKey().size() + pair.getValue().size();
+			}
+			int keys = response.getKvsCount();
+			this.bytes += pageBytes + (long) keys * HeapLimit.ENTRY_BYTES;
+			if (keys > 0) {
+				this.request.setKey(Keys.after(response.getKvs(keys - 1).getKey()));
+				PagedRead.this.pageKeysMax = Math.min(PAGE_KEYS_MAX, 2 * PagedRead.this.pageKeysMax);
+				PagedRead.this.pageKeys = (int) Math.max(1,
+						Math.min(PagedRead.this.pageKeysMax, PAGE_BYTES * (long) keys / Math.max(1, pageBytes)));
+			}
+			boolean last = !response.getMore() || keys == 0;
+			if (last || this.entries.size() >= this.keysMax || this.bytes >= this.enoughBytes) {
+				PagedRead.this.next = this.request.getKey();
+				PagedRead.this.revision = this.request.getRevision();
+				PagedRead.this.more = !last;
+				this.result.complete(this.entries);
+			}
+		}
 
 	}
 

@@ -16,12 +16,10 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -47,11 +45,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	private static final long BYTES_MAX = 1 << 20;
 
-	private final KvStore store;
-
-	private final RequestTimeout timeouts;
-
-	private final KvTimer timer;
+	private final ClientContext client;
 
 	private final Backoff backoff;
 
@@ -87,19 +81,17 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	/** Whether the current values are delivered after a compaction. */
 	private final boolean followsValues;
 
-	/** Whether the current values must be delivered first. */
-	private boolean initial;
+	/** The current values that must be delivered first, if any. */
+	private @Nullable InitialValues initial;
 
 	/**
 	 * Used to find missed deletions; {@code null} if they are not needed.
 	 */
 	private final @Nullable DeliveredKeys keys;
 
-	ResumingWatch(ClientContext client, KvWatchRequest request, KvWatchListener listener,
+	ResumingWatch(ClientContext client, KvWatchRequest request, KvWatchListener listener, boolean copied,
 			Consumer<ResumingWatch> onEnd) {
-		this.store = client.store();
-		this.timeouts = client.settings().timeouts();
-		this.timer = client.timer();
+		this.client = client;
 		this.backoff = client.newBackoff();
 		this.serial = client.listeners().sequentialAfter(this.requested);
 		// Does not keep the known values in memory.
@@ -107,14 +99,18 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		this.listener = listener;
 		this.onEnd = onEnd;
 		this.next = request.startRevision();
-		this.initial = request.withInitialValues();
 		List<KvEntry> known = request.knownValues();
 		this.revisionKnown = known != null;
-		this.followsValues = this.initial || known != null;
-		this.keys = (this.followsValues && request.withDeletes()) ? new DeliveredKeys() : null;
+		this.followsValues = request.withInitialValues() || known != null;
+		this.keys = (this.followsValues && request.withDeletes()) ? new DeliveredKeys(copied) : null;
 		if (this.keys != null && known != null) {
 			this.keys.add(known.stream().map(DeliveredKeys::initial).toList());
 		}
+		this.initial = request.withInitialValues() ? currentValues() : null;
+	}
+
+	private InitialValues currentValues() {
+		return new InitialValues(this.client, this.request, this.keys, this.listener.acceptsPartialRevisions());
 	}
 
 	/**
@@ -171,8 +167,8 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		if (!this.running) {
 			return;
 		}
-		if (this.initial) {
-			load();
+		if (this.initial != null) {
+			load(this.initial);
 		}
 		else {
 			subscribe();
@@ -186,7 +182,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		WatchStream opened = new WatchStream();
 		this.stream = opened;
 		try {
-			opened.watch = this.store.watch(createRequest(this.next), opened);
+			opened.watch = this.client.store().watch(createRequest(this.next), opened);
 		}
 		catch (RuntimeException ex) {
 			// Handle the failure later, so that the listener is not called on the thread
@@ -200,31 +196,37 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		}
 	}
 
-	private void load() {
-		Futures.onDone(PagedRead.of(this.store, this.timeouts, this.request.key(), this.request.rangeEnd()),
-				(result, failure) -> this.serial.execute(() -> {
-					if (result != null) {
-						loaded(result);
-					}
-					else if (failure != null) {
-						loadFailed(Futures.unwrap(failure));
-					}
-				}));
+	private void load(InitialValues values) {
+		Futures.onDone(values.nextPage(), (page, failure) -> this.serial.execute(() -> {
+			if (page != null) {
+				withinLimit(() -> loaded(values, page));
+			}
+			else if (failure != null && values.recover(Futures.unwrap(failure))) {
+				begin();
+			}
+			else if (failure != null) {
+				interrupted(Futures.unwrap(failure));
+			}
+		}));
 	}
 
-	/** Repeated compactions are assumed to be temporary, so the read is retried. */
-	private void loadFailed(RuntimeException cause) {
-		interrupted(PagedRead.isRevisionLost(cause)
-				? new KvUnavailableException("the revision was lost repeatedly during the read", cause) : cause);
+	private void loaded(InitialValues values, List<KvEntry> page) {
+		deliver(values.take(page), false);
+		if (values.isDone()) {
+			this.initial = null;
+			this.revisionKnown = true;
+			this.next = values.revision() + 1;
+		}
+		begin();
 	}
 
-	private void loaded(PagedRead.Result result) {
-		this.initial = false;
-		this.revisionKnown = true;
-		this.next = result.revision() + 1;
-		deliver((this.keys != null) ? this.keys.replace(result)
-				: result.entries().stream().map(DeliveredKeys::initial).toList());
-		subscribe();
+	private void withinLimit(Runnable step) {
+		try {
+			step.run();
+		}
+		catch (HeapLimit.Exceeded ex) {
+			interrupted(ex);
+		}
 	}
 
 	private void take(WatchResponse response, WatchStream from) {
@@ -245,7 +247,8 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		}
 		else {
 			response.getEventsList().forEach((event) -> collect(convert(event), from));
-			deliverPending(from.pending, response.getFragment());
+			deliverPending(from, response.getFragment());
+			HeapLimit.check(from.pendingBytes, "The events of one revision", DeliveredKeys.REMEDY);
 		}
 	}
 
@@ -320,7 +323,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	private void compare(DeliveredKeys.Check check) {
 		WatchStream checked = requireNonNull(this.stream);
 		long revision = this.next - 1;
-		Futures.onDone(this.timeouts.withTimeout(this.store.txn(check.request())),
+		Futures.onDone(this.client.withTimeout(this.client.store().txn(check.request())),
 				(response, failure) -> this.serial.execute(() -> {
 					if (this.stream != checked) {
 						return;
@@ -351,7 +354,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	private void checkRevision() {
 		WatchStream checked = this.stream;
 		RangeRequest current = RangeRequest.newBuilder().setKey(this.request.key()).setCountOnly(true).build();
-		this.timeouts.withTimeout(this.store.range(current))
+		this.client.withTimeout(this.client.store().range(current))
 			.whenComplete((response, failure) -> this.serial.execute(() -> {
 				if (this.stream != checked) {
 					return;
@@ -383,7 +386,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		}
 		else if (event.revision() >= this.next) {
 			from.repeated = 0;
-			from.pending.add((this.keys != null) ? this.keys.withSharedKey(event) : event);
+			from.add((this.keys != null) ? this.keys.withSharedKey(event) : event);
 		}
 	}
 
@@ -391,38 +394,46 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	 * The last revision of a fragment may continue in the next one. It waits for its end,
 	 * unless it fills the fragment and the listener accepts a part of it.
 	 */
-	private void deliverPending(List<KvEvent> pending, boolean fragment) {
+	private void deliverPending(WatchStream from, boolean fragment) {
+		List<KvEvent> pending = from.pending;
 		if (pending.isEmpty()) {
 			return;
 		}
 		long last = pending.get(pending.size() - 1).revision();
 		List<KvEvent> events = new ArrayList<>(
 				fragment ? pending.stream().takeWhile((event) -> event.revision() < last).toList() : pending);
+		boolean part = events.isEmpty() && this.listener.acceptsPartialRevisions();
 		if (!events.isEmpty()) {
 			advance(fragment ? last : last + 1);
 		}
-		else if (this.listener.acceptsPartialRevisions()) {
+		else if (part) {
 			events.addAll(pending);
 			advance(last);
 			this.partial = new Partial(deliveredOfNext() + events.size(), check());
 		}
-		pending.subList(0, events.size()).clear();
-		if (this.keys != null) {
-			this.keys.add(events);
-		}
-		deliver(events);
+		from.remove(events);
+		deliver(events, part);
 	}
 
 	private int deliveredOfNext() {
 		return (this.partial != null) ? this.partial.events() : 0;
 	}
 
-	private void deliver(List<KvEvent> events) {
+	private void deliver(List<KvEvent> events, boolean part) {
 		if (!this.running || events.isEmpty()) {
 			return;
 		}
+		if (this.keys != null) {
+			this.keys.add(events);
+			this.keys.checkSize();
+		}
 		try {
-			this.listener.onEvents(events);
+			if (part && this.listener instanceof RevisionPartListener parts) {
+				parts.onPart(events);
+			}
+			else {
+				this.listener.onEvents(events);
+			}
 		}
 		catch (Throwable ex) {
 			logger.error("A watch listener has failed; the watch continues", ex);
@@ -451,7 +462,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		catch (Throwable ex) {
 			logger.error("A watch listener has failed; the watch continues", ex);
 		}
-		this.initial = this.followsValues;
+		this.initial = this.followsValues ? currentValues() : null;
 		begin();
 	}
 
@@ -467,7 +478,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		if (this.backoff.isFirstAttempt()) {
 			logger.info("A watch was interrupted and is resumed: {}", cause.toString());
 		}
-		this.timer.schedule(this::resume, this.backoff.next());
+		this.client.timer().schedule(this::resume, this.backoff.next());
 	}
 
 	private void closeStream() {
@@ -479,6 +490,10 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	}
 
 	private void fail(RuntimeException cause) {
+		if (cause instanceof HeapLimit.Exceeded) {
+			logger.error("The watch of '{}' has ended. {}", this.request.key().toStringUtf8(), cause.getMessage());
+		}
+		this.initial = null;
 		end(cause);
 		this.listener.onFailed(cause);
 	}
@@ -502,6 +517,8 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		/** The events that wait for the rest of their revision. */
 		private final List<KvEvent> pending = new ArrayList<>();
 
+		private long pendingBytes;
+
 		/** The number of events still to come that earlier streams have delivered. */
 		private int repeated = deliveredOfNext();
 
@@ -514,6 +531,20 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 		private volatile KvStore.@Nullable Watch watch;
 
+		private void add(KvEvent event) {
+			this.pending.add(event);
+			this.pendingBytes += bytes(event);
+		}
+
+		private void remove(List<KvEvent> first) {
+			this.pending.subList(0, first.size()).clear();
+			this.pendingBytes -= first.stream().mapToLong(WatchStream::bytes).sum();
+		}
+
+		private static long bytes(KvEvent event) {
+			return HeapLimit.bytes(event.entry()) + HeapLimit.bytes(event.previous());
+		}
+
 		@Override
 		public void onResponse(WatchResponse response) {
 			if (response.getCreated()) {
@@ -525,7 +556,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 			this.waitingBytes.addAndGet(size);
 			ResumingWatch.this.serial.execute(() -> {
 				if (ResumingWatch.this.stream == this) {
-					take(response, this);
+					withinLimit(() -> take(response, this));
 				}
 				processed(size);
 			});

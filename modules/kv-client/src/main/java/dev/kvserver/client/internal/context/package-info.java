@@ -14,6 +14,9 @@
  * current one, and skips them after a reconnect. For other listeners it joins the
  * fragments, whose events share the keys of {@code DeliveredKeys}.
  * <p>
+ * Ranges of unknown size are read by {@code PagedRead}, and {@code InitialValues} builds
+ * on it. Whatever has to be in memory at once is checked against {@code HeapLimit}.
+ * <p>
  * The client knows no library for tracing, since the command uses it, too. With a
  * {@code KvTracer}, which the starter implements with observations
  * ({@code ObservationTracer}), its {@code ClientStore} adds spans. Work that the client

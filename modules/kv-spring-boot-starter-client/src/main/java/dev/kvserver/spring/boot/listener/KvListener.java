@@ -14,8 +14,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * have one of these parameters:
  * <ul>
  * <li>a {@link KvEvent}</li>
- * <li>a {@code List<KvEvent>}, to receive several events at once; a revision of several
- * megabytes can take several calls</li>
+ * <li>a {@code List<KvEvent>}, to receive several events at once; a revision or initial
+ * values of several megabytes can take several calls</li>
  * <li>the value, as any type that a {@link KvValueConverter} supports, such as a number
  * or a record that is stored as JSON, optionally followed by the {@link KvEvent}; the
  * value is {@code null} for a deletion</li>
@@ -55,7 +55,7 @@ public @interface KvListener {
 	 * Whether to deliver existing keys first, as puts in the order of the keys. If the
 	 * server no longer has the events that the listener has missed, because they were
 	 * compacted or the data was in memory, the listener receives a delete event for each
-	 * key that no longer exists, and then all existing keys again.
+	 * key that no longer exists, and all existing keys again.
 	 * @return {@code false} to receive only changes after the start
 	 */
 	boolean initialValues() default false;

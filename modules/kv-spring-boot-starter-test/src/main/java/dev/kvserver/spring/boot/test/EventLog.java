@@ -7,7 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
@@ -25,6 +27,9 @@ final class EventLog implements KvStore.Watch {
 
 	/** Guarded by this. */
 	private long revision;
+
+	/** The memory use of the changes. Guarded by this. */
+	private long bytes;
 
 	/** Guarded by this. */
 	private @Nullable String end;
@@ -48,11 +53,16 @@ final class EventLog implements KvStore.Watch {
 		for (Event event : response.getEventsList()) {
 			this.revision = event.getKv().getModRevision() - (response.getFragment() ? 1 : 0);
 			KvChange change = KvChange.of(event);
-			if (change.key().startsWith(this.namespace)) {
+			if (this.end == null && change.key().startsWith(this.namespace)) {
+				this.bytes += HeapLimit.bytes(KvEntry.of(event.getKv()));
 				this.changes.add(new KvChange(change.key().substring(this.namespace.length()), change.value()));
 			}
 		}
-		if (response.getCanceled()) {
+		if (this.bytes > HeapLimit.BYTES) {
+			this.changes.clear();
+			this.end = new HeapLimit.Exceeded("The changes of the test", "Write less").getMessage();
+		}
+		else if (response.getCanceled()) {
 			this.end = (response.getCompactRevision() > 0)
 					? "history up to revision " + response.getCompactRevision() + " is compacted"
 					: response.getCancelReason();

@@ -20,6 +20,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -426,6 +427,10 @@ public final class ImportedConfig implements AutoCloseable {
 			return client.txn(request);
 		}
 		catch (KvException ex) {
+			if (CallFailures.isTooLarge(ex)) {
+				throw new KvConfigException("The imported keys cannot be read at once: " + ex.getMessage() + ".",
+						"Delete the keys that are not configuration, or import a location with fewer keys.", ex);
+			}
 			if (!(ex instanceof EtcdException) || ex instanceof KvTimeoutException
 					|| ex.code() == Status.Code.UNAVAILABLE) {
 				throw unavailable(source, ex);

@@ -1,0 +1,25 @@
+package dev.kvserver.client.internal.context;
+
+import java.util.List;
+
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchListener;
+
+/**
+ * A listener that accepts partial revisions, and has to know where they end. Only for
+ * watches of {@link ClientContext#background()}, which calls a listener directly.
+ */
+public interface RevisionPartListener extends KvWatchListener {
+
+	/**
+	 * Called instead of {@link #onEvents} with events of one revision that may have more.
+	 * These begin the next call of either method.
+	 */
+	void onPart(List<KvEvent> events);
+
+	@Override
+	default boolean acceptsPartialRevisions() {
+		return true;
+	}
+
+}
