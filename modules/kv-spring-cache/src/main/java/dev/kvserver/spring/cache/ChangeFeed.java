@@ -39,6 +39,8 @@ import org.springframework.core.NestedExceptionUtils;
  * the checks, so an idle application sends none.
  * <p>
  * The watch also covers the shared values, which other clients may delete or overwrite.
+ * It asks for fragments, since etcd would otherwise send a watcher that is behind up to
+ * 1,000 values in one response. Each event is applied at once, and none is kept.
  * <p>
  * The watch is not resumed, since the next server may have another history. The
  * {@link FeedEpoch} ends with the stream, and the copies are emptied. Thread-safe.
@@ -208,6 +210,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 			.setKey(this.key)
 			.setRangeEnd(Keys.prefixEnd(this.values))
 			.setStartRevision(revision + 1)
+			.setFragment(true)
 			.build(), begun);
 	}
 
