@@ -11,15 +11,10 @@ import jakarta.servlet.http.HttpSessionListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.event.ApplicationListenerMethodAdapter;
 import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.context.event.GenericApplicationListenerAdapter;
 import org.springframework.context.support.AbstractApplicationContext;
-import org.springframework.core.ResolvableType;
 import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.util.ClassUtils;
 
@@ -58,8 +53,10 @@ final class CreatedListenerCheck implements ApplicationListener<ContextRefreshed
 			}
 		}
 		for (Class<?> type : events) {
-			addRegistered(refreshed, type, names);
-			addDeclared(refreshed.getBeanFactory(), type, names);
+			SessionListeners.find(refreshed, type)
+				.stream()
+				.filter((listener) -> !listener.forAllEvents())
+				.forEach((listener) -> names.add(listener.name()));
 		}
 		names.removeIf((name) -> name.matches("org\\.springframework\\.(boot|security|session|web)\\..*"));
 		if (!names.isEmpty()) {
@@ -67,30 +64,6 @@ final class CreatedListenerCheck implements ApplicationListener<ContextRefreshed
 					"These listeners are not called for new sessions: {}. Set 'kv.session.created-events' to true, "
 							+ "which costs a second write for each new session, or only listen for destroyed sessions",
 					String.join(", ", names));
-		}
-	}
-
-	private static void addRegistered(AbstractApplicationContext context, Class<?> event, Set<String> names) {
-		for (ApplicationListener<?> listener : List.copyOf(context.getApplicationListeners())) {
-			GenericApplicationListenerAdapter adapter = new GenericApplicationListenerAdapter(listener);
-			if (adapter.supportsEventType(ResolvableType.forClass(event))
-					&& !adapter.supportsEventType(ResolvableType.forClass(ApplicationEvent.class))) {
-				names.add((listener instanceof ApplicationListenerMethodAdapter method) ? method.getListenerId()
-						: AopProxyUtils.ultimateTargetClass(listener).getName());
-			}
-		}
-	}
-
-	/** Only the bean definition has the event type of a lambda or of a lazy bean. */
-	private static void addDeclared(ConfigurableListableBeanFactory beans, Class<?> event, Set<String> names) {
-		for (String name : beans.getBeanNamesForType(ApplicationListener.class, true, false)) {
-			ResolvableType type = beans.containsBeanDefinition(name)
-					? beans.getMergedBeanDefinition(name).getResolvableType() : ResolvableType.NONE;
-			Class<?> accepted = type.as(ApplicationListener.class).getGeneric().toClass();
-			if (accepted.isAssignableFrom(event) && !accepted.isAssignableFrom(ApplicationEvent.class)) {
-				names.add(type.toClass().isInterface() ? "the bean '" + name + "'"
-						: ClassUtils.getUserClass(type.toClass()).getName());
-			}
 		}
 	}
 

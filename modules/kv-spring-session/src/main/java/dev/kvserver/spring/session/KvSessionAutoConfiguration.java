@@ -123,8 +123,8 @@ public final class KvSessionAutoConfiguration {
 	static class MetersConfiguration {
 
 		@Bean
-		SessionMeters kvSessionMeters(SessionStore store) {
-			return new SessionMeters(store);
+		SessionMeters kvSessionMeters(SessionStore store, SessionLifecycle lifecycle) {
+			return new SessionMeters(store, lifecycle.counts());
 		}
 
 	}

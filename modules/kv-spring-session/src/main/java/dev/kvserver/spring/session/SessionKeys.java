@@ -15,6 +15,7 @@ import java.util.List;
  * data/ID               the session
  * index/VALUE/ID        empty, for each index value of the session
  * new/ID                the session, only while it is announced
+ * former/ID             empty, only while the key of a former id is
  * leases/END/id-LEASE   empty, for each lease of sessions
  * budget/...            empty, for each lease that the budget can revoke early
  * </pre>
@@ -66,6 +67,14 @@ record SessionKeys(String prefix) {
 
 	String announcement(String id) {
 		return announcementPrefix() + hash(id);
+	}
+
+	String formerPrefix() {
+		return this.prefix + "former/";
+	}
+
+	String former(String id) {
+		return formerPrefix() + hash(id);
 	}
 
 	String leasePrefix() {

@@ -9,7 +9,8 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Publishes events and revokes overdue leases, from before the web server starts until
- * after it has stopped.
+ * after it has stopped. Events need the content of each session that ends, so they are
+ * only watched once there is a listener.
  */
 final class SessionLifecycle implements SmartLifecycle {
 
@@ -17,8 +18,15 @@ final class SessionLifecycle implements SmartLifecycle {
 
 	private final SessionEvents events;
 
-	/** {@code null} while this is stopped. */
+	private final SessionListeners listeners;
+
+	private final SessionCounts counts;
+
+	/** The watch of the counts; {@code null} while this is stopped. */
 	private @Nullable KvWatch watch;
+
+	/** The watch of the events; {@code null} while nobody listens. */
+	private @Nullable KvWatch published;
 
 	private Runnable cancelSweep = () -> {
 	};
@@ -26,13 +34,28 @@ final class SessionLifecycle implements SmartLifecycle {
 	SessionLifecycle(SessionStore store, ApplicationEventPublisher publisher) {
 		this.store = store;
 		this.events = new SessionEvents(store, publisher);
+		this.listeners = new SessionListeners(publisher);
+		this.counts = new SessionCounts(store);
+	}
+
+	SessionCounts counts() {
+		return this.counts;
 	}
 
 	@Override
 	public synchronized void start() {
-		this.watch = this.events.watch();
-		sweep(this.watch);
+		KvWatch run = this.counts.watch(this::publishFrom);
+		this.watch = run;
+		publishFrom(0);
+		sweep(run);
 		this.store.budget().refresh();
+	}
+
+	/** Also called for deletions, since a listener can be added at any time. */
+	private synchronized void publishFrom(long revision) {
+		if (this.watch != null && this.published == null && this.listeners.exist()) {
+			this.published = this.events.watch(revision);
+		}
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // a sweep does not fail
@@ -53,6 +76,10 @@ final class SessionLifecycle implements SmartLifecycle {
 			this.watch.close();
 			this.watch = null;
 			this.cancelSweep.run();
+		}
+		if (this.published != null) {
+			this.published.close();
+			this.published = null;
 		}
 	}
 

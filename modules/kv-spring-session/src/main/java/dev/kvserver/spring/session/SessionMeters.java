@@ -11,12 +11,6 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.context.ApplicationEvent;
-import org.springframework.context.event.SmartApplicationListener;
-import org.springframework.session.events.SessionCreatedEvent;
-import org.springframework.session.events.SessionDeletedEvent;
-import org.springframework.session.events.SessionDestroyedEvent;
-import org.springframework.session.events.SessionExpiredEvent;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.DaemonThreads;
@@ -29,7 +23,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
  * gets the last number of sessions, which a thread reads periodically and after the
  * scrape.
  */
-final class SessionMeters implements MeterBinder, SmartApplicationListener, AutoCloseable {
+final class SessionMeters implements MeterBinder, AutoCloseable {
 
 	private static final long PERIOD_SECONDS = 10;
 
@@ -41,16 +35,13 @@ final class SessionMeters implements MeterBinder, SmartApplicationListener, Auto
 
 	private final SessionStore store;
 
-	private final LongAdder created = new LongAdder();
-
-	private final LongAdder deleted = new LongAdder();
-
-	private final LongAdder expired = new LongAdder();
+	private final SessionCounts events;
 
 	private volatile double active = Double.NaN;
 
-	SessionMeters(SessionStore store) {
+	SessionMeters(SessionStore store, SessionCounts events) {
 		this.store = store;
+		this.events = events;
 	}
 
 	@Override
@@ -62,9 +53,10 @@ final class SessionMeters implements MeterBinder, SmartApplicationListener, Auto
 		Gauge.builder("kv.session.active", this, SessionMeters::lastCount)
 			.description("Sessions in the store")
 			.register(registry);
-		Map<String, LongAdder> counts = new HashMap<>(Map.of("deleted", this.deleted, "expired", this.expired));
+		Map<String, LongAdder> counts = new HashMap<>(
+				Map.of("deleted", this.events.deleted(), "expired", this.events.expired()));
 		if (this.store.settings().createdEvents()) {
-			counts.put("created", this.created);
+			counts.put("created", this.events.created());
 		}
 		counts.forEach((type, count) -> FunctionCounter.builder("kv.session.events", count, LongAdder::sum)
 			.description("Sessions that were created, deleted or have expired")
@@ -96,25 +88,6 @@ final class SessionMeters implements MeterBinder, SmartApplicationListener, Auto
 	@Override
 	public void close() {
 		this.reader.shutdownNow();
-	}
-
-	@Override
-	public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-		return SessionDestroyedEvent.class.isAssignableFrom(type)
-				|| (type == SessionCreatedEvent.class && this.store.settings().createdEvents());
-	}
-
-	@Override
-	public void onApplicationEvent(ApplicationEvent event) {
-		if (event instanceof SessionCreatedEvent) {
-			this.created.increment();
-		}
-		else if (event instanceof SessionDeletedEvent) {
-			this.deleted.increment();
-		}
-		else if (event instanceof SessionExpiredEvent) {
-			this.expired.increment();
-		}
 	}
 
 }

@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -29,6 +31,7 @@ import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.budget.Eviction;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.budget.WriteCost;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.FeatureRegistry;
@@ -54,7 +57,7 @@ final class SessionStore {
 
 	private static final Logger logger = LoggerFactory.getLogger(SessionStore.class);
 
-	private static final int PARALLEL_READS_MAX = 64;
+	private static final int PARALLEL_READS_MAX = 16;
 
 	/** A larger session would not fit into a request twice, with the default limit. */
 	private static final int ANNOUNCED_BYTES_MAX = 750 * 1024;
@@ -187,21 +190,28 @@ final class SessionStore {
 		String hash = SessionKeys.indexHash(name, value);
 		return this.client.getAllAsync(this.keys.indexPrefix(hash)).thenCompose((index) -> {
 			Queue<StoredSession> found = new ConcurrentLinkedQueue<>();
+			AtomicLong bytes = new AtomicLong();
+			Consumer<StoredSession> add = (stored) -> {
+				long size = stored.content().attributes().values().stream().mapToLong(ByteString::size).sum();
+				HeapLimit.check(bytes.addAndGet(size), "The sessions of one index value",
+						"Limit the number of sessions of a user");
+				found.add(stored);
+			};
 			CompletableFuture<?> reads = CompletableFuture.completedFuture(null);
 			for (int start = 0; start < index.size(); start += PARALLEL_READS_MAX) {
 				List<KvEntry> part = index.subList(start, Math.min(index.size(), start + PARALLEL_READS_MAX));
-				reads = reads.thenCompose((previous) -> readAll(hash, part, found));
+				reads = reads.thenCompose((previous) -> readAll(hash, part, add));
 			}
 			return reads.thenApply((last) -> List.copyOf(found));
 		});
 	}
 
-	private CompletableFuture<Void> readAll(String hash, List<KvEntry> index, Queue<StoredSession> found) {
+	private CompletableFuture<Void> readAll(String hash, List<KvEntry> index, Consumer<StoredSession> found) {
 		return CompletableFuture.allOf(index.stream()
 			.map((entry) -> read(this.keys.dataOfIndex(hash, entry.keyText())).thenAccept((stored) -> {
 				// The key may be forged, or the principal may have changed since.
 				if (stored != null && stored.content().indexes().contains(hash)) {
-					found.add(stored);
+					found.accept(stored);
 				}
 			}))
 			.toArray(CompletableFuture<?>[]::new));
@@ -359,7 +369,8 @@ final class SessionStore {
 	 * One attempt to store a version. {@link SessionEvents} only sees deletions. So a new
 	 * session that has to be announced is also written to a key that is deleted right
 	 * afterwards. And the key of a former id is emptied before it is deleted, which would
-	 * otherwise be a logout.
+	 * otherwise be a logout. {@link SessionCounts} sees no values, and needs a second
+	 * key.
 	 */
 	private final class Write {
 
@@ -464,6 +475,10 @@ final class SessionStore {
 				txn.addSuccess(Requests.putOp(Keys.of(temporaryKey()),
 						(this.current == null) ? encode(temporaryKey(), announced) : ByteString.EMPTY, this.leaseId));
 			}
+			if (this.current != null && createsKey()) {
+				txn.addSuccess(Requests.putOp(Keys.of(this.keys.former(this.current.content().id())), ByteString.EMPTY,
+						this.leaseId));
+			}
 			List<String> before = (this.current != null) ? this.keys.indexes(this.current.content()) : List.of();
 			List<String> after = this.keys.indexes(this.next);
 			boolean moves = this.current == null || this.current.lease() != this.leaseId;
@@ -483,11 +498,16 @@ final class SessionStore {
 			return (this.current == null) ? this.keys.announcement(this.next.id()) : this.currentKey;
 		}
 
+		private String[] temporaryKeys() {
+			return (this.current == null) ? new String[] { temporaryKey() }
+					: new String[] { temporaryKey(), this.keys.former(this.current.content().id()) };
+		}
+
 		private CompletableFuture<@Nullable StoredSession> written(long revision) {
 			long created = (this.current == null || createsKey()) ? revision : this.current.createRevision();
 			StoredSession stored = new StoredSession(this.next, created, revision, this.leaseId, this.value.size());
 			return hasTemporaryKey()
-					? SessionStore.this.temporaryKeys.delete(temporaryKey()).thenApply((ended) -> stored)
+					? SessionStore.this.temporaryKeys.delete(temporaryKeys()).thenApply((ended) -> stored)
 					: CompletableFuture.completedFuture(stored);
 		}
 

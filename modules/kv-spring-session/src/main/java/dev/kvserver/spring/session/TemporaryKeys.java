@@ -34,12 +34,16 @@ final class TemporaryKeys {
 		this.client = client.background();
 	}
 
-	/** Completes when the deletion has ended. Its failure is only logged. */
-	CompletableFuture<?> delete(String key) {
+	/**
+	 * Deletes keys in one revision, and completes afterwards. A failure is only logged.
+	 */
+	CompletableFuture<?> delete(String... keys) {
 		CompletableFuture<?> ended;
 		Batch ready;
 		synchronized (this) {
-			this.next.txn.addSuccess(Requests.deleteOp(Keys.of(key)));
+			for (String key : keys) {
+				this.next.txn.addSuccess(Requests.deleteOp(Keys.of(key)));
+			}
 			ended = this.next.ended;
 			ready = takeIfReady();
 		}

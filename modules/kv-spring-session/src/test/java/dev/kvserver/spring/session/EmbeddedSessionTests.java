@@ -89,8 +89,10 @@ class EmbeddedSessionTests extends KvSessionContract {
 			.started()
 			.get();
 		saved(Map.of());
-		saved(Map.of(PRINCIPAL, "ann"));
-		await().until(() -> written.stream().anyMatch((key) -> key.contains("/index/")));
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		session.changeSessionId();
+		this.sessions.save(session);
+		await().until(() -> written.stream().anyMatch((key) -> key.contains("/former/")));
 		KeyLayoutPage.assertDescribes("Sessions", written);
 	}
 

@@ -158,6 +158,8 @@ class SessionConfigurationTests {
 			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
 			List<KvSession> created = Stream.generate(sessions::createSession).limit(3).toList();
 			created.forEach(sessions::save);
+			created.get(1).changeSessionId();
+			sessions.save(created.get(1));
 			sessions.deleteById(created.get(0).getId());
 			await("the gauge").until(() -> registry.get("kv.session.active").gauge().value() == 2);
 			server.kv().advance(Duration.ofMinutes(31));

@@ -1,0 +1,118 @@
+package dev.kvserver.spring.session;
+
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.client.internal.context.RevisionPartListener;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchRequest;
+
+/**
+ * Counts the sessions of all instances that were created, deleted or have expired, by the
+ * rules of {@link SessionEvents}. It only receives the deleted keys, and keeps none. The
+ * key of a former id is no session, and is deleted together with a key that says so.
+ */
+final class SessionCounts {
+
+	private static final Logger logger = LoggerFactory.getLogger(SessionCounts.class);
+
+	private final SessionStore store;
+
+	private final LongAdder created = new LongAdder();
+
+	private final LongAdder deleted = new LongAdder();
+
+	private final LongAdder expired = new LongAdder();
+
+	SessionCounts(SessionStore store) {
+		this.store = store;
+	}
+
+	/** Counts from now on, and reports the first revision of each call of the watch. */
+	KvWatch watch(LongConsumer onDeletions) {
+		KvWatchRequest deletions = KvWatchRequest.prefix(this.store.keys().prefix()).onlyDeletes();
+		return this.store.client().background().watch(deletions, new Deletions(onDeletions));
+	}
+
+	LongAdder created() {
+		return this.created;
+	}
+
+	LongAdder deleted() {
+		return this.deleted;
+	}
+
+	LongAdder expired() {
+		return this.expired;
+	}
+
+	/** Adds up one revision after the other. */
+	private final class Deletions implements RevisionPartListener {
+
+		private final SessionKeys keys = SessionCounts.this.store.keys();
+
+		private final LongConsumer onDeletions;
+
+		private long revision;
+
+		private long sessions;
+
+		private boolean leaseEnded;
+
+		Deletions(LongConsumer onDeletions) {
+			this.onDeletions = onDeletions;
+		}
+
+		@Override
+		public void onEvents(List<KvEvent> events) {
+			onPart(events);
+			endRevision();
+		}
+
+		@Override
+		public void onPart(List<KvEvent> events) {
+			events.forEach(this::count);
+			this.onDeletions.accept(events.get(0).revision());
+		}
+
+		private void count(KvEvent deletion) {
+			if (deletion.revision() != this.revision) {
+				endRevision();
+				this.revision = deletion.revision();
+			}
+			String key = deletion.keyText();
+			if (key.startsWith(this.keys.dataPrefix())) {
+				this.sessions++;
+			}
+			else if (key.startsWith(this.keys.formerPrefix())) {
+				this.sessions--;
+			}
+			else if (key.startsWith(this.keys.announcementPrefix())) {
+				created().increment();
+			}
+			else if (key.startsWith(this.keys.leasePrefix())) {
+				this.leaseEnded = true;
+			}
+		}
+
+		private void endRevision() {
+			(this.leaseEnded ? expired() : deleted()).add(Math.max(0, this.sessions));
+			this.sessions = 0;
+			this.leaseEnded = false;
+		}
+
+		@Override
+		public void onFailed(RuntimeException cause) {
+			logger.error(
+					"Sessions that end are no longer counted. The client must be allowed to read the keys below {}",
+					this.keys.prefix(), cause);
+		}
+
+	}
+
+}

@@ -1,0 +1,130 @@
+package dev.kvserver.spring.session;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import jakarta.servlet.http.HttpSessionListener;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ApplicationListenerMethodAdapter;
+import org.springframework.context.event.GenericApplicationListenerAdapter;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.ResolvableType;
+import org.springframework.session.events.SessionCreatedEvent;
+import org.springframework.session.events.SessionDeletedEvent;
+import org.springframework.session.events.SessionExpiredEvent;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Finds the listeners for the events of sessions. In case of doubt, somebody listens,
+ * which only costs the transfer of the sessions that end. Not thread-safe.
+ */
+final class SessionListeners {
+
+	/** Spring Session always registers it. It calls the {@code HttpSessionListener}s. */
+	private static final String ADAPTER = "org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter";
+
+	/** Their listeners for all events have no use for those of Spring Session. */
+	private static final Pattern UNCONCERNED = Pattern
+		.compile("(org\\.springframework\\.(boot|cloud|security|web)|dev\\.kvserver\\.spring\\.boot)\\..*");
+
+	private final ApplicationEventPublisher publisher;
+
+	/** The number of all listeners at the last search. */
+	private int searched = -1;
+
+	private boolean found;
+
+	SessionListeners(ApplicationEventPublisher publisher) {
+		this.publisher = publisher;
+	}
+
+	/** Whether an event could reach somebody. Cheap unless a listener was added. */
+	boolean exist() {
+		if (!(this.publisher instanceof ApplicationContext context)) {
+			return true;
+		}
+		List<AbstractApplicationContext> contexts = new ArrayList<>();
+		for (ApplicationContext each = context; each != null; each = each.getParent()) {
+			if (!(each instanceof AbstractApplicationContext known)) {
+				return true;
+			}
+			contexts.add(known);
+		}
+		int count = contexts.stream().mapToInt((each) -> each.getApplicationListeners().size()).sum();
+		if (count != this.searched) {
+			this.found = contexts.stream().anyMatch(SessionListeners::existIn);
+			this.searched = count;
+		}
+		return this.found;
+	}
+
+	private static boolean existIn(AbstractApplicationContext context) {
+		return Stream.of(SessionCreatedEvent.class, SessionDeletedEvent.class, SessionExpiredEvent.class)
+			.flatMap((event) -> find(context, event).stream())
+			.anyMatch((listener) -> listener.name().equals(ADAPTER) ? ServletApi.hasListeners(context)
+					: !listener.forAllEvents() || !UNCONCERNED.matcher(listener.name()).matches());
+	}
+
+	/** Returns the listeners of a context that accept an event. Creates no bean. */
+	static List<Listener> find(AbstractApplicationContext context, Class<?> event) {
+		List<Listener> listeners = new ArrayList<>();
+		for (ApplicationListener<?> listener : List.copyOf(context.getApplicationListeners())) {
+			GenericApplicationListenerAdapter adapter = new GenericApplicationListenerAdapter(listener);
+			if (adapter.supportsEventType(ResolvableType.forClass(event))) {
+				listeners.add(new Listener(
+						(listener instanceof ApplicationListenerMethodAdapter method) ? method.getListenerId()
+								: AopProxyUtils.ultimateTargetClass(listener).getName(),
+						adapter.supportsEventType(ResolvableType.forClass(ApplicationEvent.class))));
+			}
+		}
+		addDeclared(context.getBeanFactory(), event, listeners);
+		return listeners;
+	}
+
+	/** Only the bean definition has the event type of a lambda or of a lazy bean. */
+	private static void addDeclared(ConfigurableListableBeanFactory beans, Class<?> event, List<Listener> listeners) {
+		for (String name : beans.getBeanNamesForType(ApplicationListener.class, true, false)) {
+			ResolvableType type = beans.containsBeanDefinition(name)
+					? beans.getMergedBeanDefinition(name).getResolvableType() : ResolvableType.NONE;
+			if (!ApplicationListener.class.isAssignableFrom(type.toClass())) {
+				type = ResolvableType.forClass(beans.getType(name, false));
+			}
+			Class<?> accepted = type.as(ApplicationListener.class).getGeneric().toClass();
+			boolean forAllEvents = accepted.isAssignableFrom(ApplicationEvent.class);
+			// A bean that exists has said itself which of all events it accepts.
+			if (accepted.isAssignableFrom(event)
+					&& !(forAllEvents && beans.containsSingleton(BeanFactoryUtils.transformedBeanName(name)))) {
+				listeners.add(new Listener(type.toClass().isInterface() ? "the bean '" + name + "'"
+						: ClassUtils.getUserClass(type.toClass()).getName(), forAllEvents));
+			}
+		}
+	}
+
+	/**
+	 * A listener.
+	 *
+	 * @param name its class, method or bean
+	 * @param forAllEvents whether it accepts events of any type
+	 */
+	record Listener(String name, boolean forAllEvents) {
+	}
+
+	/** A class of its own, since a reactive application lacks the Servlet API. */
+	private static final class ServletApi {
+
+		/** The adapter also gets the beans of parent contexts. */
+		static boolean hasListeners(ApplicationContext context) {
+			return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, HttpSessionListener.class).length > 0;
+		}
+
+	}
+
+}

@@ -1,0 +1,135 @@
+package dev.kvserver.spring.session;
+
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import jakarta.servlet.http.HttpSessionListener;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.EventListener;
+import org.springframework.security.context.DelegatingApplicationListener;
+import org.springframework.session.events.SessionDeletedEvent;
+import org.springframework.session.events.SessionExpiredEvent;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.KvServerExtension;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The content of the sessions that end is only requested if somebody listens. */
+class SessionListenersTests {
+
+	@RegisterExtension
+	static final KvServerExtension server = KvServerExtension.builder().transport(Transport.IN_PROCESS).build();
+
+	private final Queue<WatchCreateRequest> watches = new ConcurrentLinkedQueue<>();
+
+	private final KvStore observed = new ForwardingKvStore() {
+
+		@Override
+		protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+				Function<KvStore, CompletableFuture<T>> send) {
+			return send.apply(server.client().store());
+		}
+
+		@Override
+		public Watch watch(WatchCreateRequest request, WatchListener listener) {
+			SessionListenersTests.this.watches.add(request);
+			return server.client().store().watch(request, listener);
+		}
+
+	};
+
+	@AutoClose
+	private final KvClient client = KvClient.builder(this.observed)
+		.secrets(() -> List.of(GeneratedSecrets.ofProcess()))
+		.build();
+
+	private final WebApplicationContextRunner servlet = new WebApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(KvSessionAutoConfiguration.class, SessionAutoConfiguration.class))
+		.withBean(KvClient.class, () -> this.client, (bean) -> bean.setDestroyMethodName(""))
+		.withBean(DelegatingApplicationListener.class);
+
+	@Test
+	void valuesAreNotRequestedBeforeAListenerIsAdded() {
+		this.servlet.run((context) -> {
+			KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+			KvSession session = sessions.createSession();
+			sessions.save(session);
+			assertThat(this.watches).isNotEmpty().noneMatch(WatchCreateRequest::getPrevKv);
+
+			Queue<Object> events = new ConcurrentLinkedQueue<>();
+			context.getSourceApplicationContext().addApplicationListener(events::add);
+			sessions.deleteById(session.getId());
+			await("the event").until(() -> events.stream().anyMatch(SessionDeletedEvent.class::isInstance));
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { OfServlets.class, OfOneEvent.class, OfAllEvents.class, LazyLambda.class })
+	void valuesAreRequestedForAListener(Class<?> listener) {
+		this.servlet.withUserConfiguration(listener)
+			.run((context) -> assertThat(this.watches).anyMatch(WatchCreateRequest::getPrevKv));
+	}
+
+	@Test
+	void valuesAreRequestedForAListenerOfTheParentContext() {
+		new ApplicationContextRunner().withUserConfiguration(OfOneEvent.class)
+			.run((parent) -> this.servlet.withParent(parent.getSourceApplicationContext())
+				.run((context) -> assertThat(this.watches).anyMatch(WatchCreateRequest::getPrevKv)));
+	}
+
+	static class OfServlets implements HttpSessionListener {
+
+	}
+
+	static class OfOneEvent {
+
+		@EventListener(SessionExpiredEvent.class)
+		void onExpired() {
+		}
+
+	}
+
+	static class OfAllEvents {
+
+		@EventListener
+		void onAny(Object event) {
+		}
+
+	}
+
+	static class LazyLambda {
+
+		@Bean
+		@Lazy
+		ApplicationListener<SessionDeletedEvent> lazy() {
+			return (event) -> {
+			};
+		}
+
+	}
+
+}
