@@ -12,8 +12,10 @@ import java.util.function.Predicate;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.spi.KvTimer;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.cache.Cache.ValueWrapper;
 
 import static java.util.Objects.requireNonNull;
@@ -31,7 +33,7 @@ final class NearCache {
 	private static final int SLOTS = 2048;
 
 	/** What the copies of one shared cache may take, by the size of their stored form. */
-	private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+	private static final long BYTES_MAX = HeapLimit.BYTES / 4;
 
 	private final ChangeFeed feed;
 

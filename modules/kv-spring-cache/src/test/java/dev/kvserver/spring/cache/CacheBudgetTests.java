@@ -5,6 +5,7 @@ import java.time.Duration;
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
@@ -74,7 +75,7 @@ class CacheBudgetTests {
 
 	@Test
 	void largeValuesCountAsSeveralLocalEntries() {
-		long bytesMax = Runtime.getRuntime().maxMemory() / 16;
+		long bytesMax = HeapLimit.BYTES / 4;
 		Instance one = start();
 		ChangeFeed feed = new ChangeFeed(ClientContext.of(one.client().store()), "other/", Instances.STALENESS);
 		FeedEpoch epoch = feed.confirm().join();
