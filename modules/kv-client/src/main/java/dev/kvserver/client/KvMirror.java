@@ -7,13 +7,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvException;
+import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A local copy of all keys with a prefix. It is updated by a watch, so reads neither
@@ -27,9 +28,9 @@ import dev.kvserver.client.watch.KvWatchListener;
  * KvEntry darkMode = flags.get("flags/dark-mode");
  * </pre>
  *
- * Thread-safe. The copy is updated until the cache or the client is closed, the server
- * rejects the watch, or the copy would take more than a quarter of the maximum heap. It
- * can be read even then.
+ * Thread-safe. The copy is updated until the cache or the client is closed, or the server
+ * rejects the watch. It can be read even then. If it would take more than a quarter of the
+ * maximum heap, it is given up, and each read throws a {@link KvException}.
  */
 public final class KvMirror implements KvWatch {
 
@@ -41,6 +42,9 @@ public final class KvMirror implements KvWatch {
 
 	/** The values of {@link #entries}, {@code null} after a change. Guarded by this. */
 	private @Nullable List<KvEntry> all;
+
+	/** Why the copy was given up, if it was. Guarded by this. */
+	private @Nullable KvException tooLarge;
 
 	private final KvWatch watch;
 
@@ -82,6 +86,7 @@ public final class KvMirror implements KvWatch {
 	 * @return its value and revisions, or {@code null} if it does not exist
 	 */
 	public synchronized @Nullable KvEntry get(String key) {
+		requireCopy();
 		return this.entries.get(ByteString.copyFromUtf8(key));
 	}
 
@@ -90,6 +95,7 @@ public final class KvMirror implements KvWatch {
 	 * @return the keys in their order, an immutable list
 	 */
 	public synchronized List<KvEntry> getAll() {
+		requireCopy();
 		if (this.all == null) {
 			this.all = List.copyOf(this.entries.values());
 		}
@@ -114,6 +120,18 @@ public final class KvMirror implements KvWatch {
 	@Override
 	public void close() {
 		this.watch.close();
+	}
+
+	private void requireCopy() {
+		if (this.tooLarge != null) {
+			throw new KvException(this.tooLarge.code(), this.tooLarge.getMessage(), this.tooLarge);
+		}
+	}
+
+	private synchronized void giveUp(KvException cause) {
+		this.tooLarge = cause;
+		this.entries.clear();
+		this.all = null;
 	}
 
 	/** Applies changes, and returns those that differ from the known values. */
@@ -147,6 +165,9 @@ public final class KvMirror implements KvWatch {
 
 		@Override
 		public void onFailed(RuntimeException cause) {
+			if (cause instanceof HeapLimit.Exceeded exceeded) {
+				giveUp(exceeded);
+			}
 			KvMirror.this.listener.onFailed(cause);
 		}
 

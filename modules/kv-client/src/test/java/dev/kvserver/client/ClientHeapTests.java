@@ -71,11 +71,13 @@ class ClientHeapTests {
 				.requestTimeout(Duration.ofMinutes(1))
 				.build(); KvClient client = KvClient.builder(store).requestTimeout(Duration.ofMinutes(1)).build()) {
 				Count growing = new Count(false);
-				KvMirror.open(client, "p/", growing).started().get();
+				KvMirror mirror = KvMirror.open(client, "p/", growing);
+				mirror.started().get();
 				for (int i = 0; i < SMALL + LARGE; i++) {
 					client.put("p/%03d".formatted(i), (i < SMALL) ? "v" : "x".repeat(1_000_000));
 				}
 				assertNamesTheLimit(growing.failure.get(), "Watch fewer keys");
+				assertNamesTheLimit(catchThrowable(() -> mirror.get("p/000")), "Watch fewer keys");
 				read(client);
 				watch(client);
 			}

@@ -7,6 +7,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
+import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.KvServerExtension;
 import io.grpc.MethodDescriptor;
 import jakarta.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.AutoClose;
@@ -26,14 +35,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.security.context.DelegatingApplicationListener;
 import org.springframework.session.events.SessionDeletedEvent;
 import org.springframework.session.events.SessionExpiredEvent;
-
-import dev.kvserver.api.KvStore;
-import dev.kvserver.api.internal.ForwardingKvStore;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
-import dev.kvserver.spring.boot.test.KvServerExtension;
+import org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,7 +90,7 @@ class SessionListenersTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(classes = { OfServlets.class, OfOneEvent.class, OfAllEvents.class, LazyLambda.class })
+	@ValueSource(classes = { OfServlets.class, OfOneEvent.class, OfAllEvents.class, LazyLambda.class, OwnAdapter.class })
 	void valuesAreRequestedForAListener(Class<?> listener) {
 		this.servlet.withUserConfiguration(listener)
 			.run((context) -> assertThat(this.watches).anyMatch(WatchCreateRequest::getPrevKv));
@@ -102,6 +104,15 @@ class SessionListenersTests {
 	}
 
 	static class OfServlets implements HttpSessionListener {
+
+	}
+
+	static class OwnAdapter {
+
+		@Bean
+		SessionEventHttpSessionListenerAdapter ownAdapter() {
+			return new SessionEventHttpSessionListenerAdapter(List.of(new OfServlets()));
+		}
 
 	}
 

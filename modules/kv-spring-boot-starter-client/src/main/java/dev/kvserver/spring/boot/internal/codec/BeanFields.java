@@ -16,9 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.PropertyName;
@@ -31,6 +29,8 @@ import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
+
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Learns from Jackson which classes it writes property by property, and which fields make
@@ -152,12 +152,11 @@ final class BeanFields extends ValueSerializerModifier {
 		return Boolean.TRUE.equals(config.getAnnotationIntrospector().isIgnorableType(config, type));
 	}
 
+	/** The access of a property is meant for the web, so it is no reason to lose a field. */
 	private static boolean isLeftOut(SerializationConfig config, AnnotatedMember member) {
 		AnnotationIntrospector annotations = config.getAnnotationIntrospector();
-		JsonProperty.Access access = annotations.findPropertyAccess(config, member);
 		AnnotationIntrospector.ReferenceProperty reference = annotations.findReferenceType(config, member);
-		return annotations.hasIgnoreMarker(config, member) || access == JsonProperty.Access.READ_ONLY
-				|| access == JsonProperty.Access.WRITE_ONLY || (reference != null && reference.isBackReference());
+		return annotations.hasIgnoreMarker(config, member) || (reference != null && reference.isBackReference());
 	}
 
 	/**

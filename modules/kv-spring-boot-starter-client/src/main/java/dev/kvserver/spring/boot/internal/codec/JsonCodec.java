@@ -1,12 +1,13 @@
 package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Type;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
-import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
@@ -16,6 +17,8 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Values as JSON, by Jackson. Reading is lenient, for the sake of other versions of a
@@ -64,7 +67,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		BeanFields fields = new BeanFields();
 		JsonMapper mapper = JsonMapper.builder()
 			.addModules(application.registeredModules())
-			.addModule(new SimpleModule(BeanFields.class.getName()).setSerializerModifier(fields))
+			.addModule(new SimpleModule(BeanFields.class.getName()).setSerializerModifier(fields).addAbstractTypeMapping(Set.class, LinkedHashSet.class))
 			.mixInHandler(source.mixInHandler())
 			.subtypeResolver(source.subtypeResolver())
 			.typeFactory(source.typeFactory())

@@ -3,11 +3,13 @@ package dev.kvserver.spring.boot.internal.codec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigInteger;
+import java.time.temporal.Temporal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -20,17 +22,19 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
+import dev.kvserver.spring.boot.internal.codec.BeanFields.StateField;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ObjectUtils;
-import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import dev.kvserver.spring.boot.internal.codec.BeanFields.StateField;
+import org.springframework.util.ObjectUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Compares a value with the copy that was read from its JSON. Thread-safe.
@@ -43,8 +47,8 @@ import dev.kvserver.spring.boot.internal.codec.BeanFields.StateField;
 final class RoundTrip {
 
 	private static final String LOST = "another value. Give it a getter, and a setter or a constructor parameter of "
-			+ "the same name, or annotate the field with @JsonProperty. If it need not be stored, make it transient, "
-			+ "or annotate it with @JsonIgnore";
+			+ "the same name, or annotate the field with @JsonProperty, without an access. If it need not be stored, "
+			+ "make it transient, or annotate it with @JsonIgnore";
 
 	private static final Set<Class<?>> BOXES = Set.of(Byte.class, Short.class, Integer.class, Long.class,
 			BigInteger.class, Float.class, Double.class);
@@ -85,6 +89,12 @@ final class RoundTrip {
 				|| (value instanceof OptionalLong large && large.isEmpty())
 				|| (value instanceof OptionalDouble real && real.isEmpty());
 		return empty ? null : value;
+	}
+
+	private static boolean hasOwnOrder(Object value) {
+		Comparator<?> order = (value instanceof SortedMap<?, ?> map) ? map.comparator()
+				: (value instanceof SortedSet<?> set) ? set.comparator() : null;
+		return order != null && !order.equals(Comparator.naturalOrder());
 	}
 
 	private static boolean isEmptyContainer(@Nullable Object value) {
@@ -137,6 +147,9 @@ final class RoundTrip {
 			Object read = unwrap(readOrEmpty);
 			if (written == null || read == null) {
 				return lostUnless(written == null && (read == null || isEmptyContainer(read)));
+			}
+			if (hasOwnOrder(written) && !hasOwnOrder(read)) {
+				return new Difference(null, "no comparator. Store a list or a plain map, and sort it after reading");
 			}
 			if (written instanceof Map<?, ?> map && read instanceof Map<?, ?> copy) {
 				return compareMaps(map, copy, selection);
@@ -244,9 +257,9 @@ final class RoundTrip {
 			int hash = 0;
 			for (StateField field : state) {
 				Object value = selection.test(field.names()) ? unwrap(field.of(bean)) : null;
-				if (value instanceof String || value instanceof Integer || value instanceof Long
-						|| value instanceof UUID) {
-					hash = 31 * hash + value.hashCode();
+				if (value instanceof String || value instanceof Number || value instanceof UUID || value instanceof Enum
+						|| value instanceof Boolean || value instanceof Character || value instanceof Temporal) {
+					hash = 31 * hash + value.toString().hashCode();
 				}
 			}
 			return hash;

@@ -19,6 +19,7 @@ import java.util.Currency;
 import java.util.Date;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,6 +51,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
@@ -59,14 +62,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.core.ParameterizedTypeReference;
-import org.springframework.core.ResolvableType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonPOJOBuilder;
 import tools.jackson.databind.node.JsonNodeFactory;
+
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.core.ResolvableType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -113,6 +117,23 @@ class JsonCodecTests {
 		Tally tally = new Tally();
 		tally.steps.count++;
 		assertRefused(Tally.class, tally, "'count'");
+	}
+
+	@Test
+	void accessForTheWebLosesNoField() {
+		assertRefused(Access.class, new Access("a", null, new Connection(1)), "'password'", "without an access");
+		assertRefused(Access.class, new Access(null, "b", new Connection(1)), "'id'");
+	}
+
+	@Test
+	void orderIsKeptOrRefused() {
+		Map<String, Integer> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+		anyCase.put("Ada", 1);
+		assertRefused(type(Map.class, String.class, Integer.class), anyCase, "no comparator");
+		assertRefused(type(TreeSet.class, Integer.class), new TreeSet<>(Set.of(1, 9)).descendingSet(), "no comparator");
+		KvCodec<Set<Integer>> sets = this.context.getBean(KvTemplate.class).codec(new ParameterizedTypeReference<Set<Integer>>() {
+		});
+		assertThat(sets.decode(sets.encode(new LinkedHashSet<>(List.of(50, 9, 1))))).containsExactly(50, 9, 1);
 	}
 
 	@Test
@@ -192,7 +213,7 @@ class JsonCodecTests {
 	@Test
 	void annotationsThatLeaveStateOutAreFollowed() {
 		Pair pair = new Pair("a", "b");
-		assertStored(Access.class, new Access("a", "b", new Connection(1)));
+		assertStored(Access.class, new Access(null, null, new Connection(1)));
 		assertStored(Renamed.class, new Renamed("a", "b"));
 		assertStored(Narrowed.class, new Narrowed(pair, Set.of(pair), Map.of("left", 1, "right", 2)));
 		Node child = new Node();
@@ -271,8 +292,8 @@ class JsonCodecTests {
 	record Connection(int port) {
 	}
 
-	record Access(@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String password,
-			@JsonProperty(access = JsonProperty.Access.READ_ONLY) String id, Connection connection) {
+	record Access(@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) @Nullable String password,
+			@JsonProperty(access = JsonProperty.Access.READ_ONLY) @Nullable String id, Connection connection) {
 	}
 
 	@JsonIncludeProperties("first")
