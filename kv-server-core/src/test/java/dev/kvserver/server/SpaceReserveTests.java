@@ -92,6 +92,15 @@ class SpaceReserveTests {
 		}
 	}
 
+	@Test
+	void logAlsoKnowsOtherSeparators() {
+		try (KvServer server = open(); Logged log = new Logged("dev.kvserver.server.internal.service.kv.SpaceReporter")) {
+			server.store().put("small/a", ByteString.EMPTY, TIMEOUT);
+			fill(server.store(), "order:");
+			await("the warning").until(() -> String.join("\n", log.lines()).contains("\"order:\" has 9 keys"));
+		}
+	}
+
 	private static KvServer open() {
 		return KvServer.open(KvServerOptions.builder()
 			.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))

@@ -155,6 +155,11 @@ public final class KvSessionAutoConfiguration {
 			return new ReactiveKvSessionRepository(store);
 		}
 
+		@Bean
+		EarlyCommitFilter kvSessionCommitFilter() {
+			return new EarlyCommitFilter();
+		}
+
 	}
 
 }

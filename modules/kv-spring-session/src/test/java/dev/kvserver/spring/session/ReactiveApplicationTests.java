@@ -2,30 +2,34 @@ package dev.kvserver.spring.session;
 
 import java.time.Duration;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.core.annotation.Order;
-import org.springframework.http.server.reactive.HttpHandler;
-import org.springframework.security.config.web.server.ServerHttpSecurity;
-import org.springframework.security.web.server.SecurityWebFilterChain;
-import org.springframework.test.web.reactive.server.HttpHandlerConnector;
-import org.springframework.test.web.reactive.server.WebTestClient;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.server.WebExceptionHandler;
-import org.springframework.web.server.WebSession;
-import reactor.core.publisher.Mono;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKv;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.MediaType;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.config.web.server.ServerHttpSecurity;
+import org.springframework.security.web.server.SecurityWebFilterChain;
+import org.springframework.test.web.reactive.server.WebTestClient;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.WebExceptionHandler;
+import org.springframework.web.server.WebSession;
 
 import static dev.kvserver.testing.Waiting.await;
 
@@ -33,7 +37,7 @@ import static dev.kvserver.testing.Waiting.await;
  * An application with WebFlux and Spring Security whose store is unavailable. A request
  * is repeated if a call in the background has taken its fault.
  */
-@SpringBootTest(properties = "spring.main.web-application-type=reactive")
+@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT, properties = { "spring.main.web-application-type=reactive", "server.address=127.0.0.1" })
 @AutoConfigureTestKv
 @Tag("integration")
 class ReactiveApplicationTests {
@@ -43,8 +47,8 @@ class ReactiveApplicationTests {
 	private final TestKv kv;
 
 	@Autowired
-	ReactiveApplicationTests(HttpHandler handler, TestKv kv) {
-		this.browser = WebTestClient.bindToServer(new HttpHandlerConnector(handler))
+	ReactiveApplicationTests(@LocalServerPort int port, TestKv kv) {
+		this.browser = WebTestClient.bindToServer(new JdkClientHttpConnector()).baseUrl("http://127.0.0.1:" + port)
 			.responseTimeout(Duration.ofMinutes(1))
 			.build();
 		this.kv = kv;
@@ -66,6 +70,14 @@ class ReactiveApplicationTests {
 		});
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "/visit", "/login", "/private" })
+	void fullStoreGives503(String path) {
+		TestKv.Outage outage = this.kv.noSpace();
+		assertUnavailable(this.browser.get().uri(path).accept(MediaType.TEXT_HTML).exchange());
+		outage.close();
+	}
+
 	@Test
 	void failureOfAControllerGives503UnlessItIsHandled() {
 		assertUnavailable(this.browser.get().uri("/lost").exchange());
@@ -83,7 +95,7 @@ class ReactiveApplicationTests {
 
 		@Bean
 		SecurityWebFilterChain security(ServerHttpSecurity http) {
-			return http.build();
+			return http.authorizeExchange((all) -> all.pathMatchers("/private").authenticated().anyExchange().permitAll()).formLogin(Customizer.withDefaults()).build();
 		}
 
 		@Bean

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
@@ -29,6 +30,7 @@ import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
 
 import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -131,6 +133,24 @@ class SessionBudgetTests {
 		change(users.get(0), (session) -> session.setAttribute("filler", new byte[10]));
 		change(users.get(1), (session) -> session.removeAttribute(SessionContract.PRINCIPAL));
 		assertThat(repository().findByPrincipalName("ann")).hasSize(users.size() - 1);
+	}
+
+	/** Each visitor gets another lease, as with many instances. */
+	@Test
+	void visitorsGetTheRoomThatLoginsLeave() {
+		Budget budget = this.store.budget();
+		for (int user = 0; user < 16; user++) {
+			KvSession session = created(LARGE);
+			session.setAttribute(SessionContract.PRINCIPAL, "ann");
+			repository().save(session);
+		}
+		await("a round without an eviction").until(() -> budget.figures() != null && requireNonNull(budget.figures()).usedBytes() > 16 * LARGE);
+		List<String> visitors = new ArrayList<>();
+		for (int minutes = 10; minutes < 50; minutes++) {
+			this.store = store(Duration.ofMinutes(minutes));
+			visitors.add(visit(1_000));
+		}
+		assertThat(existing(visitors.toArray(String[]::new))).isEqualTo(visitors);
 	}
 
 	/** Each step waits for the timer of the budget. */

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -82,6 +84,15 @@ class BudgetOnEtcdTests {
 			.hasMessageContaining("compact the history");
 		write("login-page", 1, 500);
 		this.client.put("values/a", "still has room");
+	}
+
+	@Test
+	void firstWriteIsNotTakenForTheSizeOfTheKeysThatExist() {
+		IntStream.range(0, 200).forEach((key) -> this.client.put("sessions/old-" + key, ""));
+		this.client.put("values/a", ByteString.copyFrom(new byte[1_000_000]));
+		write("large", 0, LARGE);
+		await("the estimate").until(() -> this.budget.figures() != null && requireNonNull(this.budget.figures()).usedBytes() >= LARGE);
+		assertThat(requireNonNull(this.budget.figures()).usedBytes()).isLessThan(2 * LARGE);
 	}
 
 	private long write(String key, int rank, int bytes) {

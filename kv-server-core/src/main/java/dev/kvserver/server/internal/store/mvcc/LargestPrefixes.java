@@ -23,23 +23,29 @@ public final class LargestPrefixes {
 
 	private static final int DEPTH_MAX = 3;
 
-	private static final int PAGES_MAX = 100;
+	private static final int PAGES_MAX = 20;
 
 	private static final int NAME_BYTES_MAX = 80;
 
+	/** The first one is used by which the named folders have half of the space. */
+	private static final List<String> SEPARATORS = List.of("/", ":", ".", "-", "_");
+
 	private final VisibleKeys keys;
+
+	private final ByteString separator;
 
 	/** Many small keys can take more than a few large ones. */
 	private final long bytesPerKey;
 
-	private LargestPrefixes(MvccStore store) {
+	private LargestPrefixes(MvccStore store, String separator) {
+		this.separator = ByteString.copyFromUtf8(separator);
 		this.keys = new VisibleKeys(store.view(), new KeyRanges(List.of(KeyRange.all())));
 		this.bytesPerKey = store.keyCost(0).heapBytes();
 	}
 
 	/** Returns sentences for the log. */
 	public static String describe(MvccStore store) {
-		LargestPrefixes prefixes = new LargestPrefixes(store);
+		LargestPrefixes prefixes = SEPARATORS.stream().map((separator) -> new LargestPrefixes(store, separator)).filter((each) -> each.explain(store.view())).findFirst().orElseGet(() -> new LargestPrefixes(store, "/"));
 		StringJoiner text = new StringJoiner(", ", "These prefixes take the most: ", ". ").setEmptyValue("");
 		for (Child folder : prefixes.largestIn(ByteString.EMPTY)) {
 			Child named = prefixes.narrow(folder);
@@ -49,6 +55,11 @@ public final class LargestPrefixes {
 		HistorySize history = store.historySize();
 		return text + "All in all, it has " + size(store.view().keyCount(), history.liveBytes()) + ", and "
 				+ (history.obsoleteBytes() >> 10) + " KB of history";
+	}
+
+	private boolean explain(StoreView view) {
+		long all = view.dataBytes(KeyRange.all()) + view.keyCount() * this.bytesPerKey;
+		return 2 * largestIn(ByteString.EMPTY).stream().mapToLong(this::weight).sum() >= all;
 	}
 
 	private static String size(long keys, long bytes) {
@@ -71,7 +82,7 @@ public final class LargestPrefixes {
 	private List<Child> largestIn(ByteString prefix) {
 		ChildrenRequest.Builder request = ChildrenRequest.newBuilder()
 			.setPrefix(prefix)
-			.setSeparator(ByteString.copyFromUtf8("/"));
+			.setSeparator(this.separator);
 		List<Child> largest = List.of();
 		for (int page = 0; page == 0 || (page < PAGES_MAX && !request.getStart().isEmpty()); page++) {
 			ChildrenResponse children = FolderReader.children(this.keys, request.build());

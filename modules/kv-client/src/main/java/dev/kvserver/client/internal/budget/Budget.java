@@ -38,6 +38,12 @@ public final class Budget {
 
 	private static final double EVICTED_FROM = 2.0 / 3;
 
+	/**
+	 * The threshold once most of the budget cannot be evicted. With the usual one, new
+	 * entries would go at once, although there is room for them.
+	 */
+	private static final double CROWDED_EVICTED_FROM = 7.0 / 8;
+
 	/** What an instance may write without a measurement. Half of it starts one. */
 	private static final double UNMEASURED_MAX = 1.0 / 8;
 
@@ -75,6 +81,8 @@ public final class Budget {
 	private volatile Usage usage;
 
 	private volatile boolean measured;
+
+	private volatile double evictedFrom = EVICTED_FROM;
 
 	/** The writes so far. Guarded by this, like the following fields. */
 	private Writes admitted = Writes.NONE;
@@ -241,12 +249,18 @@ public final class Budget {
 		this.usage = now;
 		this.measured = true;
 		double fill = now.fill();
-		if (fill <= EVICTED_FROM || this.kind.ranks() == 0) {
+		if (fill <= EVICTED_FROM / 2) {
+			this.evictedFrom = EVICTED_FROM;
+		}
+		if (fill <= this.evictedFrom || this.kind.ranks() == 0) {
 			return CompletableFuture.completedFuture(0);
 		}
-		return this.leases.evict(fill - EVICTED_FROM, fill < 1).thenApply((evicted) -> {
+		return this.leases.evict(fill - this.evictedFrom, fill < 1).thenApply((evicted) -> {
 			this.evictions.add(evicted);
-			if (evicted > 0 && this.warnings.tryAcquire()) {
+			if (evicted == 0) {
+				this.evictedFrom = CROWDED_EVICTED_FROM;
+			}
+			else if (this.warnings.tryAcquire()) {
 				logger.warn("The least valuable {} are evicted. {}", name(), now.describe(now.tightest()));
 			}
 			return evicted;
@@ -334,10 +348,9 @@ public final class Budget {
 			return send();
 		}
 
-		/** One write always passes, however large it is. */
+		/** The own size does not count, or small writes could keep a large one waiting. */
 		private boolean isTooFarAhead() {
-			Writes unmeasured = Budget.this.admitted.minus(Budget.this.counted);
-			return unmeasured.count() > 0 && share(unmeasured.plus(this.cost)) > UNMEASURED_MAX;
+			return share(Budget.this.admitted.minus(Budget.this.counted)) >= UNMEASURED_MAX;
 		}
 
 		/** The caller gets a copy, whose cancellation cannot skip the accounting. */

@@ -29,6 +29,9 @@ final class SpaceGauge {
 	/** The metadata of a key in etcd's database. */
 	private static final int BYTES_PER_KEY = 64;
 
+	/** One large write must not be taken for all that the other instances have added. */
+	private static final int EXTRAPOLATION_MAX = 8;
+
 	private final ClientContext client;
 
 	private final RangeRequest request;
@@ -40,7 +43,7 @@ final class SpaceGauge {
 	 * The keys of which {@link #estimatedBytes} is the size. Guarded by this, like the
 	 * rest.
 	 */
-	private long estimatedKeys;
+	private long estimatedKeys = -1;
 
 	private double estimatedBytes;
 
@@ -85,21 +88,19 @@ final class SpaceGauge {
 
 	/**
 	 * Takes the new keys of other instances to be like those of this one, and the deleted
-	 * keys to have the average size. Before its first write, an instance knows nothing.
+	 * keys to have the average size. The values that existed before count as other data.
 	 */
 	private synchronized long estimate(long keys) {
-		if (this.addedKeys > 0) {
-			long added = Math.max(this.addedKeys, keys - this.estimatedKeys);
-			this.estimatedKeys += added;
-			this.estimatedBytes += (double) this.addedBytes * added / this.addedKeys;
+		if (this.estimatedKeys < 0) {
+			this.estimatedKeys = Math.max(0, keys - this.addedKeys);
 		}
-		else {
-			this.estimatedBytes += this.addedBytes;
-		}
+		long added = Math.max(this.addedKeys, Math.min(keys - this.estimatedKeys, EXTRAPOLATION_MAX * this.addedKeys));
+		this.estimatedKeys += added;
+		this.estimatedBytes += (added > 0) ? (double) this.addedBytes * added / this.addedKeys : (double) this.addedBytes;
 		if (this.estimatedKeys > 0) {
-			this.estimatedBytes = Math.max(0, this.estimatedBytes) * keys / this.estimatedKeys;
-			this.estimatedKeys = keys;
+			this.estimatedBytes = Math.max(0, this.estimatedBytes) * Math.min(1, (double) keys / this.estimatedKeys);
 		}
+		this.estimatedKeys = keys;
 		this.addedKeys = 0;
 		this.addedBytes = 0;
 		return (long) this.estimatedBytes + keys * BYTES_PER_KEY;

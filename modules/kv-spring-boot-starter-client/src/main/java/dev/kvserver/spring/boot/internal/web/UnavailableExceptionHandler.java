@@ -1,16 +1,22 @@
 package dev.kvserver.spring.boot.internal.web;
 
-import org.springframework.core.Ordered;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.http.HttpStatus;
-import org.springframework.web.ErrorResponse;
-import org.springframework.web.bind.annotation.ResponseStatus;
-import org.springframework.web.server.ResponseStatusException;
-import org.springframework.web.server.ServerWebExchange;
-import org.springframework.web.server.WebExceptionHandler;
 import reactor.core.publisher.Mono;
 
-/** Gives WebFlux the status 503 for an unavailable store. Later handlers render it. */
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.web.ErrorResponse;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebExceptionHandler;
+
+/**
+ * Gives WebFlux the status 503 for an unavailable or full store. The response has no body:
+ * a session is saved while its response is committed, and after a failure of that, a
+ * servlet container accepts no second body.
+ */
 public final class UnavailableExceptionHandler implements WebExceptionHandler, Ordered {
 
 	private final UnavailableRequests requests = new UnavailableRequests();
@@ -29,9 +35,13 @@ public final class UnavailableExceptionHandler implements WebExceptionHandler, O
 		if (hasStatus(failure) || exchange.getResponse().isCommitted() || !this.requests.report(failure)) {
 			return Mono.error(failure);
 		}
-		UnavailableRequests.HEADERS.forEach(exchange.getResponse().getHeaders()::set);
-		return Mono
-			.error(new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, UnavailableRequests.MESSAGE, failure));
+		ServerHttpResponse response = exchange.getResponse();
+		response.setStatusCode(HttpStatus.SERVICE_UNAVAILABLE);
+		response.getHeaders().clearContentHeaders();
+		response.getHeaders().remove(HttpHeaders.LOCATION);
+		UnavailableRequests.HEADERS.forEach(response.getHeaders()::set);
+		// This commit may be the one that saves the session. The next one does not.
+		return response.setComplete().onErrorResume(this.requests::report, (again) -> response.setComplete());
 	}
 
 	private static boolean hasStatus(Throwable failure) {

@@ -1,0 +1,27 @@
+package dev.kvserver.spring.session;
+
+import reactor.core.publisher.Mono;
+
+import org.springframework.core.Ordered;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebFilter;
+import org.springframework.web.server.WebFilterChain;
+
+/**
+ * Commits a response without a body, such as a redirect to the login page. That saves the
+ * session. WebFlux would only do it after its exception handlers, so a store that refuses
+ * the session would give 500 instead of 503.
+ */
+final class EarlyCommitFilter implements WebFilter, Ordered {
+
+	@Override
+	public int getOrder() {
+		return Ordered.HIGHEST_PRECEDENCE;
+	}
+
+	@Override
+	public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
+		return chain.filter(exchange).then(Mono.defer(exchange.getResponse()::setComplete));
+	}
+
+}
