@@ -109,7 +109,7 @@ public final class Budget {
 		this.kind = kind;
 		this.prefix = prefix;
 		this.gauge = new SpaceGauge(this.client, prefix);
-		this.leases = new EvictableLeases(this.client, prefix, kind.ranks());
+		this.leases = new EvictableLeases(this.client, prefix, kind);
 		this.usage = new Usage(kind, List.of(SpaceGauge.quota(INITIAL_CAPACITY_BYTES).build()));
 		this.staleNanos = System.nanoTime();
 	}

@@ -37,4 +37,14 @@ public enum BudgetKind {
 		return this.ranks;
 	}
 
+	/**
+	 * The number of the newest leases of a rank that stay, or a flood of a higher rank
+	 * would evict each new visitor before the second request. The sessions of login pages
+	 * have the rank 1 and keep more, since all instances open their next lease at the
+	 * same time, while visitors on the previous ones still fill in the form.
+	 */
+	int sparedLeases(int rank) {
+		return (this == SESSIONS && rank == 1) ? 16 : 4;
+	}
+
 }

@@ -2,7 +2,9 @@ package dev.kvserver.client.internal.budget;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -37,24 +39,21 @@ final class EvictableLeases {
 	/** Each watcher of the entries gets the events of a lease at once. */
 	private static final double LEASE_BYTES_MAX = 4 << 20;
 
-	/**
-	 * The newest leases of each rank stay, or a flood of a higher rank would evict each
-	 * new visitor before the second request.
-	 */
-	private static final int SPARED = 4;
-
 	private static final int REVOKED_MAX = 32;
 
 	private final ClientContext client;
 
 	private final String prefix;
 
+	private final BudgetKind kind;
+
 	private final List<ExpiringLeases> ranks;
 
-	EvictableLeases(ClientContext client, String prefix, int ranks) {
+	EvictableLeases(ClientContext client, String prefix, BudgetKind kind) {
 		this.client = client;
 		this.prefix = prefix + "budget/";
-		this.ranks = Stream.generate(client.expiring()::newEvictable).limit(ranks).toList();
+		this.kind = kind;
+		this.ranks = Stream.generate(client.expiring()::newEvictable).limit(kind.ranks()).toList();
 	}
 
 	/**
@@ -93,20 +92,17 @@ final class EvictableLeases {
 	 */
 	CompletableFuture<Integer> evict(double share, boolean sparesNewest) {
 		int wanted = (int) Math.min(REVOKED_MAX, Math.ceil(share / LEASE_SHARE));
-		int spared = sparesNewest ? SPARED : 0;
+		IntUnaryOperator spared = (rank) -> sparesNewest ? this.kind.sparedLeases(rank) : 0;
 		TxnRequest.Builder oldest = TxnRequest.newBuilder();
 		for (int rank = 0; rank < this.ranks.size(); rank++) {
-			oldest.addSuccess(
-					Requests.op(Requests.prefix(Keys.of(rankPrefix(rank))).setLimit((long) wanted + spared).build()));
+			long limit = (long) wanted + spared.applyAsInt(rank);
+			oldest.addSuccess(Requests.op(Requests.prefix(Keys.of(rankPrefix(rank))).setLimit(limit).build()));
 		}
 		return this.client.txnAsync(oldest.build()).thenCompose((response) -> {
-			List<KeyValue> evicted = response.getResponsesList()
-				.stream()
-				.map((rank) -> rank.getResponseRange().getKvsList())
-				.filter((leases) -> leases.size() > spared)
-				.map((leases) -> leases.subList(0, leases.size() - spared))
-				.findFirst()
-				.orElse(List.of());
+			List<KeyValue> evicted = IntStream.range(0, this.ranks.size()).mapToObj((rank) -> {
+				List<KeyValue> leases = response.getResponses(rank).getResponseRange().getKvsList();
+				return leases.subList(0, Math.max(0, leases.size() - spared.applyAsInt(rank)));
+			}).filter((leases) -> !leases.isEmpty()).findFirst().orElse(List.of());
 			return CompletableFuture.allOf(evicted.stream().map(this::revoke).toArray(CompletableFuture<?>[]::new))
 				.thenApply((revoked) -> evicted.size());
 		});
