@@ -53,6 +53,7 @@
 		<module>modules/kv-spring-session</module>
 		<module>tests/kv-client-only</module>
 		<module>tests/kv-coexistence</module>
+		<module>tests/kv-flood</module>
 		<module>tests/kv-own-jraft</module>
 		<module>tests/kv-rate-limits</module>
 		<module>tests/kv-security</module>

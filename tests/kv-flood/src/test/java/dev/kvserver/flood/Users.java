@@ -1,0 +1,130 @@
+package dev.kvserver.flood;
+
+import java.net.http.HttpResponse;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * What has to keep working during a flood. A request that gets 503 is repeated, since a
+ * busy machine can cause an election at any time. {@link FloodTests} makes sure that no
+ * lack of space was the reason. Not thread-safe.
+ */
+final class Users {
+
+	private static final Pattern CSRF_TOKEN = Pattern.compile("name=\"_csrf\" type=\"hidden\" value=\"(.+?)\"");
+
+	private final Visitor early = new Visitor();
+
+	/** The number of repetitions after a 503, by the kind of the request. */
+	private final Map<String, Integer> repetitions = new TreeMap<>();
+
+	private int rounds;
+
+	private long tokensLeft = Long.MAX_VALUE;
+
+	private long lockToken;
+
+	private long count;
+
+	private long slowestNanos;
+
+	/** Logs in the user who has to stay logged in. */
+	void logInEarly(Instance instance) {
+		logIn(this.early, "early", instance, instance, () -> {
+		});
+	}
+
+	/**
+	 * Uses each feature once, through two instances.
+	 * @param typing runs between the login form and its submission
+	 */
+	void round(Instance first, Instance second, Runnable typing) {
+		this.rounds++;
+		logIn(new Visitor(), "user-" + this.rounds, first, second, typing);
+		assertThat(ok("account", () -> this.early.get(first, "/account"))).isEqualTo("early");
+		long left = Long.parseLong(ok("limit", () -> new Visitor().get(first, "/limits/in-use")));
+		assertThat(left).as("the tokens of a limit that is in use").isLessThan(this.tokensLeft);
+		this.tokensLeft = left;
+		long counted = Long.parseLong(work(first, "count"));
+		assertThat(counted).as("a counter").isGreaterThan(this.count);
+		this.count = counted;
+		handOverLock(first, second);
+		String order = "order-" + this.rounds;
+		work(first, "add/" + order);
+		await("the item of the queue").until(() -> isDelivered(order, first, second));
+	}
+
+	/** The acknowledgement of an item can have been applied in spite of a 503. */
+	private boolean isDelivered(String order, Instance first, Instance second) {
+		HttpResponse<String> taken = new Visitor().post(second, "/work/take", "");
+		if (taken.statusCode() == 503) {
+			work(first, "add/" + order);
+			return false;
+		}
+		return ok("take", () -> taken).equals(order);
+	}
+
+	private void logIn(Visitor visitor, String name, Instance first, Instance second, Runnable typing) {
+		HttpResponse<String> response = available("login", () -> {
+			visitor.forgetCookie();
+			HttpResponse<String> form = visitor.get(first, "/login");
+			Matcher token = CSRF_TOKEN.matcher(form.body());
+			if (form.statusCode() != 200 || !token.find()) {
+				return form;
+			}
+			typing.run();
+			return visitor.post(second, "/login", "username=" + name + "&password=secret&_csrf=" + token.group(1));
+		});
+		assertThat(response.statusCode()).as("the login of %s", name).isEqualTo(302);
+		assertThat(ok("account", () -> visitor.get(first, "/account"))).isEqualTo(name);
+	}
+
+	private void handOverLock(Instance first, Instance second) {
+		awaitLock(first, "first");
+		work(second, "acquire/second");
+		work(first, "release/first");
+		awaitLock(second, "second");
+		work(second, "release/second");
+	}
+
+	private void awaitLock(Instance instance, String holder) {
+		long token = await("the lock").until(() -> Long.parseLong(work(instance, "acquire/" + holder)),
+				(current) -> current > 0);
+		assertThat(token).as("the token of the lock").isGreaterThan(this.lockToken);
+		this.lockToken = token;
+	}
+
+	String work(Instance instance, String path) {
+		return ok(path.replaceAll("/.*", ""), () -> new Visitor().post(instance, "/work/" + path, ""));
+	}
+
+	private String ok(String kind, Supplier<HttpResponse<String>> request) {
+		long beginNanos = System.nanoTime();
+		HttpResponse<String> response = available(kind, request);
+		this.slowestNanos = Math.max(this.slowestNanos, System.nanoTime() - beginNanos);
+		assertThat(response.statusCode()).as("%s in round %d", response.uri(), this.rounds).isEqualTo(200);
+		return response.body();
+	}
+
+	private HttpResponse<String> available(String kind, Supplier<HttpResponse<String>> request) {
+		return await("a response other than 503 for " + kind).until(request::get, (response) -> {
+			if (response.statusCode() == 503) {
+				this.repetitions.merge(kind, 1, Integer::sum);
+			}
+			return response.statusCode() != 503;
+		});
+	}
+
+	@Override
+	public String toString() {
+		return "%d rounds, slowest request: %d ms, repeated after 503: %s".formatted(this.rounds,
+				this.slowestNanos / 1_000_000, this.repetitions);
+	}
+
+}
