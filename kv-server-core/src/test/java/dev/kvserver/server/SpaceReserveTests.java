@@ -94,7 +94,8 @@ class SpaceReserveTests {
 
 	@Test
 	void logAlsoKnowsOtherSeparators() {
-		try (KvServer server = open(); Logged log = new Logged("dev.kvserver.server.internal.service.kv.SpaceReporter")) {
+		try (KvServer server = open();
+				Logged log = new Logged("dev.kvserver.server.internal.service.kv.SpaceReporter")) {
 			server.store().put("small/a", ByteString.EMPTY, TIMEOUT);
 			fill(server.store(), "order:");
 			await("the warning").until(() -> String.join("\n", log.lines()).contains("\"order:\" has 9 keys"));

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * Thread-safe. The copy is updated until the cache or the client is closed, or the server
- * rejects the watch. It can be read even then. If it would take more than a quarter of the
- * maximum heap, it is given up, and each read throws a {@link KvException}.
+ * rejects the watch. It can be read even then. If it would take more than a quarter of
+ * the maximum heap, it is given up, and each read throws a {@link KvException}.
  */
 public final class KvMirror implements KvWatch {
 

@@ -69,13 +69,17 @@ final class SessionListeners {
 	private static boolean existIn(AbstractApplicationContext context) {
 		return Stream.of(SessionCreatedEvent.class, SessionDeletedEvent.class, SessionExpiredEvent.class)
 			.flatMap((event) -> find(context, event).stream())
-			.anyMatch((listener) -> listener.name().equals(ADAPTER) ? hasSecondAdapter(context) || ServletApi.hasListeners(context)
+			.anyMatch((listener) -> listener.name().equals(ADAPTER)
+					? hasSecondAdapter(context) || ServletApi.hasListeners(context)
 					: !listener.forAllEvents() || !UNCONCERNED.matcher(listener.name()).matches());
 	}
 
 	/** The application can create an adapter for listeners that are no beans. */
 	private static boolean hasSecondAdapter(AbstractApplicationContext context) {
-		return context.getApplicationListeners().stream().filter((each) -> each.getClass().getName().equals(ADAPTER)).count() > 1;
+		return context.getApplicationListeners()
+			.stream()
+			.filter((each) -> each.getClass().getName().equals(ADAPTER))
+			.count() > 1;
 	}
 
 	/** Returns the listeners of a context that accept an event. Creates no bean. */

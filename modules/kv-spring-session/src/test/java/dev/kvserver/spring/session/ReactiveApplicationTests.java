@@ -37,7 +37,8 @@ import static dev.kvserver.testing.Waiting.await;
  * An application with WebFlux and Spring Security whose store is unavailable. A request
  * is repeated if a call in the background has taken its fault.
  */
-@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT, properties = { "spring.main.web-application-type=reactive", "server.address=127.0.0.1" })
+@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
+		properties = { "spring.main.web-application-type=reactive", "server.address=127.0.0.1" })
 @AutoConfigureTestKv
 @Tag("integration")
 class ReactiveApplicationTests {
@@ -48,7 +49,8 @@ class ReactiveApplicationTests {
 
 	@Autowired
 	ReactiveApplicationTests(@LocalServerPort int port, TestKv kv) {
-		this.browser = WebTestClient.bindToServer(new JdkClientHttpConnector()).baseUrl("http://127.0.0.1:" + port)
+		this.browser = WebTestClient.bindToServer(new JdkClientHttpConnector())
+			.baseUrl("http://127.0.0.1:" + port)
 			.responseTimeout(Duration.ofMinutes(1))
 			.build();
 		this.kv = kv;
@@ -95,7 +97,10 @@ class ReactiveApplicationTests {
 
 		@Bean
 		SecurityWebFilterChain security(ServerHttpSecurity http) {
-			return http.authorizeExchange((all) -> all.pathMatchers("/private").authenticated().anyExchange().permitAll()).formLogin(Customizer.withDefaults()).build();
+			return http
+				.authorizeExchange((all) -> all.pathMatchers("/private").authenticated().anyExchange().permitAll())
+				.formLogin(Customizer.withDefaults())
+				.build();
 		}
 
 		@Bean

@@ -144,7 +144,8 @@ class SessionBudgetTests {
 			session.setAttribute(SessionContract.PRINCIPAL, "ann");
 			repository().save(session);
 		}
-		await("a round without an eviction").until(() -> budget.figures() != null && requireNonNull(budget.figures()).usedBytes() > 16 * LARGE);
+		await("a round without an eviction")
+			.until(() -> budget.figures() != null && requireNonNull(budget.figures()).usedBytes() > 16 * LARGE);
 		List<String> visitors = new ArrayList<>();
 		for (int minutes = 10; minutes < 50; minutes++) {
 			this.store = store(Duration.ofMinutes(minutes));

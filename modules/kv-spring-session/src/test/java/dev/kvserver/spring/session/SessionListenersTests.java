@@ -90,7 +90,8 @@ class SessionListenersTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(classes = { OfServlets.class, OfOneEvent.class, OfAllEvents.class, LazyLambda.class, OwnAdapter.class })
+	@ValueSource(
+			classes = { OfServlets.class, OfOneEvent.class, OfAllEvents.class, LazyLambda.class, OwnAdapter.class })
 	void valuesAreRequestedForAListener(Class<?> listener) {
 		this.servlet.withUserConfiguration(listener)
 			.run((context) -> assertThat(this.watches).anyMatch(WatchCreateRequest::getPrevKv));

@@ -91,7 +91,8 @@ class BudgetOnEtcdTests {
 		IntStream.range(0, 200).forEach((key) -> this.client.put("sessions/old-" + key, ""));
 		this.client.put("values/a", ByteString.copyFrom(new byte[1_000_000]));
 		write("large", 0, LARGE);
-		await("the estimate").until(() -> this.budget.figures() != null && requireNonNull(this.budget.figures()).usedBytes() >= LARGE);
+		await("the estimate")
+			.until(() -> this.budget.figures() != null && requireNonNull(this.budget.figures()).usedBytes() >= LARGE);
 		assertThat(requireNonNull(this.budget.figures()).usedBytes()).isLessThan(2 * LARGE);
 	}
 

@@ -45,7 +45,11 @@ public final class LargestPrefixes {
 
 	/** Returns sentences for the log. */
 	public static String describe(MvccStore store) {
-		LargestPrefixes prefixes = SEPARATORS.stream().map((separator) -> new LargestPrefixes(store, separator)).filter((each) -> each.explain(store.view())).findFirst().orElseGet(() -> new LargestPrefixes(store, "/"));
+		LargestPrefixes prefixes = SEPARATORS.stream()
+			.map((separator) -> new LargestPrefixes(store, separator))
+			.filter((each) -> each.explain(store.view()))
+			.findFirst()
+			.orElseGet(() -> new LargestPrefixes(store, "/"));
 		StringJoiner text = new StringJoiner(", ", "These prefixes take the most: ", ". ").setEmptyValue("");
 		for (Child folder : prefixes.largestIn(ByteString.EMPTY)) {
 			Child named = prefixes.narrow(folder);
@@ -80,9 +84,7 @@ public final class LargestPrefixes {
 	}
 
 	private List<Child> largestIn(ByteString prefix) {
-		ChildrenRequest.Builder request = ChildrenRequest.newBuilder()
-			.setPrefix(prefix)
-			.setSeparator(this.separator);
+		ChildrenRequest.Builder request = ChildrenRequest.newBuilder().setPrefix(prefix).setSeparator(this.separator);
 		List<Child> largest = List.of();
 		for (int page = 0; page == 0 || (page < PAGES_MAX && !request.getStart().isEmpty()); page++) {
 			ChildrenResponse children = FolderReader.children(this.keys, request.build());

@@ -348,7 +348,9 @@ public final class Budget {
 			return send();
 		}
 
-		/** The own size does not count, or small writes could keep a large one waiting. */
+		/**
+		 * The own size does not count, or small writes could keep a large one waiting.
+		 */
 		private boolean isTooFarAhead() {
 			return share(Budget.this.admitted.minus(Budget.this.counted)) >= UNMEASURED_MAX;
 		}

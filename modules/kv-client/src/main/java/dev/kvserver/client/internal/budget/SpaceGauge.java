@@ -96,7 +96,8 @@ final class SpaceGauge {
 		}
 		long added = Math.max(this.addedKeys, Math.min(keys - this.estimatedKeys, EXTRAPOLATION_MAX * this.addedKeys));
 		this.estimatedKeys += added;
-		this.estimatedBytes += (added > 0) ? (double) this.addedBytes * added / this.addedKeys : (double) this.addedBytes;
+		this.estimatedBytes += (added > 0) ? (double) this.addedBytes * added / this.addedKeys
+				: (double) this.addedBytes;
 		if (this.estimatedKeys > 0) {
 			this.estimatedBytes = Math.max(0, this.estimatedBytes) * Math.min(1, (double) keys / this.estimatedKeys);
 		}

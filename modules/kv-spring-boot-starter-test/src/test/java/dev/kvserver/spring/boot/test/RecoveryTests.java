@@ -8,6 +8,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.naming.KvRegistration;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+import dev.kvserver.spring.boot.listener.KvListener;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -27,14 +35,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.test.annotation.DirtiesContext;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.naming.KvRegistration;
-import dev.kvserver.client.naming.KvServiceInstance;
-import dev.kvserver.client.naming.KvServices;
-import dev.kvserver.client.watch.KvEvent;
-import dev.kvserver.spring.boot.leader.KvLeaderOnly;
-import dev.kvserver.spring.boot.listener.KvListener;
-
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Nothing here polls. Set {@code -Dkv.repetitions} to repeat the tests more often. */
@@ -128,7 +129,7 @@ class RecoveryTests {
 		void leadsAfterAnOutage() {
 			TestKv.Outage outage = this.kv.noSpace();
 			this.kv.advance(Duration.ofHours(1));
-			assertThat(this.job.run()).isEmpty();
+			await("a leader from the reserve").until(() -> this.job.run().isPresent());
 			outage.close();
 			assertRecovered();
 		}

@@ -152,7 +152,9 @@ final class BeanFields extends ValueSerializerModifier {
 		return Boolean.TRUE.equals(config.getAnnotationIntrospector().isIgnorableType(config, type));
 	}
 
-	/** The access of a property is meant for the web, so it is no reason to lose a field. */
+	/**
+	 * The access of a property is meant for the web, so it is no reason to lose a field.
+	 */
 	private static boolean isLeftOut(SerializationConfig config, AnnotatedMember member) {
 		AnnotationIntrospector annotations = config.getAnnotationIntrospector();
 		AnnotationIntrospector.ReferenceProperty reference = annotations.findReferenceType(config, member);

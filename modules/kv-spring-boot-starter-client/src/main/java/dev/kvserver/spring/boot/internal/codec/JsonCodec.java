@@ -67,7 +67,8 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		BeanFields fields = new BeanFields();
 		JsonMapper mapper = JsonMapper.builder()
 			.addModules(application.registeredModules())
-			.addModule(new SimpleModule(BeanFields.class.getName()).setSerializerModifier(fields).addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+			.addModule(new SimpleModule(BeanFields.class.getName()).setSerializerModifier(fields)
+				.addAbstractTypeMapping(Set.class, LinkedHashSet.class))
 			.mixInHandler(source.mixInHandler())
 			.subtypeResolver(source.subtypeResolver())
 			.typeFactory(source.typeFactory())

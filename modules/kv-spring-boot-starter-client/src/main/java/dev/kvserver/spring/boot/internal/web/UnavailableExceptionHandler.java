@@ -13,9 +13,9 @@ import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebExceptionHandler;
 
 /**
- * Gives WebFlux the status 503 for an unavailable or full store. The response has no body:
- * a session is saved while its response is committed, and after a failure of that, a
- * servlet container accepts no second body.
+ * Gives WebFlux the status 503 for an unavailable or full store. The response has no
+ * body: a session is saved while its response is committed, and after a failure of that,
+ * a servlet container accepts no second body.
  */
 public final class UnavailableExceptionHandler implements WebExceptionHandler, Ordered {
 

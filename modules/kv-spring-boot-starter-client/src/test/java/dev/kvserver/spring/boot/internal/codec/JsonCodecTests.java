@@ -131,8 +131,9 @@ class JsonCodecTests {
 		anyCase.put("Ada", 1);
 		assertRefused(type(Map.class, String.class, Integer.class), anyCase, "no comparator");
 		assertRefused(type(TreeSet.class, Integer.class), new TreeSet<>(Set.of(1, 9)).descendingSet(), "no comparator");
-		KvCodec<Set<Integer>> sets = this.context.getBean(KvTemplate.class).codec(new ParameterizedTypeReference<Set<Integer>>() {
-		});
+		KvCodec<Set<Integer>> sets = this.context.getBean(KvTemplate.class)
+			.codec(new ParameterizedTypeReference<Set<Integer>>() {
+			});
 		assertThat(sets.decode(sets.encode(new LinkedHashSet<>(List.of(50, 9, 1))))).containsExactly(50, 9, 1);
 	}
 
