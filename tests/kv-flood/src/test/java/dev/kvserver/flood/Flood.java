@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Anonymous visitors, who send requests as fast as the instances respond. */
 final class Flood {
 
-	/** Spring Security saves the request in the session, where it takes about 36 KB. */
+	/** Spring Security saves the request in the session, where it takes about 25 KB. */
 	private static final String MANY_PARAMETERS = IntStream.range(0, 900)
 		.mapToObj((number) -> "p" + number + "=1")
 		.collect(Collectors.joining("&", "/account?", ""));

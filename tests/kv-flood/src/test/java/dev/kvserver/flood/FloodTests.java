@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,10 +32,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class FloodTests {
 
+	private static final Logger logger = LoggerFactory.getLogger(FloodTests.class);
+
 	private static final Duration TIME = Duration.ofSeconds(Long.getLong("kv.flood.seconds", 30));
 
 	/**
-	 * A short flood cannot fill the default quota of 2 GB, and ends before the second JIT
+	 * A short flood needs a smaller quota to fill, and ends before the second JIT
 	 * compiler saves time.
 	 */
 	private static final boolean SHORT = TIME.toMinutes() < 5;
@@ -66,7 +70,7 @@ class FloodTests {
 			instance.kill();
 		}
 		this.flood.end();
-		System.out.println(this.flood + "\n" + this.users);
+		logger.info("{}; {}", this.flood, this.users);
 	}
 
 	/** The store would end with its process, so its client is the one that restarts. */
@@ -85,7 +89,7 @@ class FloodTests {
 			start("member-" + member, member, "--kv.cluster.name=m" + member, "--kv.cluster.members=" + members,
 					"--kv.server.listen.addresses=" + this.network + member + ":23790",
 					"--kv.server.store.data-dir=" + directory.resolve("m" + member),
-					"--kv.server.store.quota=" + (SHORT ? "24MB" : "2GB"));
+					"--kv.server.store.quota=" + (SHORT ? "24MB" : "96MB"));
 		}
 		flood("member-3-restarted");
 	}
@@ -116,7 +120,7 @@ class FloodTests {
 		this.serving.forEach((instance) -> round());
 		useUntil(() -> System.nanoTime() - beginNanos >= TIME.toNanos());
 		this.flood.end();
-		System.out.printf("%d visitors in %d s%n", this.flood.visits(),
+		logger.info("{} visitors in {} s", this.flood.visits(),
 				Duration.ofNanos(System.nanoTime() - beginNanos).toSeconds());
 		this.serving.forEach(FloodTests::checkBudgets);
 		this.started.forEach(FloodTests::checkLog);
@@ -173,9 +177,9 @@ class FloodTests {
 		for (String feature : List.of("sessions", "caches", "rate-limits")) {
 			await("the budget of " + feature).until(() -> instance.budget("used", feature) > 0);
 			double limit = instance.budget("limit", feature);
-			System.out.printf("%s: %s use %.0f of %.0f KB, with %.0f evictions and %.0f refusals%n", instance, feature,
-					instance.budget("used", feature) / 1024, limit / 1024, instance.budget("evictions", feature),
-					instance.budget("refusals", feature));
+			logger.info("{}: {} use {} of {} KB, with {} evictions and {} refusals", instance, feature,
+					(long) instance.budget("used", feature) >> 10, (long) limit >> 10,
+					(long) instance.budget("evictions", feature), (long) instance.budget("refusals", feature));
 			assertThat(limit).as("the budget of %s", feature).isPositive();
 		}
 		checkRefusals(instance);

@@ -61,7 +61,7 @@ class ShopApplication {
 		return http
 			.authorizeHttpRequests(
 					(requests) -> requests.requestMatchers("/account").authenticated().anyRequest().permitAll())
-			.csrf((csrf) -> csrf.ignoringRequestMatchers("/work/**"))
+			.csrf((csrf) -> csrf.ignoringRequestMatchers("/chores/**"))
 			.formLogin(Customizer.withDefaults())
 			.build();
 	}
@@ -136,7 +136,7 @@ class ShopApplication {
 
 	/** What the application itself needs the store for. Each request can be repeated. */
 	@RestController
-	@RequestMapping("/work")
+	@RequestMapping("/chores")
 	static class Work {
 
 		private static final String ROLE = "jobs";

@@ -62,7 +62,7 @@ final class Users {
 
 	/** The acknowledgement of an item can have been applied in spite of a 503. */
 	private boolean isDelivered(String order, Instance first, Instance second) {
-		HttpResponse<String> taken = new Visitor().post(second, "/work/take", "");
+		HttpResponse<String> taken = new Visitor().post(second, "/chores/take", "");
 		if (taken.statusCode() == 503) {
 			work(first, "add/" + order);
 			return false;
@@ -101,7 +101,7 @@ final class Users {
 	}
 
 	String work(Instance instance, String path) {
-		return ok(path.replaceAll("/.*", ""), () -> new Visitor().post(instance, "/work/" + path, ""));
+		return ok(path.replaceAll("/.*", ""), () -> new Visitor().post(instance, "/chores/" + path, ""));
 	}
 
 	private String ok(String kind, Supplier<HttpResponse<String>> request) {
