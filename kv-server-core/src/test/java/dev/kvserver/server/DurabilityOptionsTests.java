@@ -137,8 +137,12 @@ class DurabilityOptionsTests {
 	void numberOfUnsyncedWritesIsLimited() {
 		FaultyDisk disk = new FaultyDisk();
 		try (KvServer server = open(disk, 2)) {
-			// After the entries that the server writes at its start.
-			assertThat(server.store().get("a", TIMEOUT)).isNull();
+			// The count begins at a sync, after the entries of the server's start.
+			server.controls().settle(TIMEOUT);
+			assertThat(put(server)).isNull();
+			for (long syncs = disk.syncCount(); disk.syncCount() == syncs;) {
+				assertThat(put(server)).isNull();
+			}
 			disk.failSyncs();
 			assertThat(put(server)).isNull();
 			assertThat(put(server)).isNull();

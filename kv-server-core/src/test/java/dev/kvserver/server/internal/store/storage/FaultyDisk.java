@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 import dev.kvserver.server.failure.StorageException;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The disk of the machine, with failures on demand. Thread-safe.
  */
 public final class FaultyDisk implements Disk {
+
+	private final AtomicLong syncs = new AtomicLong();
 
 	private final Disk disk = new FileDisk();
 
@@ -86,6 +89,11 @@ public final class FaultyDisk implements Disk {
 				&& this.pendingError.compareAndSet(due, null)) {
 			throw due.error;
 		}
+	}
+
+	/** The number of times that a file was to be synced. */
+	public long syncCount() {
+		return this.syncs.get();
 	}
 
 	@Override
@@ -202,6 +210,7 @@ public final class FaultyDisk implements Disk {
 
 		@Override
 		public void force() {
+			FaultyDisk.this.syncs.incrementAndGet();
 			if (FaultyDisk.this.syncsFail) {
 				while (!this.unsynced.isEmpty()) {
 					Before before = this.unsynced.pop();
