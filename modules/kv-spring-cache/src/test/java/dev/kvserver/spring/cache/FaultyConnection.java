@@ -14,6 +14,8 @@ import io.grpc.MethodDescriptor;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -60,6 +62,7 @@ final class FaultyConnection extends ForwardingKvStore {
 		this.watches.forEach((watch) -> watch.replace(response));
 	}
 
+	/** Without the measurements of the budget, which follow a write in the background. */
 	int requestCount() {
 		return this.requests.get();
 	}
@@ -67,7 +70,9 @@ final class FaultyConnection extends ForwardingKvStore {
 	@Override
 	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
-		this.requests.incrementAndGet();
+		if (!(request instanceof RangeRequest range && SpaceFields.asksForReport(range))) {
+			this.requests.incrementAndGet();
+		}
 		return switch (this.state) {
 			case DOWN -> CompletableFuture.failedFuture(EtcdError.NO_LEADER.exception());
 			case SILENT -> new CompletableFuture<>();
