@@ -2,10 +2,7 @@ package dev.kvserver.server.internal.service.kv;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
-import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.spacepb.SpaceLimit;
@@ -18,6 +15,7 @@ import dev.kvserver.server.internal.store.mvcc.LargestPrefixes;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
+import dev.kvserver.server.internal.support.metrics.LogLimit;
 import dev.kvserver.server.options.KvServerOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +32,6 @@ final class SpaceReporter {
 	/** The index does not add up the lengths of keys apart from those of their values. */
 	private static final int BYTES_AFTER_PREFIX = 40;
 
-	private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
-
 	private final MvccStore store;
 
 	private final SpaceQuota quota;
@@ -44,17 +40,14 @@ final class SpaceReporter {
 
 	private final Executor readers;
 
-	private final Clock clock;
-
-	private final AtomicLong nextWarningNanos;
+	private final LogLimit warnings;
 
 	SpaceReporter(MvccStore store, SpaceQuota quota, KvServerOptions options, Executor readers) {
 		this.store = store;
 		this.quota = quota;
 		this.compactsEarly = options.compaction().early();
 		this.readers = readers;
-		this.clock = options.clock();
-		this.nextWarningNanos = new AtomicLong(this.clock.nanoTime());
+		this.warnings = new LogLimit(1, options.clock()::nanoTime);
 	}
 
 	/** Returns the limits of this member, with the part of each that a range takes. */
@@ -99,11 +92,9 @@ final class SpaceReporter {
 		return report.build();
 	}
 
-	/** Logs the largest prefixes on another thread, at most once a minute. */
+	/** Logs the largest prefixes on another thread, once in each minute. */
 	void warn() {
-		long now = this.clock.nanoTime();
-		long next = this.nextWarningNanos.get();
-		if (now - next < 0 || !this.nextWarningNanos.compareAndSet(next, now + WARNING_NANOS)) {
+		if (this.warnings.admit() < 0) {
 			return;
 		}
 		try {
@@ -111,7 +102,7 @@ final class SpaceReporter {
 				.execute(() -> logger.warn("The store is short of space. {}", LargestPrefixes.describe(this.store)));
 		}
 		catch (RejectedExecutionException ex) {
-			this.nextWarningNanos.set(now);
+			logger.warn("The store is short of space");
 		}
 	}
 
