@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.test;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.grpc.ServerCall.Listener;
@@ -21,12 +22,22 @@ final class DeferredCallListener<Q> extends Listener<Q> {
 	/** Guarded by this. */
 	private @Nullable Listener<Q> delegate;
 
+	/** Starts the call at its first message. Guarded by this. */
+	private @Nullable Function<Q, Listener<Q>> startAtRequest;
+
 	private DeferredCallListener() {
 	}
 
 	static <Q> Listener<Q> of(Fault.Hold hold, Supplier<Listener<Q>> start) {
 		DeferredCallListener<Q> listener = new DeferredCallListener<>();
 		var unused = hold.released().thenRun(() -> listener.begin(start));
+		return listener;
+	}
+
+	/** Returns a listener that starts the call when its request has arrived. */
+	static <Q> Listener<Q> untilRequest(Function<Q, Listener<Q>> start) {
+		DeferredCallListener<Q> listener = new DeferredCallListener<>();
+		listener.startAtRequest = start;
 		return listener;
 	}
 
@@ -49,8 +60,13 @@ final class DeferredCallListener<Q> extends Listener<Q> {
 	}
 
 	@Override
-	public void onMessage(Q message) {
+	public synchronized void onMessage(Q message) {
 		deliver((listener) -> listener.onMessage(message));
+		Function<Q, Listener<Q>> start = this.startAtRequest;
+		if (start != null) {
+			this.startAtRequest = null;
+			begin(() -> start.apply(message));
+		}
 	}
 
 	@Override

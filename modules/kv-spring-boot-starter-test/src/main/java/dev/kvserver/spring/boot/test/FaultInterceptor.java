@@ -12,6 +12,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /** Injects faults into calls over the network. */
 final class FaultInterceptor implements KvServerInterceptor {
@@ -32,7 +33,17 @@ final class FaultInterceptor implements KvServerInterceptor {
 
 	@Override
 	public <Q, S> Listener<Q> interceptCall(ServerCall<Q, S> call, Metadata headers, ServerCallHandler<Q, S> next) {
-		Fault fault = this.script.next(call.getMethodDescriptor().getFullMethodName());
+		String method = call.getMethodDescriptor().getFullMethodName();
+		if (this.script.needsRequest(method)) {
+			call.request(1);
+			return DeferredCallListener
+				.untilRequest((request) -> inject(this.script.next(method, request), call, headers, next));
+		}
+		return inject(this.script.next(method), call, headers, next);
+	}
+
+	private <Q, S> Listener<Q> inject(@Nullable Fault fault, ServerCall<Q, S> call, Metadata headers,
+			ServerCallHandler<Q, S> next) {
 		if (fault instanceof Fault.Failure failure) {
 			call.close(failure.status(), new Metadata());
 			return new Listener<>() {

@@ -5,6 +5,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
+import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import org.jspecify.annotations.Nullable;
 
 /** The faults for the next calls, by method. Thread-safe. */
@@ -20,6 +22,21 @@ final class FaultScript {
 	@Nullable Fault next(String fullMethodName) {
 		Queue<Fault> queue = this.faults.get(fullMethodName);
 		return (queue != null) ? queue.poll() : null;
+	}
+
+	/**
+	 * The same for a call whose request is known. The client measures its budgets in the
+	 * background, at times that no test controls, so those calls get no fault.
+	 */
+	@Nullable Fault next(String fullMethodName, Object request) {
+		return (request instanceof RangeRequest range && SpaceFields.asksForReport(range)) ? null
+				: next(fullMethodName);
+	}
+
+	/** Whether the request decides if a call of a method gets a fault. */
+	boolean needsRequest(String fullMethodName) {
+		Queue<Fault> queue = this.faults.get(fullMethodName);
+		return queue != null && !queue.isEmpty() && fullMethodName.equals(KvMethod.RANGE.fullName());
 	}
 
 	/** Removes all remaining faults. Calls that are held are not released. */

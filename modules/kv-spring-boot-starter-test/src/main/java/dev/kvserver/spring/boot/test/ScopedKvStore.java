@@ -37,7 +37,7 @@ final class ScopedKvStore extends ForwardingKvStore {
 		Supplier<CompletableFuture<T>> call = () -> (request instanceof LeaseGrantRequest)
 				? send.apply(scope.store()).thenApply((response) -> trackLease(scope, response))
 				: send.apply(scope.store());
-		Fault fault = scope.faults().next(method.getFullMethodName());
+		Fault fault = scope.faults().next(method.getFullMethodName(), request);
 		if (fault instanceof Fault.Failure failure) {
 			return CompletableFuture.failedFuture(failure.exception());
 		}

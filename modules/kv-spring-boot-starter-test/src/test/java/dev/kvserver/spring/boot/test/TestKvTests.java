@@ -10,6 +10,8 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
@@ -18,6 +20,7 @@ import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.v3electionpb.CampaignRequest;
@@ -178,6 +181,23 @@ class TestKvTests {
 		assertThatThrownBy(() -> this.etcd.kv().put(Etcd.put("a", "1"))).hasMessage("UNAVAILABLE: first");
 		assertThatThrownBy(() -> this.etcd.kv().put(Etcd.put("a", "1"))).hasMessage("ABORTED: second");
 		assertThat(this.etcd.kv().put(Etcd.put("a", "1")).hasHeader()).isTrue();
+	}
+
+	@Test
+	void measurementOfABudgetLeavesTheFaultToTheNextRead() throws Exception {
+		RangeRequest measurement = SpaceFields.countWithReport(VALUE);
+		RangeRequest read = Requests.range(VALUE);
+		this.kv.failNext(KvMethod.RANGE, Status.ABORTED.withDescription("first"));
+		this.kv.failNext(KvMethod.RANGE, Status.ABORTED.withDescription("second"));
+		HeldCall held = this.kv.delay(KvMethod.RANGE);
+		assertThat(this.server.store().range(measurement).get().hasHeader()).isTrue();
+		assertThat(this.etcd.kv().range(measurement).hasHeader()).isTrue();
+		assertThatThrownBy(() -> this.server.store().range(read).get()).hasMessageContaining("first");
+		assertThatThrownBy(() -> this.etcd.kv().range(read)).hasMessage("ABORTED: second");
+		CompletableFuture<RangeResponse> late = CompletableFuture.supplyAsync(() -> this.etcd.kv().range(read));
+		held.awaitArrival();
+		held.release();
+		assertThat(late.get().hasHeader()).isTrue();
 	}
 
 	@Test
