@@ -7,8 +7,11 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
+import dev.kvserver.spring.boot.internal.config.SecretCheck;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerHealthIndicator;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -33,8 +36,8 @@ import org.springframework.context.annotation.Bean;
 public final class KvServerHealthContributorAutoConfiguration
 		extends CompositeHealthContributorConfiguration<KvServerHealthIndicator, KvServer> {
 
-	KvServerHealthContributorAutoConfiguration() {
-		super(KvServerHealthIndicator::new);
+	KvServerHealthContributorAutoConfiguration(ObjectProvider<SecretCheck> secrets) {
+		super((server) -> new KvServerHealthIndicator(server, secrets));
 	}
 
 	@Bean
@@ -48,9 +51,10 @@ public final class KvServerHealthContributorAutoConfiguration
 	@ConditionalOnBean(KvConnectionDetails.class)
 	@ConditionalOnSingleCandidate(KvClient.class)
 	@ConditionalOnMissingBean(name = { "kvClientHealthIndicator", "kvClientHealthContributor" })
-	@Nullable HealthContributor kvClientHealthContributor(KvClient client, KvConnectionDetails details) {
+	@Nullable HealthContributor kvClientHealthContributor(KvClient client, KvConnectionDetails details,
+			ObjectProvider<SecretCheck> secrets) {
 		return details.getEndpoints().isEmpty() ? null
-				: new KvRemoteHealthIndicator(ClientContext.of(client.store()).background().store());
+				: new KvRemoteHealthIndicator(ClientContext.of(client.store()).background().store(), secrets);
 	}
 
 }

@@ -33,7 +33,7 @@ public final class ValueEncryption {
 	/** Limits the prefixes that are checked, since applications can make up more. */
 	public static final int PREFIXES_MAX = 100;
 
-	/** The prefix of the keys that have a {@link #checkValue()}. */
+	/** The prefix of the keys that have a {@link #checkValue}. */
 	public static final ByteString CHECKS = ByteString.copyFromUtf8("secret-checks/");
 
 	private static final int CHARACTERS_MIN = 32;
@@ -99,14 +99,23 @@ public final class ValueEncryption {
 		this.prefixCheck = check;
 	}
 
-	/** Returns a text that identifies the secrets, and does not reveal them. */
-	public ByteString checkValue() {
-		return ByteString.copyFromUtf8(String.join(" ", cipher().fingerprints()));
+	/**
+	 * Returns a text that says that the secrets can read some values as of a revision. It
+	 * does not reveal the secrets.
+	 */
+	public ByteString checkValue(long revision) {
+		return ByteString.copyFromUtf8(revision + " " + String.join(" ", cipher().fingerprints()));
 	}
 
-	/** Whether any bytes are a check value, of secrets that this client has all of. */
-	public boolean hasSecretsOf(ByteString checkValue) {
-		return cipher().fingerprints().containsAll(List.of(checkValue.toStringUtf8().split(" ", SECRETS_MAX)));
+	/**
+	 * Returns the revision of a check value, or 0 if the bytes are none, or if this
+	 * client lacks one of its secrets.
+	 */
+	public long checkedRevision(ByteString checkValue) {
+		List<String> words = List.of(checkValue.toStringUtf8().split(" ", 1 + SECRETS_MAX));
+		boolean valid = words.size() > 1 && words.get(0).matches("[1-9][0-9]{0,17}")
+				&& cipher().fingerprints().containsAll(words.subList(1, words.size()));
+		return valid ? Long.parseLong(words.get(0)) : 0;
 	}
 
 	/** Returns the prefixes that were recorded first, without the namespace. */

@@ -20,13 +20,14 @@ class EnvelopeCipherFuzzTests extends DecoderFuzzing {
 
 	@Override
 	protected List<ByteString> samples() {
-		return List.of(this.cipher.encrypt(NAME, PLAINTEXT), this.encryption.checkValue());
+		return List.of(this.cipher.encrypt(NAME, PLAINTEXT), this.encryption.checkValue(42));
 	}
 
 	@Override
 	protected void decode(ByteString value) {
-		if (this.encryption.hasSecretsOf(value)) {
-			assertThat(value.startsWith(this.encryption.checkValue())).isTrue();
+		long revision = this.encryption.checkedRevision(value);
+		if (revision != 0) {
+			assertThat(value.startsWith(this.encryption.checkValue(revision))).isTrue();
 		}
 		ByteString plaintext = this.cipher.decrypt(NAME, value);
 		if (plaintext != null) {

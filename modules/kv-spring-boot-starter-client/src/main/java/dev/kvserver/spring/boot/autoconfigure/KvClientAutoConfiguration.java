@@ -108,21 +108,19 @@ public final class KvClientAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	SecretCheck kvSecretCheck(ObjectProvider<KvClient> clients, KvEncryptionProperties properties,
-			ObjectProvider<KvStore> stores, ObjectProvider<KvConnectionDetails> connections,
-			ConfigurableApplicationContext context) {
+	SecretCheck kvSecretCheck(KvEncryptionProperties properties, ObjectProvider<KvStore> stores,
+			ObjectProvider<KvConnectionDetails> connections, ConfigurableApplicationContext context) {
 		KvConnectionDetails details = connections.getIfUnique();
 		boolean configured = EncryptionSecrets.isConfigured(context.getEnvironment());
 		// The secret of a test ends with its process, but its container can be reused.
 		boolean temporary = !configured && details instanceof DefaultSecret generated
 				&& generated.secretFiles().isEmpty();
 		boolean enabled = properties.isCheckAtStart() && !temporary;
-		return new SecretCheck(() -> enabled ? clients.getIfUnique() : null,
-				context.getEnvironment().getProperty("spring.application.name", "application"), () -> {
-					KvStore store = stores.getIfUnique();
-					return configured || (store != null && details != null
-							&& defaultSecret(store, details, context).mayHaveEarlierValues());
-				});
+		return new SecretCheck(context, enabled, () -> {
+			KvStore store = stores.getIfUnique();
+			return configured || (store != null && details != null
+					&& defaultSecret(store, details, context).mayHaveEarlierValues());
+		});
 	}
 
 	private static DefaultSecret defaultSecret(KvStore store, KvConnectionDetails details, BeanFactory beans) {

@@ -1,5 +1,10 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
+import dev.kvserver.spring.boot.internal.config.SecretCheck;
+
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -10,9 +15,6 @@ import org.springframework.boot.health.autoconfigure.contributor.CompositeHealth
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.context.annotation.Bean;
-
-import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the health contributor
@@ -25,8 +27,8 @@ import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
 public final class KvRemoteHealthContributorAutoConfiguration
 		extends CompositeHealthContributorConfiguration<KvRemoteHealthIndicator, GrpcKvStore> {
 
-	KvRemoteHealthContributorAutoConfiguration() {
-		super(KvRemoteHealthIndicator::new);
+	KvRemoteHealthContributorAutoConfiguration(ObjectProvider<SecretCheck> secrets) {
+		super((store) -> new KvRemoteHealthIndicator(store, secrets));
 	}
 
 	@Bean

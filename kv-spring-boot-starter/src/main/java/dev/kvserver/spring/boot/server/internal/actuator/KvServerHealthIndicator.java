@@ -3,29 +3,35 @@ package dev.kvserver.spring.boot.server.internal.actuator;
 import java.util.List;
 import java.util.Locale;
 
-import org.springframework.boot.health.contributor.AbstractHealthIndicator;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.Status;
-
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
+import dev.kvserver.spring.boot.internal.config.SecretCheck;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.health.contributor.AbstractHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
 
 /**
  * Health of the embedded server: down if the server has failed, if its cluster has no
  * leader, if it should vote and does not yet, or if there is an alarm, for example for
- * lack of space.
+ * lack of space. It is also down while the {@link SecretCheck} fails.
  */
 public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 
 	private final KvServer server;
 
-	public KvServerHealthIndicator(KvServer server) {
+	private final ObjectProvider<SecretCheck> secrets;
+
+	public KvServerHealthIndicator(KvServer server, ObjectProvider<SecretCheck> secrets) {
 		super("The health of the KV server could not be read");
 		this.server = server;
+		this.secrets = secrets;
 	}
 
 	@Override
@@ -51,6 +57,7 @@ public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 		catch (IllegalStateException ex) {
 			// This replica has no member.
 		}
+		KvRemoteHealthIndicator.addSecretCheck(builder, this.secrets);
 	}
 
 	private static void describe(Health.Builder builder, KvClusterStatus cluster, KvServerHealth health) {

@@ -1,17 +1,26 @@
 package dev.kvserver.spring.boot.server.internal.actuator;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.autoconfigure.contributor.HealthContributorAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
@@ -23,6 +32,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class KvServerHealthContributorAutoConfigurationTests {
@@ -52,6 +62,19 @@ class KvServerHealthContributorAutoConfigurationTests {
 				Health health = context.getBean(KvServerHealthIndicator.class).health();
 				assertThat(health.getStatus()).isEqualTo(Status.DOWN);
 				assertThat(health.getDetails()).containsEntry("alarms", List.of("NOSPACE"));
+			});
+	}
+
+	@Test
+	@Tag("integration")
+	void serverIsDownWhileTheSecretCannotReadItsValues() {
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvClientAutoConfiguration.class))
+			.withUserConfiguration(LateClient.class)
+			.run((context) -> {
+				KvServerHealthIndicator indicator = context.getBean(KvServerHealthIndicator.class);
+				context.getBean(LateClient.class).majority.complete(true);
+				Health health = await().until(indicator::health, (now) -> now.getStatus().equals(Status.DOWN));
+				assertThat(health.getDetails().toString()).contains("'cards/a'", "kv.encryption.previous-secrets");
 			});
 	}
 
@@ -107,6 +130,34 @@ class KvServerHealthContributorAutoConfigurationTests {
 		@Bean
 		HealthIndicator kvHealthIndicator() {
 			return () -> Health.unknown().build();
+		}
+
+	}
+
+	/** A client that gets no response at the start, and has the wrong secret. */
+	@Configuration(proxyBeanMethods = false)
+	static class LateClient {
+
+		final CompletableFuture<Boolean> majority = new CompletableFuture<>();
+
+		@Bean
+		KvClient client(KvServer server) {
+			try (KvClient writer = builder(server, "old").build()) {
+				cards(writer).put("a", "100");
+			}
+			KvClient client = builder(server, "new").startAfter(this.majority).build();
+			cards(client);
+			return client;
+		}
+
+		private static KvClientBuilder builder(KvServer server, String secret) {
+			return KvClient.builder(server.store())
+				.requestTimeout(Duration.ofMinutes(1))
+				.secrets(() -> List.of(secret + "0123456789".repeat(3)));
+		}
+
+		private static KvValues<String> cards(KvClient client) {
+			return KvValues.of(client, "cards/", KvCodec.text()).encrypted();
 		}
 
 	}

@@ -7,13 +7,15 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.spring.boot.internal.config.SecretCheck;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
 /**
  * Health of external servers: up if they respond to a linearizable read, as in
- * {@code etcdctl endpoint health}.
+ * {@code etcdctl endpoint health}, and the {@link SecretCheck} has not failed.
  */
 public final class KvRemoteHealthIndicator extends AbstractHealthIndicator {
 
@@ -24,9 +26,12 @@ public final class KvRemoteHealthIndicator extends AbstractHealthIndicator {
 
 	private final KvStore store;
 
-	public KvRemoteHealthIndicator(KvStore store) {
+	private final ObjectProvider<SecretCheck> secrets;
+
+	public KvRemoteHealthIndicator(KvStore store, ObjectProvider<SecretCheck> secrets) {
 		super("The KV server does not respond");
 		this.store = store;
+		this.secrets = secrets;
 	}
 
 	@Override
@@ -41,6 +46,17 @@ public final class KvRemoteHealthIndicator extends AbstractHealthIndicator {
 			// The servers are healthy, but the user cannot read this key.
 			builder.up();
 		}
+		addSecretCheck(builder, this.secrets);
+	}
+
+	/** Turns a health down, with the remedy, while the secrets cannot read the values. */
+	public static void addSecretCheck(Health.Builder builder, ObjectProvider<SecretCheck> secrets) {
+		secrets.ifUnique((check) -> {
+			RuntimeException failure = check.failure();
+			if (failure != null) {
+				builder.down().withDetail("encryption", String.valueOf(failure.getMessage()));
+			}
+		});
 	}
 
 }

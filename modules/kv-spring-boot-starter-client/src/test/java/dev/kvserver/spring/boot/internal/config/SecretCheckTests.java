@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
@@ -15,6 +16,7 @@ import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
 import dev.kvserver.spring.boot.internal.config.EncryptionSecretsTests.Cards;
@@ -26,13 +28,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 
 import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -43,6 +57,8 @@ class SecretCheckTests {
 	private static final String OLD = "old-0123456789abcdef0123456789abcdef";
 
 	private static final String NEW = "new-0123456789abcdef0123456789abcdef";
+
+	private static final String CHECK = "secret-checks/application/cards/";
 
 	private final RemoteServer server = new RemoteServer(null);
 
@@ -126,10 +142,58 @@ class SecretCheckTests {
 	void strayValuesSessionsAndForgedCheckValuesStopNothing() {
 		write(OLD, "other/a", "sessions/application/data/a", "caches/values/a/b");
 		this.root.put("cards/plain", "1".repeat(200));
-		this.root.put("secret-checks/application/cards/", "forged");
+		this.root.put(CHECK, "forged");
 		this.application.run((context) -> cards(context).put("b", "100"));
-		write(OLD, "cards/a");
 		assertStarts(this.application);
+	}
+
+	@Test
+	void valueThatIsWrittenAfterTheCheckValueIsChecked() {
+		this.application.withPropertyValues("kv.encryption.secret=" + OLD).run((first) -> {
+			assertStarts(this.application);
+			cards(first).put("a", "100");
+		});
+		assertRefused(this.application);
+	}
+
+	@Test
+	void checkValueAdvancesAndVouchesUpToItsRevision() {
+		assertStarts(this.application);
+		long written = this.root.put("cards/plain", "1");
+		assertStarts(this.application);
+		String checkValue = this.root.getAll(CHECK).get(0).value().toStringUtf8();
+		assertThat(checkValue).startsWith(written + " ");
+		String secrets = checkValue.substring(checkValue.indexOf(' '));
+		write(OLD, "cards/a");
+		long unreadable = this.root.getAll("cards/a").get(0).modRevision();
+		for (long revision : new long[] { unreadable - 1, unreadable + 1000 }) {
+			this.root.put(CHECK, revision + secrets);
+			assertRefused(this.application);
+		}
+		this.root.put(CHECK, unreadable + secrets);
+		assertStarts(this.application);
+	}
+
+	@Test
+	void eachClientIsCheckedForItsOwnValues() {
+		KvStore store = this.server.server().store();
+		Function<String, KvClient> client = (secret) -> KvClient.builder(store)
+			.requestTimeout(Duration.ofMinutes(1))
+			.secrets(() -> List.of(secret))
+			.build();
+		Function<String, ApplicationContextRunner> withSecond = (secret) -> this.withoutValues
+			.withBean("first", KvClient.class, () -> client.apply(NEW), (bean) -> bean.setPrimary(true))
+			.withBean("plain", KvClient.class, () -> KvClient.builder(store).build())
+			.withBean("second", KvClient.class, () -> {
+				KvClient second = client.apply(secret);
+				KvValues.of(second, "cards/", KvCodec.text()).encrypted();
+				return second;
+			});
+		write(OLD, "cards/a");
+		assertRefused(withSecond.apply(NEW));
+		assertStarts(withSecond.apply(OLD));
+		assertThat(this.root.getAll("secret-checks/application.second/cards/")).hasSize(1);
+		assertStarts(withSecond.apply(OLD));
 	}
 
 	@Test
@@ -188,11 +252,33 @@ class SecretCheckTests {
 		KvClientBuilder member = KvClient.builder(this.server.server().store())
 			.secrets(() -> List.of(NEW))
 			.startAfter(majority);
-		this.application.withBean(KvClient.class, member::build).run((context) -> {
-			assertThat(context).hasNotFailed();
-			majority.complete(true);
-			await("the error").until(() -> output.getAll().contains("kv.encryption.check-at-start=false"));
-		});
+		this.application
+			.withConfiguration(AutoConfigurations.of(ApplicationAvailabilityAutoConfiguration.class,
+					KvRemoteHealthContributorAutoConfiguration.class))
+			.withBean(KvClient.class, member::build)
+			.run((context) -> {
+				ConfigurableApplicationContext source = context.getSourceApplicationContext();
+				ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+				HealthIndicator indicator = context.getBean(HealthIndicator.class);
+				AvailabilityChangeEvent.publish(source, ReadinessState.ACCEPTING_TRAFFIC);
+				majority.complete(true);
+				await("the refusal").until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
+				assertThat(output).contains("kv.encryption.check-at-start=false");
+				Health health = requireNonNull(indicator.health());
+				assertThat(health.getStatus()).isEqualTo(Status.DOWN);
+				assertThat(health.getDetails().toString()).contains("'cards/a'", "kv.encryption.previous-secrets");
+				// A start that is still under way fails, and no other bean can end the
+				// refusal.
+				assertThatException()
+					.isThrownBy(() -> source
+						.publishEvent(new ApplicationReadyEvent(new SpringApplication(), new String[0], source, null)))
+					.withMessageContaining("'cards/a'");
+				AvailabilityChangeEvent.publish(source, ReadinessState.ACCEPTING_TRAFFIC);
+				await("the refusal").until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
+				this.root.delete("cards/a");
+				await("the recovery").until(() -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+				assertThat(requireNonNull(indicator.health()).getStatus()).isEqualTo(Status.UP);
+			});
 	}
 
 	@Test
