@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -33,9 +34,10 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Learns from Jackson which classes it writes property by property, and which fields make
- * up their state. That includes the fields that Jackson does not see, but not those that
- * are left out on purpose. It changes no serializer. Thread-safe.
+ * Learns from Jackson which classes it writes property by property, and knows which
+ * fields make up the state of a class, whatever its JSON looks like. That includes the
+ * fields that Jackson does not see, but not those that are left out on purpose. It
+ * changes no serializer. Thread-safe.
  * <p>
  * Jackson's own properties do not tell these two apart, so the annotations are read here.
  * A field, its methods and its parameters belong together if they have the same
@@ -46,24 +48,49 @@ final class BeanFields extends ValueSerializerModifier {
 
 	private static final Pattern DECORATION = Pattern.compile("^(get|set|is|m)(?=\\p{Lu})|^is_|[_-]");
 
-	private final Map<Class<?>, List<StateField>> fields = new ConcurrentHashMap<>();
+	private static final Pattern GETTER = Pattern.compile("(get|is)\\p{Lu}.*");
 
-	/**
-	 * Returns the state of a class, or {@code null} if it was not written as a bean, or
-	 * its module hides its fields.
-	 */
-	@Nullable List<StateField> of(Class<?> type) {
-		return this.fields.get(type);
+	private final Map<Class<?>, List<StateField>> beans = new ConcurrentHashMap<>();
+
+	private final Map<Class<?>, List<StateField>> others = new ConcurrentHashMap<>();
+
+	/** Tells whether the class was written property by property. */
+	boolean isBean(Class<?> type) {
+		return this.beans.containsKey(type);
+	}
+
+	/** Returns the state of a class, without the fields that are closed to us. */
+	List<StateField> of(Class<?> type, SerializationConfig config) {
+		if (isClosed(type)) {
+			return List.of();
+		}
+		List<StateField> state = this.beans.get(type);
+		return (state != null) ? state : this.others.computeIfAbsent(type,
+				(any) -> state(config,
+						config.classIntrospectorInstance().introspectClassAnnotations(config.constructType(type)),
+						(method) -> GETTER.matcher(method.getName()).matches() && isAccessor(method)
+								&& method.getAnnotated().trySetAccessible()));
+	}
+
+	/** The fields of the JDK are no state, even if an option of the JVM opens them. */
+	static boolean isClosed(Class<?> type) {
+		ClassLoader loader = type.getClassLoader();
+		return loader == null || loader.equals(ClassLoader.getPlatformClassLoader()) || type.isArray()
+				|| !type.getModule().isOpen(type.getPackageName(), BeanFields.class.getModule());
 	}
 
 	@Override
 	public List<BeanPropertyWriter> changeProperties(SerializationConfig config, BeanDescription.Supplier bean,
 			List<BeanPropertyWriter> properties) {
-		Class<?> plain = bean.getBeanClass();
-		if (!plain.getModule().isOpen(plain.getPackageName(), BeanFields.class.getModule())) {
-			return properties;
+		if (!isClosed(bean.getBeanClass())) {
+			this.beans.put(bean.getBeanClass(), state(config, bean.getClassInfo(),
+					(method) -> properties.stream().anyMatch((property) -> method.equals(property.getMember()))));
 		}
-		AnnotatedClass type = bean.getClassInfo();
+		return properties;
+	}
+
+	private static List<StateField> state(SerializationConfig config, AnnotatedClass type,
+			Predicate<AnnotatedMethod> isGetter) {
 		Map<String, List<AnnotatedMember>> members = membersByStem(config, type);
 		Predicate<Set<String>> selected = selection(config, type);
 		List<StateField> state = new ArrayList<>();
@@ -76,18 +103,23 @@ final class BeanFields extends ValueSerializerModifier {
 					|| hasIgnoredType(config, field) || related.stream().anyMatch((each) -> isLeftOut(config, each))) {
 				continue;
 			}
-			if (field.getAnnotated().trySetAccessible()) {
+			if (!isClosed(field.getDeclaringClass()) && field.getAnnotated().trySetAccessible()) {
+				List<AnnotatedMethod> methods = related.stream()
+					.filter(AnnotatedMethod.class::isInstance)
+					.map(AnnotatedMethod.class::cast)
+					.toList();
+				boolean hidden = (field.getAnnotated().getModifiers() & (Modifier.PRIVATE | Modifier.PROTECTED)) != 0;
 				state.add(new StateField(field.getAnnotated(), names,
 						related.stream().map((each) -> selection(config, each)).reduce(StateField.ALL, Predicate::and),
-						properties.stream()
-							.map(BeanPropertyWriter::getMember)
-							.filter((member) -> member instanceof AnnotatedMethod && related.contains(member))
-							.findFirst()
-							.orElse(null)));
+						methods.stream().filter(isGetter).findFirst().orElse(null),
+						!hidden || methods.stream().anyMatch(BeanFields::isAccessor)));
 			}
 		}
-		this.fields.put(plain, List.copyOf(state));
-		return properties;
+		return List.copyOf(state);
+	}
+
+	private static boolean isAccessor(AnnotatedMethod method) {
+		return method.isPublic() && method.getParameterCount() == 0 && method.getRawReturnType() != void.class;
 	}
 
 	/** The same for {@code isLocked}, {@code setLocked} and {@code _locked}. */
@@ -167,10 +199,11 @@ final class BeanFields extends ValueSerializerModifier {
 	 * @param field the field, which is accessible
 	 * @param names the stems of its names in Java and in JSON
 	 * @param selection tells by their names which properties of its value are stored
-	 * @param getter the method by which Jackson writes it, if there is one
+	 * @param getter its getter, if there is one; in a bean, only one that Jackson uses
+	 * @param visible whether other classes read it, directly or by a method
 	 */
 	record StateField(Field field, Set<String> names, Predicate<Set<String>> selection,
-			@Nullable AnnotatedMember getter) {
+			@Nullable AnnotatedMember getter, boolean visible) {
 
 		/** The selection of all properties. */
 		static final Predicate<Set<String>> ALL = (names) -> true;

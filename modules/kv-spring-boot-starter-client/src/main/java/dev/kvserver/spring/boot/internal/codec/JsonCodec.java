@@ -95,7 +95,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 			problem = this.roundTrip.difference(value, this.reader.readValue(json));
 		}
 		catch (JacksonException ex) {
-			throw new IllegalArgumentException(refusal(value, "Its JSON cannot be read: " + ex.getMessage()), ex);
+			throw new IllegalArgumentException(refusal(value, this.roundTrip.failure(ex)), ex);
 		}
 		if (problem != null) {
 			throw new IllegalArgumentException(refusal(value, problem));

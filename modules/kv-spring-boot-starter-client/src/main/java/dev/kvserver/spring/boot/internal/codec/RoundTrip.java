@@ -3,13 +3,16 @@ package dev.kvserver.spring.boot.internal.codec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigInteger;
+import java.sql.Timestamp;
 import java.time.temporal.Temporal;
+import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -21,16 +24,21 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import dev.kvserver.spring.boot.internal.codec.BeanFields.StateField;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.util.ObjectUtils;
@@ -42,13 +50,21 @@ import org.springframework.util.ReflectionUtils;
  * {@code equals} cannot do that: many classes have none, or one that only compares an id.
  * Neither can the JSON of the copy, which lacks the same fields as that of the value. So
  * beans are compared field by field, and containers by their elements, whatever their
- * implementation is. A class with a serializer of its own is not looked into.
+ * implementation is.
+ * <p>
+ * The fields of containers and of classes with a serializer of their own count, too. But
+ * many of those come from libraries, which keep the same content in different ways. So if
+ * the elements or {@code equals} vouch for the content, only visible fields are compared.
  */
 final class RoundTrip {
 
 	private static final String LOST = "another value. Give it a getter, and a setter or a constructor parameter of "
 			+ "the same name, or annotate the field with @JsonProperty, without an access. If it need not be stored, "
 			+ "make it transient, or annotate it with @JsonIgnore";
+
+	private static final String NOT_WRITTEN = "another value, since its class is not stored field by field. Store "
+			+ "a class that has the collection or the value in a field, or let its serializer write all fields. If "
+			+ "it need not be stored, make it transient";
 
 	private static final Set<Class<?>> BOXES = Set.of(Byte.class, Short.class, Integer.class, Long.class,
 			BigInteger.class, Float.class, Double.class);
@@ -72,8 +88,42 @@ final class RoundTrip {
 			return null;
 		}
 		Field field = found.field();
-		return ((field != null) ? "The field '" + field.getName() + "' of " + field.getDeclaringClass().getName()
-				: "It") + " would have " + found.outcome();
+		return ((field != null) ? "The field " + name(field) : "It") + " would have " + found.outcome();
+	}
+
+	/** Describes why there is no copy, with the fields that this concerns. */
+	String failure(JacksonException ex) {
+		Class<?> target = (ex instanceof MismatchedInputException input) ? input.getTargetType()
+				: (ex instanceof InvalidDefinitionException definition && definition.getType() != null)
+						? definition.getType().getRawClass() : null;
+		String problem = "Its JSON cannot be read: " + ex.getMessage();
+		if (target == null || !this.fields.isBean(target) || state(target).isEmpty()) {
+			// Jackson's message has the path to a field whose value it cannot read.
+			return problem;
+		}
+		return "Jackson cannot create an object with "
+				+ state(target).stream()
+					.map((each) -> "the field " + name(each.field()))
+					.collect(Collectors.joining(", "))
+				+ ". Give each a constructor parameter of the same name, and annotate the field with @JsonProperty. "
+				+ problem;
+	}
+
+	private static String name(Field field) {
+		return "'" + field.getName() + "' of " + field.getDeclaringClass().getName();
+	}
+
+	private List<StateField> state(Class<?> type) {
+		return this.fields.of(type, this.mapper.serializationConfig());
+	}
+
+	/**
+	 * Tells whether a class such as {@code ArrayList} or {@code Date} keeps the content,
+	 * so that all fields of the subclass are additions to it.
+	 */
+	private static boolean inheritsContent(Class<?> type) {
+		return BeanFields.isClosed(type) ? type != Object.class && !Modifier.isAbstract(type.getModifiers())
+				: inheritsContent(type.getSuperclass());
 	}
 
 	/** Jackson reads {@code null} as an empty holder, or as a node. */
@@ -93,7 +143,8 @@ final class RoundTrip {
 
 	private static boolean hasOwnOrder(Object value) {
 		Comparator<?> order = (value instanceof SortedMap<?, ?> map) ? map.comparator()
-				: (value instanceof SortedSet<?> set) ? set.comparator() : null;
+				: (value instanceof SortedSet<?> set) ? set.comparator()
+						: (value instanceof PriorityQueue<?> queue) ? queue.comparator() : null;
 		return order != null && !order.equals(Comparator.naturalOrder());
 	}
 
@@ -114,10 +165,23 @@ final class RoundTrip {
 				&& written.toString().equals(read.toString());
 	}
 
+	/** A {@code Date} equals a {@code Timestamp} that has more digits. */
+	private static boolean isEqual(Object written, Object read) {
+		// The first test keeps other values from needing the module java.sql.
+		if (written instanceof Date && written instanceof Timestamp time && !(read instanceof Timestamp)
+				&& time.getNanos() % 1_000_000 != 0) {
+			return false;
+		}
+		return Objects.deepEquals(read, written) || isSameInAnotherForm(written, read);
+	}
+
 	/** Lets a bean fill the fields in which it caches results, such as its hash. */
 	@SuppressWarnings("ReturnValueIgnored") // only the effect is needed
-	private static void fillCaches(Object bean, JsonMapper mapper) {
+	private static void fillCaches(Object bean, StateField field, JsonMapper mapper) {
 		try {
+			if (field.getter() != null) {
+				field.getter().getValue(bean);
+			}
 			mapper.writeValueAsBytes(bean);
 			bean.hashCode();
 			bean.toString();
@@ -131,6 +195,11 @@ final class RoundTrip {
 		return same ? null : new Difference(null, LOST);
 	}
 
+	private static String otherClass(Object written, Object read) {
+		return "a " + read.getClass().getName() + " in place of a " + written.getClass().getName()
+				+ ". Declare that type, or name the subtypes with @JsonTypeInfo";
+	}
+
 	/** The innermost field that differs, if there is one, and what it would have. */
 	private record Difference(@Nullable Field field, String outcome) {
 	}
@@ -141,6 +210,7 @@ final class RoundTrip {
 		private final IdentityHashMap<Object, Object> pairs = new IdentityHashMap<>();
 
 		/** The selection passes through containers to the next beans, as in Jackson. */
+		@SuppressWarnings("ReferenceEquality") // constants, and what both objects share
 		@Nullable Difference compare(@Nullable Object writtenOrEmpty, @Nullable Object readOrEmpty,
 				Predicate<Set<String>> selection) {
 			Object written = unwrap(writtenOrEmpty);
@@ -148,15 +218,20 @@ final class RoundTrip {
 			if (written == null || read == null) {
 				return lostUnless(written == null && (read == null || isEmptyContainer(read)));
 			}
+			if (written == read || (written instanceof Enum && read instanceof Enum)) {
+				return lostUnless(written == read);
+			}
 			if (hasOwnOrder(written) && !hasOwnOrder(read)) {
 				return new Difference(null, "no comparator. Store a list or a plain map, and sort it after reading");
 			}
 			if (written instanceof Map<?, ?> map && read instanceof Map<?, ?> copy) {
-				return compareMaps(map, copy, selection);
+				Difference found = compareMaps(map, copy, selection);
+				return (found != null) ? found : compareAdditions(written, read, selection);
 			}
 			if (written instanceof Collection<?> all && read instanceof Collection<?> copy) {
-				return (copy instanceof Set) ? compareInAnyOrder(all, copy, selection)
+				Difference found = (copy instanceof Set) ? compareInAnyOrder(all, copy, selection)
 						: compareInOrder(all, copy, selection);
+				return (found != null) ? found : compareAdditions(written, read, selection);
 			}
 			if (written instanceof Object[] all && read instanceof Object[] copy) {
 				return compareInOrder(Arrays.asList(all), Arrays.asList(copy), selection);
@@ -164,34 +239,71 @@ final class RoundTrip {
 			if (written instanceof JsonNode tree && read instanceof JsonNode copy) {
 				return lostUnless(tree.equals((leaf, other) -> isSameLeaf(leaf, other) ? 0 : 1, copy));
 			}
-			List<StateField> state = RoundTrip.this.fields.of(written.getClass());
-			if (state == null && (Objects.deepEquals(read, written) || isSameInAnotherForm(written, read))) {
+			if (written instanceof Map.Entry<?, ?> entry && read instanceof Map.Entry<?, ?> copy
+					&& BeanFields.isClosed(written.getClass())) {
+				return compareEntries(entry, copy, selection);
+			}
+			return compareObjects(written, read, selection);
+		}
+
+		private @Nullable Difference compareObjects(Object written, Object read, Predicate<Set<String>> selection) {
+			Class<?> type = written.getClass();
+			BeanFields fields = RoundTrip.this.fields;
+			if (!fields.isBean(type) && isEqual(written, read)) {
+				return compareAdditions(written, read, selection);
+			}
+			if (type != read.getClass()) {
+				return new Difference(null, otherClass(written, read));
+			}
+			List<StateField> state = state(type);
+			Difference found = compareFields(state, written, read, selection, false);
+			boolean complete = !state.isEmpty() && !inheritsContent(type) && !hasEquals(written);
+			if (found != null || complete || fields.isBean(type)) {
+				return found;
+			}
+			// The last resort for a class without equals, such as AtomicLong. Writing
+			// it can show that it is a bean, in a field that Jackson does not see.
+			boolean sameJson = json(written).equals(json(read));
+			return lostUnless(fields.isBean(type) || (sameJson && !hasEquals(written)));
+		}
+
+		/** Compares what two objects with the same content have besides it. */
+		private @Nullable Difference compareAdditions(Object written, Object read, Predicate<Set<String>> selection) {
+			Class<?> type = written.getClass();
+			if (BeanFields.isClosed(type)) {
 				return null;
 			}
-			if (written.getClass() != read.getClass()) {
-				return new Difference(null,
-						"a " + read.getClass().getName() + " in place of a " + written.getClass().getName()
-								+ ". Declare that type, or name the subtypes with @JsonTypeInfo");
+			boolean all = inheritsContent(type) || RoundTrip.this.fields.isBean(type);
+			if (!all && type != read.getClass() && (written instanceof Collection || written instanceof Map)) {
+				// It is one of many implementations of the declared interface.
+				return null;
 			}
-			if (state == null) {
-				// The last resort for a class without equals, such as AtomicLong. Writing
-				// it can show that it is a bean, in a field that Jackson does not see.
-				boolean sameJson = json(written).equals(json(read));
-				state = RoundTrip.this.fields.of(written.getClass());
-				if (state == null) {
-					return lostUnless(sameJson && !hasEquals(written));
+			List<StateField> state = state(type).stream()
+				.filter((field) -> (all || field.visible()) && selection.test(field.names()))
+				.toList();
+			for (StateField field : state) {
+				if (!field.field().getDeclaringClass().isInstance(read)) {
+					return new Difference(field.field(), "no place, with " + otherClass(written, read));
 				}
 			}
-			return compareBeans(state, written, read, selection);
+			return compareFields(state, written, read, selection, !all);
+		}
+
+		private @Nullable Difference compareEntries(Map.Entry<?, ?> written, Map.Entry<?, ?> read,
+				Predicate<Set<String>> selection) {
+			Difference found = compare(written.getKey(), read.getKey(), StateField.ALL);
+			return (found != null) ? found : compare(written.getValue(), read.getValue(), selection);
 		}
 
 		private @Nullable Difference compareMaps(Map<?, ?> written, Map<?, ?> read, Predicate<Set<String>> selection) {
 			// The keys of a sorted map must not be compared with those of another type.
-			Map<?, ?> copy = new HashMap<>(read);
+			Map<@Nullable Object, Map.Entry<?, ?>> copy = new HashMap<>();
+			read.forEach((key, value) -> copy.put(key, new SimpleImmutableEntry<>(key, value)));
 			for (Map.Entry<?, ?> entry : written.entrySet()) {
 				Difference found = null;
-				if (copy.containsKey(entry.getKey())) {
-					found = compare(entry.getValue(), copy.remove(entry.getKey()), selection);
+				Map.Entry<?, ?> match = copy.remove(entry.getKey());
+				if (match != null) {
+					found = compareEntries(entry, match, selection);
 				}
 				else if (selection.test(Set.of(BeanFields.stem(String.valueOf(entry.getKey()))))) {
 					found = new Difference(null, "other keys. Declare their type, which needs an equals method");
@@ -250,8 +362,8 @@ final class RoundTrip {
 		/** Mostly the same for a bean and its copy, so that few pairs are compared. */
 		private int hashOfSimpleFields(@Nullable Object element, Predicate<Set<String>> selection) {
 			Object bean = unwrap(element);
-			List<StateField> state = (bean != null) ? RoundTrip.this.fields.of(bean.getClass()) : null;
-			if (bean == null || state == null) {
+			List<StateField> state = (bean != null) ? state(bean.getClass()) : List.of();
+			if (bean == null || state.isEmpty()) {
 				return (bean instanceof Number) ? bean.toString().hashCode() : 0;
 			}
 			int hash = 0;
@@ -277,36 +389,42 @@ final class RoundTrip {
 		}
 
 		@SuppressWarnings("ReferenceEquality") // the same pair of objects
-		private @Nullable Difference compareBeans(List<StateField> state, Object written, Object read,
-				Predicate<Set<String>> selection) {
-			if (this.pairs.put(written, read) == read) {
+		private @Nullable Difference compareFields(List<StateField> state, Object written, Object read,
+				Predicate<Set<String>> selection, boolean trustGetters) {
+			if (state.isEmpty() || this.pairs.put(written, read) == read) {
 				return null;
 			}
 			for (StateField field : state) {
-				Difference found = selection.test(field.names()) ? compareField(field, written, read) : null;
+				Difference found = selection.test(field.names()) ? compareField(field, written, read, trustGetters)
+						: null;
 				if (found != null) {
 					this.pairs.remove(written);
-					return (found.field() != null) ? found : new Difference(field.field(), found.outcome());
+					boolean unwritten = found.outcome().equals(LOST)
+							&& !RoundTrip.this.fields.isBean(written.getClass());
+					return (found.field() != null) ? found
+							: new Difference(field.field(), unwritten ? NOT_WRITTEN : found.outcome());
 				}
 			}
 			return null;
 		}
 
-		private @Nullable Difference compareField(StateField field, Object written, Object read) {
+		private @Nullable Difference compareField(StateField field, Object written, Object read, boolean trustGetters) {
 			Difference found = compare(field.of(written), field.of(read), field.selection());
 			// A difference within another bean has had its second look there.
 			if (found == null || found.field() != null) {
 				return found;
 			}
-			if (field.getter() != null && field.of(written) == null) {
-				// The getter has a default. A value that it changes would be lost.
+			if (field.getter() != null && field.getter().getDeclaringClass().isInstance(read)
+					&& (trustGetters || field.of(written) == null)) {
+				// The getter has a default. A value that it changes would be lost, unless
+				// equals has shown that the field only has another form.
 				return compare(field.getter().getValue(written), field.getter().getValue(read), field.selection());
 			}
 			if (Modifier.isFinal(field.field().getModifiers())) {
 				return found;
 			}
-			fillCaches(written, RoundTrip.this.mapper);
-			fillCaches(read, RoundTrip.this.mapper);
+			fillCaches(written, field, RoundTrip.this.mapper);
+			fillCaches(read, field, RoundTrip.this.mapper);
 			return compare(field.of(written), field.of(read), field.selection());
 		}
 
