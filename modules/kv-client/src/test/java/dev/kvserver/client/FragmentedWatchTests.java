@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.UnusedValues;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -97,6 +99,19 @@ class FragmentedWatchTests {
 		this.client.put("p/end", "");
 		assertThat(EventLog.next(calls)).containsExactly("p/end");
 		assertThat(this.streams).hasValue(KEYS);
+	}
+
+	@Test
+	void unusedValuesAreNeitherReadNorWatched() throws Exception {
+		this.client.put("p/old", "value");
+		BlockingQueue<KvEvent> events = new LinkedBlockingQueue<>();
+		ClientContext.of(this.client.store())
+			.watch(KvWatchRequest.prefix("p/").initialValues(), UnusedValues.ALL, events::addAll)
+			.started()
+			.get(30, TimeUnit.SECONDS);
+		this.client.put("p/new", "value");
+		assertThat(List.of(events.take(), events.take())).map((event) -> event.keyText() + "=" + event.entry().text())
+			.containsExactly("p/old=", "p/new=");
 	}
 
 	@Test

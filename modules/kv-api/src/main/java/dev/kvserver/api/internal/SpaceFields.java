@@ -24,14 +24,14 @@ public final class SpaceFields {
 	public static final double BUDGETED_SHARE = 0.9;
 
 	/** Far from the numbers that etcd may still use. */
-	private static final int NUMBER = 20_379;
+	static final int NUMBER = 20_379;
 
 	private static final UnknownFieldSet ASKED = fields(UnknownFieldSet.Field.newBuilder().addVarint(1));
 
 	private SpaceFields() {
 	}
 
-	private static UnknownFieldSet fields(UnknownFieldSet.Field.Builder field) {
+	static UnknownFieldSet fields(UnknownFieldSet.Field.Builder field) {
 		return UnknownFieldSet.newBuilder().addField(NUMBER, field.build()).build();
 	}
 

@@ -25,6 +25,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.Session;
@@ -483,7 +484,7 @@ final class QueueItems {
 	/** Wakes up a consumer whenever an item may have become free after a revision. */
 	KvWatch watch(long revision, QueueConsumer consumer) {
 		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).fromRevision(revision + 1);
-		return this.client.background().watch(request, new KvWatchListener() {
+		return this.client.background().watch(request, UnusedValues.ALL, new KvWatchListener() {
 
 			@Override
 			public void onEvents(List<KvEvent> events) {

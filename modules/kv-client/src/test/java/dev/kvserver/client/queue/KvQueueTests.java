@@ -35,9 +35,11 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 import static dev.kvserver.client.TwoInstances.LONG;
 import static dev.kvserver.client.TwoInstances.get;
@@ -331,6 +333,28 @@ class KvQueueTests {
 		}
 		assertThat(done).hasSize(120).doesNotHaveDuplicates();
 		assertThat(this.client.getAll("")).isEmpty();
+	}
+
+	@Test
+	@DisabledIfSystemProperty(named = "kv.endpoint", matches = ".+", disabledReason = "etcd sends whole events")
+	void idleWorkerIsWokenUpWithoutTheValue() throws Exception {
+		Queue<WatchResponse> responses = new ConcurrentLinkedQueue<>();
+		KvQueue<Integer> queue = queue(this.instances.client(new ForwardingStore(this.instances.store) {
+			@Override
+			public Watch watch(WatchCreateRequest request, WatchListener listener) {
+				return super.watch(request, request.getRangeEnd().isEmpty() ? listener : (response) -> {
+					responses.add(response);
+					listener.onResponse(response);
+				});
+			}
+		}));
+		Future<KvClaim<Integer>> worker = this.instances.start(queue::take);
+		await().until(() -> !responses.isEmpty());
+		this.far.add(1);
+		assertThat(get(worker).value()).isOne();
+		assertThat(responses).flatMap(WatchResponse::getEventsList)
+			.isNotEmpty()
+			.allMatch((event) -> event.getKv().getValue().isEmpty());
 	}
 
 	@Test

@@ -15,6 +15,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.spi.KvTimer;
@@ -39,8 +40,9 @@ import org.springframework.core.NestedExceptionUtils;
  * the checks, so an idle application sends none.
  * <p>
  * The watch also covers the shared values, which other clients may delete or overwrite.
- * It asks for fragments, since etcd would otherwise send a watcher that is behind up to
- * 1,000 values in one response. Each event is applied at once, and none is kept.
+ * Our server sends their events without the values, but etcd does not. So the watch asks
+ * for fragments, since etcd would otherwise send a watcher that is behind up to 1,000
+ * values in one response. Each event is applied at once, and none is kept.
  * <p>
  * The watch is not resumed, since the next server may have another history. The
  * {@link FeedEpoch} ends with the stream, and the copies are emptied. Thread-safe.
@@ -206,12 +208,12 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		this.stream = begun;
 		// The check ends when the server has accepted the watch.
 		begun.waiting = check;
-		begun.watch = this.store.watch(WatchCreateRequest.newBuilder()
+		WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder()
 			.setKey(this.key)
 			.setRangeEnd(Keys.prefixEnd(this.values))
 			.setStartRevision(revision + 1)
-			.setFragment(true)
-			.build(), begun);
+			.setFragment(true);
+		begun.watch = this.store.watch(UnusedValues.AFTER_FIRST_KEY.addTo(request).build(), begun);
 	}
 
 	private synchronized void checked(Check check, @Nullable Throwable failure) {

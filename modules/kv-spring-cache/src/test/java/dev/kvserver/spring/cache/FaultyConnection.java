@@ -20,6 +20,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.Event;
 
 /** The way of one instance to the store, on which a test causes failures. */
 final class FaultyConnection extends ForwardingKvStore {
@@ -29,6 +30,8 @@ final class FaultyConnection extends ForwardingKvStore {
 	private final List<Relay> watches = new CopyOnWriteArrayList<>();
 
 	private final AtomicInteger requests = new AtomicInteger();
+
+	private final List<Event> events = new CopyOnWriteArrayList<>();
 
 	private volatile State state = State.UP;
 
@@ -65,6 +68,11 @@ final class FaultyConnection extends ForwardingKvStore {
 	/** Without the measurements of the budget, which follow a write in the background. */
 	int requestCount() {
 		return this.requests.get();
+	}
+
+	/** The events that the store has sent. */
+	List<Event> events() {
+		return this.events;
 	}
 
 	@Override
@@ -106,6 +114,7 @@ final class FaultyConnection extends ForwardingKvStore {
 
 		@Override
 		public synchronized void onResponse(WatchResponse response) {
+			FaultyConnection.this.events.addAll(response.getEventsList());
 			this.waiting.add(() -> this.listener.onResponse(response));
 			flush();
 		}

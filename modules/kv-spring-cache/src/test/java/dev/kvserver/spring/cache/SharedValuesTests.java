@@ -20,6 +20,7 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
@@ -28,6 +29,7 @@ import dev.kvserver.spring.cache.Instances.Instance;
 import dev.kvserver.testing.KeyLayoutPage;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
 
@@ -96,6 +98,18 @@ class SharedValuesTests {
 		this.other.client().put(this.prefix + "values/books/Integer:2", "other");
 		await("the evictions").until(() -> this.one.cache().get(1) == null && this.one.cache().get(2) == null);
 		assertThat(this.one.cache().get(3)).isSameAs(untouched);
+	}
+
+	@Test
+	@DisabledIfSystemProperty(named = "kv.endpoint", matches = ".+", disabledReason = "etcd sends whole events")
+	void instanceDoesNotReceiveValuesThatItDoesNotLookUp() {
+		this.one.hold("a", "old");
+		this.other.cache().put("b", "x".repeat(100_000));
+		this.other.cache().evict("a");
+		await("the eviction").until(() -> this.one.cache().get("a") == null);
+		List<Event> events = this.one.connection().events();
+		assertThat(events).anyMatch((event) -> event.getKv().getKey().toStringUtf8().endsWith("/values/books/\"b\""));
+		assertThat(events.stream().mapToInt(Event::getSerializedSize).sum()).isLessThan(5_000);
 	}
 
 	@Test

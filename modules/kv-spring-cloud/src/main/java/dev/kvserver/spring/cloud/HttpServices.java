@@ -13,6 +13,7 @@ import org.springframework.cloud.client.ServiceInstance;
 
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.PagedRead;
@@ -96,7 +97,7 @@ final class HttpServices {
 	 */
 	CompletableFuture<List<String>> names() {
 		if (this.namesWatched.compareAndSet(false, true)) {
-			this.client.watch(KvWatchRequest.prefix(this.prefix), new NameListener());
+			this.client.watch(KvWatchRequest.prefix(this.prefix), UnusedValues.ALL, new NameListener());
 		}
 		return PagedRead.all(this.client, Requests.prefix(Keys.of(this.prefix)).setKeysOnly(true).build())
 			.thenApply((entries) -> entries.stream().map((entry) -> name(entry.keyText())).distinct().toList());

@@ -27,7 +27,7 @@ final class EventEncoder {
 	/** See {@link WatchEvent#encoded}. The result stays the same until {@link #trim}. */
 	byte[] encode(Watcher watcher, WatchEvent event, StoreView view) {
 		int before = event.evictableBytes();
-		byte[] encoded = event.encoded(watcher.wantsPrevious(), view);
+		byte[] encoded = event.encoded(watcher, view);
 		int after = event.evictableBytes();
 		if (before == 0 && after > 0) {
 			this.keeping.add(event);

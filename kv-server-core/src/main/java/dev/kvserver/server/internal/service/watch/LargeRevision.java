@@ -144,7 +144,7 @@ final class LargeRevision {
 	}
 
 	private int size(WatchEvent event, StoreView view) {
-		return event.encoded(this.watcher.wantsPrevious(), view).length;
+		return event.encoded(this.watcher, view).length;
 	}
 
 	/** The result of a step. */

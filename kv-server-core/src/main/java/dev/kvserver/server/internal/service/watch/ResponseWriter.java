@@ -237,7 +237,7 @@ final class ResponseWriter {
 
 	/** Counts the read of a previous value like etcd, which reads it for each watcher. */
 	private void notePrevious(Watcher watcher, WatchEvent event) {
-		if (watcher.wantsPrevious() && !event.isCreate()) {
+		if (watcher.wantsPrevious(event) && !event.isCreate()) {
 			this.metrics.previousReads().increment();
 		}
 	}

@@ -97,8 +97,12 @@ abstract class WatchEvent {
 	 * It has the previous key value if requested, unless there is none or it has been
 	 * compacted in {@code view}, which must be the latest one.
 	 */
-	byte[] encoded(boolean withPrevious, StoreView view) {
-		if (withPrevious && this.revision > view.compactRevision()) {
+	byte[] encoded(Watcher watcher, StoreView view) {
+		if (watcher.omitsValue(this)) {
+			// Few watchers ask for this, so it is not worth memory in each event.
+			return encode(Event.newBuilder().setKv(message().getKv().toBuilder().clearValue()).build());
+		}
+		if (watcher.wantsPrevious(this) && this.revision > view.compactRevision()) {
 			byte[] made = this.encodedWithPrevious;
 			if (made == null) {
 				made = encode(messageWithPrevious(view));

@@ -1,5 +1,8 @@
 package dev.kvserver.server.internal.service.watch;
 
+import java.util.Arrays;
+
+import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvserver.server.internal.store.key.KeyRange;
@@ -34,6 +37,8 @@ final class Watcher {
 	private final boolean noDeletes;
 
 	private final boolean previous;
+
+	private final UnusedValues unused;
 
 	private final boolean fragment;
 
@@ -73,6 +78,7 @@ final class Watcher {
 		this.noPuts = request.getFiltersList().contains(FilterType.NOPUT);
 		this.noDeletes = request.getFiltersList().contains(FilterType.NODELETE);
 		this.previous = request.getPrevKv();
+		this.unused = UnusedValues.of(request);
 		this.fragment = request.getFragment();
 		this.progress = request.getProgressNotify();
 	}
@@ -113,6 +119,17 @@ final class Watcher {
 
 	boolean wantsPrevious() {
 		return this.previous;
+	}
+
+	/** Whether it gets the previous value with an event. */
+	boolean wantsPrevious(WatchEvent event) {
+		return this.previous && (this.unused == UnusedValues.NONE || event.isDelete());
+	}
+
+	/** Whether an event is a put that it gets without the new value. */
+	boolean omitsValue(WatchEvent event) {
+		return !event.isDelete() && (this.unused == UnusedValues.ALL
+				|| (this.unused == UnusedValues.AFTER_FIRST_KEY && !Arrays.equals(event.key(), this.range.start())));
 	}
 
 	boolean wantsFragments() {

@@ -23,6 +23,7 @@ import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.call.Reserve;
@@ -223,7 +224,12 @@ public final class ClientContext {
 
 	/** Opens a watch that reconnects. */
 	public KvWatch watch(KvWatchRequest request, KvWatchListener listener) {
-		return watch(request, listener, false);
+		return watch(request, UnusedValues.NONE, listener);
+	}
+
+	/** The same for a listener that does not use some values, which may then be empty. */
+	public KvWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener) {
+		return watch(request, unused, listener, false);
 	}
 
 	/**
@@ -231,12 +237,12 @@ public final class ClientContext {
 	 * fails when they exceed the limit of the heap.
 	 */
 	public KvWatch copy(String prefix, KvWatchListener listener) {
-		return watch(KvWatchRequest.prefix(prefix).initialValues(), listener, true);
+		return watch(KvWatchRequest.prefix(prefix).initialValues(), UnusedValues.NONE, listener, true);
 	}
 
-	private KvWatch watch(KvWatchRequest request, KvWatchListener listener, boolean copied) {
+	private KvWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener, boolean copied) {
 		checkOpen();
-		ResumingWatch watch = new ResumingWatch(background(), request, traced(listener), copied,
+		ResumingWatch watch = new ResumingWatch(background(), request, unused, traced(listener), copied,
 				this.state.watches()::remove);
 		this.state.watches().add(watch);
 		watch.open();

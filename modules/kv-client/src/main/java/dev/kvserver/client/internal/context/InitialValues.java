@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -67,10 +68,14 @@ final class InitialValues {
 	/** Whether the listener got a part, which may have taken long. */
 	private boolean delayed;
 
-	InitialValues(ClientContext client, KvWatchRequest request, @Nullable DeliveredKeys delivered,
+	InitialValues(ClientContext client, KvWatchRequest request, UnusedValues unused, @Nullable DeliveredKeys delivered,
 			boolean acceptsParts) {
 		this.client = client;
-		this.range = RangeRequest.newBuilder().setKey(request.key()).setRangeEnd(request.rangeEnd()).build();
+		this.range = RangeRequest.newBuilder()
+			.setKey(request.key())
+			.setRangeEnd(request.rangeEnd())
+			.setKeysOnly(unused == UnusedValues.ALL)
+			.build();
 		this.delivered = delivered;
 		this.acceptsParts = acceptsParts;
 		this.values = new PagedRead(client, this.range);

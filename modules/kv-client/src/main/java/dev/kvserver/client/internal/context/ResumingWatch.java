@@ -17,6 +17,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.HeapLimit;
@@ -50,6 +51,8 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	private final Backoff backoff;
 
 	private final KvWatchRequest request;
+
+	private final UnusedValues unused;
 
 	private final KvWatchListener listener;
 
@@ -89,13 +92,14 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	 */
 	private final @Nullable DeliveredKeys keys;
 
-	ResumingWatch(ClientContext client, KvWatchRequest request, KvWatchListener listener, boolean copied,
-			Consumer<ResumingWatch> onEnd) {
+	ResumingWatch(ClientContext client, KvWatchRequest request, UnusedValues unused, KvWatchListener listener,
+			boolean copied, Consumer<ResumingWatch> onEnd) {
 		this.client = client;
 		this.backoff = client.newBackoff();
 		this.serial = client.listeners().sequentialAfter(this.requested);
 		// Does not keep the known values in memory.
 		this.request = request.fromRevision(request.startRevision());
+		this.unused = unused;
 		this.listener = listener;
 		this.onEnd = onEnd;
 		this.next = request.startRevision();
@@ -110,7 +114,8 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	}
 
 	private InitialValues currentValues() {
-		return new InitialValues(this.client, this.request, this.keys, this.listener.acceptsPartialRevisions());
+		return new InitialValues(this.client, this.request, this.unused, this.keys,
+				this.listener.acceptsPartialRevisions());
 	}
 
 	/**
@@ -271,7 +276,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		if (!this.request.withDeletes()) {
 			create.addFilters(WatchCreateRequest.FilterType.NODELETE);
 		}
-		return create.build();
+		return this.unused.addTo(create).build();
 	}
 
 	private static KvEvent convert(Event event) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
@@ -130,7 +131,8 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 		// Any read returns the current revision.
 		long revision = KvTxn.begin(this.client).then().get(this.values, "-").commit().revision();
 		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).previousValues().fromRevision(revision + 1);
-		this.watches.computeIfAbsent(listener, (any) -> this.client.watch(request, new Changes(listener)));
+		this.watches.computeIfAbsent(listener, (any) -> ClientContext.of(this.client.store())
+			.watch(request, UnusedValues.OVERWRITTEN, new Changes(listener)));
 	}
 
 	@Override

@@ -19,8 +19,10 @@ import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -393,7 +395,10 @@ public final class ImportedConfig implements AutoCloseable {
 			// Do not check again: the server may have compacted that revision by now.
 			return true;
 		}
-		RangeRequest.Builder before = RangeRequest.newBuilder().setKey(known.key()).setRevision(this.revision);
+		RangeRequest.Builder before = RangeRequest.newBuilder()
+			.setKey(known.key())
+			.setRevision(this.revision)
+			.setKeysOnly(true);
 		try {
 			RangeResponse found = read(
 					TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(before)).build())
@@ -495,7 +500,7 @@ public final class ImportedConfig implements AutoCloseable {
 
 	/**
 	 * Watches everything that was imported, from the revision on that was read.
-	 * @param listener receives the changes
+	 * @param listener receives the changes, possibly without their values
 	 * @return the watches, none without a server
 	 */
 	synchronized List<KvWatch> watch(KvWatchListener listener) {
@@ -505,9 +510,9 @@ public final class ImportedConfig implements AutoCloseable {
 			for (KvPropertySource properties : all()) {
 				KvWatchRequest request = properties.getSource().watch();
 				List<KvEntry> read = properties.getSource().select(this.keys.stored());
-				watches.add(client.watch(
-						(this.revision > 0) ? request.afterRead(read, this.revision) : request.initialValues(),
-						listener));
+				watches.add(ClientContext.of(client.store())
+					.watch((this.revision > 0) ? request.afterRead(read, this.revision) : request.initialValues(),
+							UnusedValues.ALL, listener));
 			}
 		}
 		return watches;

@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -94,6 +97,17 @@ class KvConfigTests {
 		change("limits/min", "limits/max");
 		assertThat(this.shop.seen).containsExactly(new Limits(20, 30), DEFAULTS);
 		assertThat(this.shop.limits.get()).isEqualTo(DEFAULTS);
+	}
+
+	@Test
+	void watchReceivesNoValues() throws InterruptedException {
+		change("owner=alice");
+		BlockingQueue<KvEvent> events = new LinkedBlockingQueue<>();
+		this.context.getBean(ImportedConfig.class).watch(events::addAll);
+		write("owner=bob");
+		KvEvent event = events.take();
+		assertThat(event.keyText()).isEqualTo("config/orders/owner");
+		assertThat(event.value()).isEmpty();
 	}
 
 	@Test

@@ -8,18 +8,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
+import com.google.protobuf.Message;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration;
 import dev.kvserver.spring.boot.data.KvMetadataStore;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import io.grpc.MethodDescriptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -95,6 +101,37 @@ class KvMetadataStoreTests {
 			await().until(() -> changes.received.size() >= 4);
 			assertThat(changes.received).containsExactly("add a=1", "update a=4", "update a=5", "remove a=5");
 			assertThat(removed.received).isEmpty();
+		});
+	}
+
+	@Test
+	void onlyRemovalsBringTheirPreviousValue() {
+		this.runner.run((context) -> {
+			KvStore server = context.getBean(KvClient.class).store();
+			List<Event> events = new CopyOnWriteArrayList<>();
+			KvStore observed = new ForwardingKvStore() {
+
+				@Override
+				protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+						Function<KvStore, CompletableFuture<T>> send) {
+					return send.apply(server);
+				}
+
+				@Override
+				public Watch watch(WatchCreateRequest request, WatchListener listener) {
+					return server.watch(request, (response) -> events.addAll(response.getEventsList()));
+				}
+
+			};
+			try (KvClient client = KvClient.builder(observed).build()) {
+				KvMetadataStore store = new KvMetadataStore(client, "metadata/", null);
+				store.addListener(new Changes());
+				store.put("a", "1");
+				store.put("a", "2");
+				store.remove("a");
+				await().until(() -> events.size() == 3);
+				assertThat(events).map(Event::hasPrevKv).containsExactly(false, false, true);
+			}
 		});
 	}
 
