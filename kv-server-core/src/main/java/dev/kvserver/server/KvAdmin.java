@@ -26,9 +26,10 @@ import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.inspectpb.BackUpRequest;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
-import dev.kvserver.server.internal.engine.autopilot.MemberRouter;
 import dev.kvserver.server.internal.engine.serving.AdminCalls;
+import dev.kvserver.server.internal.engine.serving.MemberCall;
 import dev.kvserver.server.report.KvMember;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +111,7 @@ public final class KvAdmin {
 		return logged("move the leader to " + member, () -> {
 			long id = find(member).getID();
 			try {
-				this.calls.call(leaderId(), MaintenanceGrpc.getMoveLeaderMethod(),
+				call(leaderId(), MaintenanceGrpc.getMoveLeaderMethod(),
 						MoveLeaderRequest.newBuilder().setTargetID(id).build(), TIMEOUT);
 			}
 			catch (EtcdException ex) {
@@ -141,7 +142,7 @@ public final class KvAdmin {
 	}
 
 	private long compactTo(long revision) {
-		this.calls.call(MemberRouter.ANY, KVGrpc.getCompactMethod(),
+		call(AdminCalls.ANY, KVGrpc.getCompactMethod(),
 				CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(), LONG_TIMEOUT);
 		return revision;
 	}
@@ -158,8 +159,8 @@ public final class KvAdmin {
 			if (found.getIsLearner()) {
 				throw EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception();
 			}
-			this.calls.call(found.getID(), MaintenanceGrpc.getDefragmentMethod(),
-					DefragmentRequest.getDefaultInstance(), LONG_TIMEOUT);
+			call(found.getID(), MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance(),
+					LONG_TIMEOUT);
 			return found.getID();
 		});
 	}
@@ -193,8 +194,7 @@ public final class KvAdmin {
 	 */
 	public long backUp() {
 		return logged("back up",
-				() -> this.calls
-					.call(leaderId(), InspectGrpc.getBackUpMethod(), BackUpRequest.getDefaultInstance(), LONG_TIMEOUT)
+				() -> call(leaderId(), InspectGrpc.getBackUpMethod(), BackUpRequest.getDefaultInstance(), LONG_TIMEOUT)
 					.getArchivedRevision());
 	}
 
@@ -227,7 +227,11 @@ public final class KvAdmin {
 	}
 
 	private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
-		return this.calls.call(MemberRouter.ANY, method, request, TIMEOUT);
+		return call(AdminCalls.ANY, method, request, TIMEOUT);
+	}
+
+	private <Q, A> A call(long memberId, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+		return this.calls.call(memberId, new MemberCall<>(method, request, Metadata::new, timeout));
 	}
 
 	private <T> T logged(String operation, Supplier<T> work) {

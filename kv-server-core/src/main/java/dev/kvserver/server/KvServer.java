@@ -23,14 +23,11 @@ import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.SnapshotSave;
 import dev.kvserver.server.internal.engine.StatusReader;
-import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.serving.AdminCalls;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.ClientPort;
-import dev.kvserver.server.internal.engine.serving.Forwarder;
 import dev.kvserver.server.internal.engine.serving.ListenAddresses;
 import dev.kvserver.server.internal.engine.serving.MemoryUse;
-import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.CurrentKvStore;
@@ -237,8 +234,8 @@ public final class KvServer implements AutoCloseable {
 	private void openPort(@Nullable Engine on, KvServerExtensions added) {
 		ListenAddresses before = this.bound;
 		PortOptions port = this.options.port();
-		ClientPort next = new ClientPort(this.options, (before != null) ? before.in(port) : port, on,
-				this.engine.autopilot(), added);
+		ClientPort next = new ClientPort(this.options, (before != null) ? before.in(port) : port, added,
+				(urls) -> this.engine.topology().backend(this.options, on, added, urls));
 		next.open();
 		this.bound = new ListenAddresses(next.addresses(Serves.ALL), next.addresses(Serves.HTTP),
 				next.addresses(Serves.METRICS));
@@ -258,7 +255,7 @@ public final class KvServer implements AutoCloseable {
 				throw new IllegalArgumentException("The options differ from those of the server");
 			}
 			this.options = same;
-			this.engine.peers().replaceTls(same.cluster().port().tls());
+			this.engine.topology().optionsReplaced();
 		}
 	}
 
@@ -274,12 +271,8 @@ public final class KvServer implements AutoCloseable {
 			@Nullable KvAuthenticator authenticator) {
 		List<ServerInterceptor> added = List.copyOf(interceptors);
 		synchronized (this.lock) {
-			Autopilot autopilot = this.engine.autopilot();
-			Forwarder forwarder = (autopilot != null)
-					? new Forwarder(this.options, autopilot, autopilot::responses, added, authenticator) : null;
-			AttachedServices services = new AttachedServices(Services.descriptors(this.options),
-					(on) -> Services.forClients(this.options, on, this::clientUrls),
-					(on) -> Services.interceptors(this.options, on, added, authenticator, forwarder), forwarder);
+			AttachedServices services = this.engine.topology()
+				.services(this.options, added, authenticator, this::clientUrls);
 			Engine current = this.engine.await();
 			if (current != null) {
 				services.attach(current);
@@ -329,7 +322,7 @@ public final class KvServer implements AutoCloseable {
 	 * @throws IllegalStateException if there is no port for other members
 	 */
 	public List<SocketAddress> peerAddresses() {
-		return this.engine.peers().addresses();
+		return this.engine.topology().addresses();
 	}
 
 	private ListenAddresses bound() {
@@ -354,7 +347,8 @@ public final class KvServer implements AutoCloseable {
 	 * @return the operations, which fail after {@link #close()}
 	 */
 	public KvAdmin admin() {
-		return new KvAdmin(new AdminCalls(this.options, this.engine::get, this.engine.autopilot(), this::clientUrls));
+		return new KvAdmin(
+				this.engine.topology().admin(new AdminCalls.Local(this.options, this.engine::get, this::clientUrls)));
 	}
 
 	/**
@@ -387,7 +381,7 @@ public final class KvServer implements AutoCloseable {
 	 * then rejects all calls until it is closed
 	 */
 	public void requireMember() {
-		this.engine.requireMember();
+		this.engine.topology().requireMember(this.engine.failure());
 	}
 
 	/**
@@ -430,7 +424,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	public void reloadTls() {
 		try {
-			this.engine.peers().reloadTls();
+			this.engine.topology().reloadTls();
 		}
 		finally {
 			ClientPort current = this.port;
@@ -487,7 +481,8 @@ public final class KvServer implements AutoCloseable {
 	 * @return the plan and its use
 	 */
 	public KvMemoryStatus memory() {
-		return MemoryUse.read(MemoryPlan.of(this.options), this.engine.get(), this.port, this.engine.peers());
+		return MemoryUse.read(MemoryPlan.of(this.options), this.engine.get(), this.port,
+				this.engine.topology().memoryUse());
 	}
 
 	/**
@@ -496,8 +491,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return the status, {@code null} without autopilot
 	 */
 	public @Nullable KvClusterStatus cluster() {
-		Autopilot autopilot = this.engine.autopilot();
-		return (autopilot != null) ? autopilot.status() : null;
+		return this.engine.topology().cluster();
 	}
 
 	/**

@@ -35,9 +35,9 @@ class ArchitectureTests {
 	private static final String ROOT = "dev.kvserver.server";
 
 	/** From top to bottom; the empty name is the root package. */
-	private static final List<String> LAYERS = List.of("", "engine.supervision", "engine.serving", "engine.autopilot",
-			"engine", "engine.embedded", "engine.startup", "engine.membership", "transport.gateway", "transport.peer",
-			"transport.port", "transport.http2", "transport.http", "service.guard", "service.inspect",
+	private static final List<String> LAYERS = List.of("", "engine.cluster", "engine.supervision", "engine.serving",
+			"engine.autopilot", "engine", "engine.embedded", "engine.startup", "engine.membership", "transport.gateway",
+			"transport.peer", "transport.port", "transport.http2", "transport.http", "service.guard", "service.inspect",
 			"service.coordination", "service.interceptor", "service.cluster", "service.maintenance", "service.lease",
 			"service.kv", "service.watch.grpc", "service.auth", "service.rpc", "service.watch", "replication.compact",
 			"replication.journal", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",

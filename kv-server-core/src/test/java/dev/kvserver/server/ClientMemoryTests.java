@@ -26,8 +26,10 @@ import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.ClientPort;
+import dev.kvserver.server.internal.engine.serving.EngineBackend;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortLimits;
@@ -149,10 +151,11 @@ class ClientMemoryTests {
 				.maxTxnOps(SMALL_KEYS)
 				.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(memoryBytes)).build())
 				.build();
-			this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
+			this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 			});
 			ClientMemoryTests.this.open.add(this.engine);
-			this.clientPort = new ClientPort(options, options.port(), this.engine, null, KvServerExtensions.NONE);
+			this.clientPort = new ClientPort(options, options.port(), KvServerExtensions.NONE,
+					(urls) -> new EngineBackend(options, this.engine, KvServerExtensions.NONE, urls));
 			ClientMemoryTests.this.open.add(this.clientPort);
 			this.clientPort.open();
 			this.channel = connect();

@@ -16,8 +16,10 @@ import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.ClientPort;
+import dev.kvserver.server.internal.engine.serving.EngineBackend;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
@@ -54,8 +56,9 @@ class LeavingCallersTests {
 		.compaction(CompactionOptions.DEFAULTS.withBatchLimit(10))
 		.build();
 
-	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
-	});
+	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE,
+			() -> {
+			});
 
 	private final ClientPort listener = open();
 
@@ -192,8 +195,8 @@ class LeavingCallersTests {
 	}
 
 	private ClientPort open() {
-		ClientPort opened = new ClientPort(this.options, this.options.port(), this.engine, null,
-				KvServerExtensions.NONE);
+		ClientPort opened = new ClientPort(this.options, this.options.port(), KvServerExtensions.NONE,
+				(urls) -> new EngineBackend(this.options, this.engine, KvServerExtensions.NONE, urls));
 		opened.open();
 		return opened;
 	}

@@ -20,8 +20,10 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.ClientPort;
+import dev.kvserver.server.internal.engine.serving.EngineBackend;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
@@ -107,8 +109,10 @@ class ManyRequestsTests {
 	private void run(Requests requests) throws Exception {
 		// The shares for requests and for reads have room for all of them.
 		KvServerOptions options = options().memoryBytes(16L << 30).build();
-		try (Engine engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
-		}); ClientPort listener = new ClientPort(options, options.port(), engine, null, KvServerExtensions.NONE)) {
+		try (Engine engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
+		});
+				ClientPort listener = new ClientPort(options, options.port(), KvServerExtensions.NONE,
+						(urls) -> new EngineBackend(options, engine, KvServerExtensions.NONE, urls))) {
 			listener.open();
 			int port = listener.addresses(Serves.ALL).get(0).getPort();
 			ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();

@@ -27,6 +27,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortLimits;
@@ -83,7 +84,7 @@ class PendingWritesTests {
 			.dataDirectory(directory)
 			.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(8 << 20)).build())
 			.build();
-		try (Engine engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
+		try (Engine engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 		})) {
 			CompletableFuture<Boolean> admitted = new CompletableFuture<>();
 			CompletableFuture<Boolean> held = new CompletableFuture<>();

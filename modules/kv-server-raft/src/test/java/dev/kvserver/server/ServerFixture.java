@@ -17,8 +17,10 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.cluster.RaftLogSource;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
@@ -146,8 +148,11 @@ record ServerFixture(boolean member) {
 	}
 
 	private static Engine open(int level, KvServerOptions.Builder options) {
-		Engine engine = Engine.open(options.build(), new DataOpener(disk(level), new RaftProvider()), () -> {
-		});
+		KvServerOptions built = options.build();
+		PeerOptions peers = built.cluster().peers();
+		Engine engine = Engine.open(built, new DataOpener(disk(level)),
+				(peers != null) ? new RaftLogSource(new RaftProvider(), peers) : OwnLog.INSTANCE, () -> {
+				});
 		engine.beforeClients();
 		engine.advertise(List.of("http://127.0.0.1:2379"));
 		await("the start").until(() -> engine.hasCaughtUp() && engine.auth().store().current().enabled()

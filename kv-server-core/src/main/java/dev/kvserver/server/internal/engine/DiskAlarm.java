@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
  * Rejects requests that need space while the disk is almost full, so that there is space
  * left for the log, the database and deletions. A single server reports a NOSPACE alarm,
  * which ends by itself. A member of a cluster also has to store the writes of the others,
- * so it raises the alarm for all, unless an autopilot decides that. Used by one thread;
+ * so it raises the alarm for all, unless the leader decides that. Used by one thread;
  * blocks on the disk.
  */
 public final class DiskAlarm {
@@ -24,7 +24,7 @@ public final class DiskAlarm {
 
 	private final Runnable outOfSpace;
 
-	private final boolean hasAutopilot;
+	private final boolean byLeader;
 
 	private boolean raised;
 
@@ -35,14 +35,14 @@ public final class DiskAlarm {
 	 * log segments can be deleted
 	 * @param quota rejects requests while the alarm is active
 	 * @param outOfSpace called repeatedly while the disk or the memory is almost full
-	 * @param hasAutopilot whether the cluster has an autopilot
+	 * @param byLeader whether the leader decides about the alarm
 	 */
-	DiskAlarm(FreeSpace freeSpace, long bytesMin, SpaceQuota quota, Runnable outOfSpace, boolean hasAutopilot) {
+	DiskAlarm(FreeSpace freeSpace, long bytesMin, SpaceQuota quota, Runnable outOfSpace, boolean byLeader) {
 		this.freeSpace = freeSpace;
 		this.bytesMin = bytesMin;
 		this.quota = quota;
 		this.outOfSpace = outOfSpace;
-		this.hasAutopilot = hasAutopilot;
+		this.byLeader = byLeader;
 	}
 
 	/** Checks the free space, and raises or ends the alarm. */
@@ -65,7 +65,7 @@ public final class DiskAlarm {
 			logger.warn(
 					"The disk with the data has less than {} MB of free space. Writes that need space are rejected "
 							+ "until there is more{}",
-					this.bytesMin >> 20, this.hasAutopilot ? ", unless a majority of the members has space" : "");
+					this.bytesMin >> 20, this.byLeader ? ", unless a majority of the members has space" : "");
 		}
 		else {
 			logger.info("The disk with the data has enough free space again. Writes are accepted");
@@ -81,11 +81,11 @@ public final class DiskAlarm {
 	}
 
 	/**
-	 * Whether the disk is so full that a write failure is expected. With an autopilot,
-	 * the other members keep accepting writes while this disk fills up.
+	 * Whether the disk is so full that a write failure is expected. If the leader
+	 * decides, the other members keep accepting writes while this disk fills up.
 	 */
 	public boolean expectsFailure() {
-		return this.hasAutopilot && !hasSpaceToOpen();
+		return this.byLeader && !hasSpaceToOpen();
 	}
 
 	public boolean hasSpaceToOpen() {

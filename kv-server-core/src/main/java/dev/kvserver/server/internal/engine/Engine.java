@@ -16,6 +16,7 @@ import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedWatches;
 import dev.kvserver.server.internal.engine.embedded.GatedKvStore;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
@@ -93,6 +94,8 @@ public final class Engine implements AutoCloseable {
 
 	private final WatchLoop watches;
 
+	private final AgentRunner watchThread;
+
 	private final SpaceLimits space;
 
 	private final KvRequests requests;
@@ -101,18 +104,19 @@ public final class Engine implements AutoCloseable {
 
 	private final EngineMetrics metrics;
 
-	private Engine(KvServerOptions options, DataOpener opener, EngineResources resources) {
+	private Engine(KvServerOptions options, DataOpener opener, LogSource log, EngineResources resources) {
 		this.resources = resources;
-		this.data = opener.open(options, resources.closer());
+		this.data = opener.open(options, log, resources.closer());
 		Executor background = resources.closer()
 			.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX))
 			.executor();
-		this.state = new StateLoader(options, this.data, resources).load(background);
+		this.state = new StateLoader(options, this.data, resources).load(background,
+				() -> log.members(options, this.data));
 		this.backup = MemberBackup.open(options, this.data, this.state.store());
 		if (this.backup != null) {
 			resources.closer().add(this.backup);
 		}
-		this.replication = new Replication(options, opener, this.data, this.state, resources,
+		this.replication = new Replication(options, opener, log, this.data, this.state, resources,
 				(this.backup != null) ? this.backup.journal() : null);
 
 		MvccStore store = this.state.store();
@@ -124,8 +128,13 @@ public final class Engine implements AutoCloseable {
 		this.headers = new ResponseHeaders(this.data.clusterId(), this.data.memberId(), () -> store.view().revision(),
 				consensus.leadership()::term);
 		this.leaseTimes = new LeaseTimes(this.state.lessor(), options.clock(), consensus);
-		this.watches = startWatches(options, store, this.headers, this.data.memberId(), resources);
-		this.space = SpaceLimits.of(options, this.data, opener.segmentBytes(), this.state, consensus, resources.heap());
+		this.watches = openWatches(options, store, this.headers, this.data.memberId());
+		resources.heap().count(this.watches::heapBytes);
+		this.watchThread = resources.scheduler().dedicated("kv-watch", this.watches);
+		this.watches.onWork(this.watchThread::wakeUp);
+		this.watchThread.start();
+		this.space = SpaceLimits.of(options, this.data, opener.disk().segmentBytes(), this.state, consensus,
+				resources.heap(), log.spaceAuthority());
 		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers, options,
 				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.authorizer());
 
@@ -138,10 +147,10 @@ public final class Engine implements AutoCloseable {
 	 * @param onFailure called after a failure, on the thread that failed; must not
 	 * allocate memory. Another thread has to call {@link #shutDown} then
 	 */
-	public static Engine open(KvServerOptions options, DataOpener opener, Runnable onFailure) {
+	public static Engine open(KvServerOptions options, DataOpener opener, LogSource log, Runnable onFailure) {
 		EngineResources resources = new EngineResources(options, new EngineFailure(onFailure));
 		try {
-			Engine engine = new Engine(options, opener, resources);
+			Engine engine = new Engine(options, opener, log, resources);
 			engine.replication.start(engine::published, engine.watches::sentRevision, engine.space,
 					engine.revisionTimes);
 			if (engine.backup != null) {
@@ -173,21 +182,17 @@ public final class Engine implements AutoCloseable {
 		}
 	}
 
-	private static WatchLoop startWatches(KvServerOptions options, MvccStore store, ResponseHeaders headers,
-			long memberId, EngineResources resources) {
+	private static WatchLoop openWatches(KvServerOptions options, MvccStore store, ResponseHeaders headers,
+			long memberId) {
 		WatchOptions watchOptions = WatchOptions.of(MemoryPlan.of(options))
 			.withRequestBytesMax(options.port().limits().maxRequestBytes())
 			.withProgressInterval(options.watchProgressNotifyInterval().toNanos());
-		WatchLoop loop = new WatchLoop(store::view, headers::withoutRevision, watchOptions, options.clock(), memberId);
-		resources.heap().count(loop::heapBytes);
-		AgentRunner thread = resources.scheduler().dedicated("kv-watch", loop);
-		loop.onWork(thread::wakeUp);
-		thread.start();
-		if (options.cluster().autopilot() != null) {
-			// The cluster outlives a failed member, so its watchers must reconnect.
-			resources.failure().onDown(thread::close);
-		}
-		return loop;
+		return new WatchLoop(store::view, headers::withoutRevision, watchOptions, options.clock(), memberId);
+	}
+
+	/** Ends all watches at any failure, so that they continue on another server. */
+	public void endWatchesOnFailure() {
+		failure().onDown(this.watchThread::close);
 	}
 
 	/** None for data in memory. */
@@ -238,6 +243,15 @@ public final class Engine implements AutoCloseable {
 	/** Returns the writes that this engine has applied. */
 	public EpochHistory history() {
 		return this.state.epochs().published().history();
+	}
+
+	/** Returns why this engine does not serve although it is up, or an empty string. */
+	public String waitingReason() {
+		if (!consensus().leadership().hasLeader()) {
+			return this.replication.tasks().missingLeader();
+		}
+		String held = heldBack();
+		return gate().isOpen() ? "" : held.isEmpty() ? StartGate.CATCHING_UP : held;
 	}
 
 	/** Returns why the backup location check blocks serving, or an empty string. */

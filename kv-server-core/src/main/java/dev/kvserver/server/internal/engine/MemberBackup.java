@@ -95,7 +95,7 @@ final class MemberBackup implements AutoCloseable {
 
 		@Override
 		public @Nullable String restoredFrom() {
-			RestoreOptions restore = MemberBackup.this.data.startParameters().restore();
+			RestoreOptions restore = MemberBackup.this.data.start().restore();
 			return (restore != null) ? restore.backup() : null;
 		}
 

@@ -14,9 +14,11 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
-import dev.kvserver.server.internal.engine.startup.StartParameters;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
+import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.log.Log;
@@ -97,7 +99,8 @@ public final class OfflineSnapshot {
 			Executor background = resources.closer()
 				.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX))
 				.executor();
-			ReplicatedState state = new StateLoader(options, data, resources).load(background);
+			ReplicatedState state = new StateLoader(options, data, resources).load(background,
+					() -> members(options, data));
 			replay(data, state);
 			SnapshotMember member = new SnapshotMember(data.memberId(), options.name(), options.cluster().peerUrls(),
 					List.of(), state.membership().version().now().toString(), Build.CURRENT);
@@ -119,7 +122,12 @@ public final class OfflineSnapshot {
 		Log log = files.read().isOfMember() ? null : closer.add(SegmentLog.open(disk, directory.logDirectory(),
 				SegmentLog.SEGMENT_BYTES_DEFAULT, false, false, AppliedIndex.read(storage)));
 		return new OpenedData(storage, log, directory.identity(), new FormatLevel(storage, Build.CURRENT), null, null,
-				files, closer.add(directory.progress(false)), null, StartParameters.restoring(null));
+				files, closer.add(directory.progress(false)), null, DataStart.restoring(null));
+	}
+
+	private static Membership members(KvServerOptions options, OpenedData data) {
+		return (data.log() != null) ? OwnLog.INSTANCE.members(options, data)
+				: Membership.loadOfCluster(data.storage(), data.memberId(), List.of(), options.version());
 	}
 
 	private static void replay(OpenedData data, ReplicatedState state) {

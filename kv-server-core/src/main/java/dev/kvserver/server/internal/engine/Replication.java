@@ -6,10 +6,13 @@ import java.util.function.LongSupplier;
 import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.internal.engine.membership.CorruptionCheck;
+import dev.kvserver.server.internal.engine.membership.FormatMonitor;
 import dev.kvserver.server.internal.engine.membership.LeaderAgent;
+import dev.kvserver.server.internal.engine.membership.LeaderTerm;
+import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.ConsensusOpener;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.CommitListener;
@@ -24,10 +27,10 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.service.cluster.HashComparison;
 import dev.kvserver.server.internal.service.cluster.LeaderCalls;
 import dev.kvserver.server.internal.service.interceptor.LeaderInterceptor;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
@@ -35,7 +38,6 @@ import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PeerOptions;
 
 /**
  * How writes reach the state of an engine: the consensus orders them, and the apply loop
@@ -71,6 +73,8 @@ final class Replication {
 	/** Does not wait for declared users, which the application does not need. */
 	private final StartGate embeddedGate;
 
+	private final MemberTasks tasks;
+
 	private final LeaderCalls leaderCalls;
 
 	private final LeaderInterceptor leaderInterceptor;
@@ -83,7 +87,7 @@ final class Replication {
 	 * Opens the consensus, and replays the log of a single server. Nothing else is
 	 * applied before {@link #start}. Blocks on the disk.
 	 */
-	Replication(KvServerOptions options, DataOpener source, OpenedData data, ReplicatedState state,
+	Replication(KvServerOptions options, DataOpener source, LogSource log, OpenedData data, ReplicatedState state,
 			EngineResources resources, @Nullable CommitListener journal) {
 		ClusterOptions cluster = options.cluster();
 		this.options = options;
@@ -101,26 +105,33 @@ final class Replication {
 		HeapQuota heap = resources.heap();
 		// Writes that were admitted together can exceed the limit a little.
 		this.apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
-		this.opener = new ConsensusOpener(options, data, state, this.apply);
-		this.consensus = resources.closer()
-			.add(this.opener.open(source, this::handle, resources.scheduler(),
-					(cause) -> resources.failure().report("kv-consensus", cause)));
+		this.opener = new ConsensusOpener(options, data, state, this.apply, source.disk(), this::handle,
+				resources.scheduler(), (cause) -> resources.failure().report("kv-consensus", cause));
+		this.consensus = resources.closer().add(log.open(this.opener));
 		this.barrier = new ReadBarrier(this.consensus::readIndex);
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
 		this.declaredRunner = this.consensus.leadership().isStandalone() ? null
 				: resources.scheduler().blocking("kv-auth", this.declared);
-		this.check = new StartCheck(options, source, data.startParameters(), state, this.consensus);
+		this.check = new StartCheck(options, source, data.start(), state, this.consensus);
 		this.gate = new StartGate(this.consensus.leadership(), this.check.before(this.declared::catchUp));
 		this.embeddedGate = options.auth().requiresAuth()
 				? new StartGate(this.consensus.leadership(), this.check.before(this.consensus::readIndex)) : this.gate;
+		LeaderTerm term = new LeaderTerm(this.consensus);
+		this.tasks = log.tasks(new MemberTasks.Context(options, state, this.consensus, term, resources.scheduler(),
+				resources.workers().maintenance()));
 		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), state.membership(),
-				cluster.strictReconfigCheck(), cluster.maxLearners(), new HashComparison(state.store(), state.alarms(),
-						this.consensus.proposer(), resources.workers().maintenance()),
-				options.clock());
+				cluster.strictReconfigCheck(), cluster.maxLearners(), this.tasks, options.clock());
 		this.leaderInterceptor = new LeaderInterceptor(this.consensus.leadership(), state.membership(), options.clock(),
 				cluster.electionTimeout().toNanos());
-		this.leaderAgent = new LeaderAgent(options, this.consensus, state, this.leaderInterceptor);
+		this.leaderAgent = new LeaderAgent(options, this.consensus, state, term, agents(term));
 		this.leaderRunner = resources.scheduler().shared(this.leaderAgent);
+	}
+
+	/** Returns the work that a shared log adds to that of the leader agent. */
+	private Agent agents(LeaderTerm term) {
+		return this.consensus.leadership().isStandalone() ? this.tasks
+				: new CompositeAgent(this.tasks, new CompositeAgent(this.leaderInterceptor,
+						new FormatMonitor(this.state, this.consensus, term, this.options.clock())));
 	}
 
 	/** Breaks the circular dependency between the consensus and its call handler. */
@@ -162,7 +173,7 @@ final class Replication {
 		if (this.declaredRunner == null) {
 			this.declared.complete();
 		}
-		startCorruptionCheck();
+		this.tasks.start();
 		startCompactor(times);
 		if (spaceRunner != null) {
 			this.gate.awaitWithoutTimeout(ReadBarrier.Reader.of(space.alarm()::adopt, (stopped) -> {
@@ -192,17 +203,6 @@ final class Replication {
 		return runner;
 	}
 
-	private void startCorruptionCheck() {
-		PeerOptions peers = this.options.cluster().peers();
-		if (peers != null && CorruptionCheck.isEnabled(peers)) {
-			AgentRunner check = this.resources.scheduler()
-				.blocking("kv-corrupt-check", new CorruptionCheck(peers, this.consensus, this.state.store(),
-						this.data.memberId(), this.options.clock()));
-			this.consensus.leadership().onChange(check::wakeUp);
-			check.start();
-		}
-	}
-
 	private void startCompactor(RevisionTimes times) {
 		if (!(this.options.compaction().policy() instanceof CompactionPolicy.None)) {
 			AgentRunner runner = this.resources.scheduler()
@@ -218,7 +218,7 @@ final class Replication {
 	}
 
 	void advertise(List<String> clientUrls) {
-		this.leaderAgent.advertise(clientUrls);
+		this.tasks.advertise(clientUrls);
 		this.leaderRunner.wakeUp();
 	}
 
@@ -228,6 +228,10 @@ final class Replication {
 
 	ReadBarrier barrier() {
 		return this.barrier;
+	}
+
+	MemberTasks tasks() {
+		return this.tasks;
 	}
 
 	StartCheck check() {

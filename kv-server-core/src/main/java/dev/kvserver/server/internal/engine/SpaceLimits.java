@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
+import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -29,26 +30,24 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 	 * not count toward the quota, since it is compacted to make room for writes.
 	 */
 	static SpaceLimits of(KvServerOptions options, OpenedData data, long segmentBytes, ReplicatedState state,
-			Consensus consensus, HeapQuota heap) {
+			Consensus consensus, HeapQuota heap, LogSource.SpaceAuthority authority) {
 		boolean early = options.compaction().early();
 		AlarmStore alarms = state.alarms();
 		QuotaAlarm alarm = new QuotaAlarm(alarms, consensus.proposer(), data.memberId(), early);
 		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : data.storage()::sizeBytes;
-		boolean alone = consensus.leadership().isStandalone();
-		boolean hasAutopilot = options.cluster().autopilot() != null;
+		boolean alone = authority == LogSource.SpaceAuthority.SERVER;
+		boolean byLeader = authority == LogSource.SpaceAuthority.LEADER;
 		Runnable noAlarm = () -> {
 		};
-		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size, hasAutopilot ? noAlarm : alarm, heap);
-		BooleanSupplier reported = hasAutopilot ? () -> !quota.shortage().isEmpty()
-				: () -> alone && quota.isOutOfSpace();
+		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size, byLeader ? noAlarm : alarm, heap);
+		BooleanSupplier reported = byLeader ? () -> !quota.shortage().isEmpty() : () -> alone && quota.isOutOfSpace();
 		alarms.setTemporary(() -> reported.getAsBoolean() ? alarm.member() : null);
 		FreeSpace freeSpace = data.freeSpace();
 		if (freeSpace == null) {
 			return new SpaceLimits(quota, alarm, null);
 		}
-		DiskAlarm disk = new DiskAlarm(freeSpace, segmentBytes, quota, (alone || hasAutopilot) ? noAlarm : alarm,
-				hasAutopilot);
-		if (hasAutopilot) {
+		DiskAlarm disk = new DiskAlarm(freeSpace, segmentBytes, quota, (alone || byLeader) ? noAlarm : alarm, byLeader);
+		if (byLeader) {
 			// Check now, so that a full disk is never reported to the leader as free.
 			disk.check();
 		}

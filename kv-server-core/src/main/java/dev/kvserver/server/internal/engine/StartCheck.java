@@ -17,8 +17,8 @@ import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.BackupLocationView;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
-import dev.kvserver.server.internal.engine.startup.StartParameters;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
@@ -62,17 +62,16 @@ final class StartCheck implements Agent {
 
 	private volatile boolean refused;
 
-	StartCheck(KvServerOptions options, DataOpener opener, StartParameters startParameters, ReplicatedState state,
+	StartCheck(KvServerOptions options, DataOpener opener, DataStart start, ReplicatedState state,
 			Consensus consensus) {
 		this.options = options;
 		this.opener = opener;
 		this.state = state;
 		this.consensus = consensus;
 		this.location = opener.location(options);
-		// Without the autopilot, a forced cluster keeps its revision, as in etcd.
-		this.forced = startParameters.force() && options.cluster().autopilot() != null;
+		this.forced = start.forced();
 		this.location.forget();
-		this.passed = startParameters.admitted()
+		this.passed = start.admitted()
 				|| decide(state.epochs().published(), this.location.view()) instanceof StartAdmission.Granted;
 	}
 
@@ -177,7 +176,7 @@ final class StartCheck implements Agent {
 		}
 		else if (!(admission instanceof StartAdmission.Recovery recovery) || RecoveryProposer
 			.propose(position.history(), recovery, this.forced, this.state, this.consensus, this.options.clock())) {
-			this.opener.admitted(this.options);
+			this.opener.admitted();
 			this.reason = "";
 			this.passed = true;
 			release();

@@ -2,12 +2,14 @@ package dev.kvserver.server.internal.engine;
 
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
@@ -27,10 +29,10 @@ record StateLoader(KvServerOptions options, OpenedData data, EngineResources res
 	private static final Pattern BEFORE_3_6 = Pattern.compile("([0-2]|3\\.[0-5])\\..*");
 
 	/** Blocks on the disk. */
-	ReplicatedState load(Executor background) {
+	ReplicatedState load(Executor background, Supplier<Membership> members) {
 		MvccStore store = openStore(background);
-		return ReplicatedState.load(this.data.storage(), this.data.format(), store, loadLeases(store),
-				this.data.members(this.options), loadUsers());
+		return ReplicatedState.load(this.data.storage(), this.data.format(), store, loadLeases(store), members.get(),
+				loadUsers());
 	}
 
 	private MvccStore openStore(Executor background) {

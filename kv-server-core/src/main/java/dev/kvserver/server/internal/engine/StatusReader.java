@@ -7,18 +7,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
-import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvBuild;
 import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerStatus;
@@ -103,62 +99,6 @@ public final class StatusReader {
 	private static KvServerStatus.Space space(Engine engine) {
 		return new KvServerStatus.Space(engine.data().storage().sizeBytes(), engine.store().sizeInUseBytes(),
 				engine.quota().bytesMax());
-	}
-
-	/**
-	 * Returns why a member that is up does not serve. Any thread.
-	 * @param peers the options of the cluster, {@code null} for a single server
-	 * @return the members that are not connected, with the reasons; empty if there is a
-	 * leader, and this member has caught up with it
-	 */
-	public static String waitingReason(Engine engine, @Nullable PeerOptions peers) {
-		Consensus consensus = engine.consensus();
-		if (consensus.leadership().hasLeader()) {
-			String held = engine.heldBack();
-			return engine.gate().isOpen() ? "" : held.isEmpty() ? StartGate.CATCHING_UP : held;
-		}
-		String unconnected = String.join(", ", unconnected(engine, engine.membership().members()));
-		boolean first = consensus.leadership().term() == 0;
-		return "The cluster has no leader. " + (first ? newCluster(peers) : "A majority of the members must be running")
-				+ (unconnected.isEmpty() ? "" : ". Waiting for " + unconnected);
-	}
-
-	/**
-	 * Returns the voters that are not connected, with the reasons, if the others are too
-	 * few to elect a leader; otherwise an empty text. Any thread.
-	 */
-	public static String missingMajority(Engine engine) {
-		// An added member has no name until it has run, and does not enlarge the
-		// majority.
-		List<Member> voters = engine.membership()
-			.members()
-			.stream()
-			.filter((member) -> !member.getIsLearner() && !member.getName().isEmpty())
-			.toList();
-		List<String> missing = unconnected(engine, voters);
-		return (!missing.isEmpty() && 2 * missing.size() >= voters.size()) ? "waiting for " + String.join(", ", missing)
-				: "";
-	}
-
-	private static List<String> unconnected(Engine engine, Collection<Member> members) {
-		Consensus consensus = engine.consensus();
-		return members.stream()
-			.filter((member) -> member.getID() != engine.data().memberId())
-			.filter((member) -> !consensus.failure(member.getID()).isEmpty())
-			.map((member) -> describe(member, consensus.failure(member.getID())))
-			.toList();
-	}
-
-	private static String newCluster(@Nullable PeerOptions peers) {
-		return (peers != null && peers.startWithMajority())
-				? "A new cluster forms when a majority of its initial members is running. If it has formed without "
-						+ "this member, its first start needs a leader: start the other members"
-				: "A new cluster forms when all of its initial members are running";
-	}
-
-	private static String describe(Member member, String failure) {
-		String name = member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
-		return "%s at %s (%s)".formatted(name, String.join(", ", member.getPeerURLsList()), failure);
 	}
 
 	/** Returns the number of revisions that the watch thread has not processed yet. */

@@ -20,7 +20,6 @@ import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
-import dev.kvserver.server.internal.engine.startup.StartParameters;
 import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;

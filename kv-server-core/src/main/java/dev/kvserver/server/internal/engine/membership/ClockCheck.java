@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Compares the time of day of this member with that of the leader, and logs a warning if
  * they differ by more than a second, as etcd does.
  */
-final class ClockCheck implements Agent {
+public final class ClockCheck implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClockCheck.class);
 
@@ -38,7 +38,7 @@ final class ClockCheck implements Agent {
 
 	private volatile long dueNanos;
 
-	ClockCheck(Consensus consensus, Clock clock) {
+	public ClockCheck(Consensus consensus, Clock clock) {
 		this.consensus = consensus;
 		this.clock = clock;
 		this.dueNanos = clock.nanoTime();

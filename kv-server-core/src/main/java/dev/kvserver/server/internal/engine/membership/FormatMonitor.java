@@ -21,7 +21,7 @@ import dev.kvserver.server.internal.support.loop.Agent;
  * Raises the format level of a cluster when all of its members, including learners, are
  * connected and ready for a higher one. Runs on the leader.
  */
-final class FormatMonitor implements Agent {
+public final class FormatMonitor implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(FormatMonitor.class);
 
@@ -39,7 +39,7 @@ final class FormatMonitor implements Agent {
 
 	private long dueNanos;
 
-	FormatMonitor(ReplicatedState state, Consensus consensus, LeaderTerm term, Clock clock) {
+	public FormatMonitor(ReplicatedState state, Consensus consensus, LeaderTerm term, Clock clock) {
 		this.format = state.format();
 		this.membership = state.membership();
 		this.consensus = consensus;

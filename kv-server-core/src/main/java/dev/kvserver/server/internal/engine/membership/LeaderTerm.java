@@ -11,7 +11,7 @@ import dev.kvserver.server.internal.replication.log.Proposer;
  * {@link #hasChanged()}. Proposals are only accepted in this term, so that a replaced
  * leader that does not know it yet cannot change anything. Used by one thread.
  */
-final class LeaderTerm implements Proposer {
+public final class LeaderTerm implements Proposer {
 
 	private final Consensus consensus;
 
@@ -20,7 +20,7 @@ final class LeaderTerm implements Proposer {
 
 	private Proposer proposer;
 
-	LeaderTerm(Consensus consensus) {
+	public LeaderTerm(Consensus consensus) {
 		this.consensus = consensus;
 		this.term = consensus.leadership().leadingTerm();
 		this.proposer = consensus.proposerOfLeader(this.term);
@@ -40,7 +40,7 @@ final class LeaderTerm implements Proposer {
 		return true;
 	}
 
-	boolean isLeading() {
+	public boolean isLeading() {
 		return this.term != 0;
 	}
 

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * name and client URLs. After a new cluster was forced, the other members are removed.
  * Entries that are not applied are proposed again.
  */
-final class MemberEntries implements Agent {
+public final class MemberEntries implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(MemberEntries.class);
 
@@ -54,7 +54,7 @@ final class MemberEntries implements Agent {
 	 * @param term the term in which this member is the leader
 	 * @param proposer proposes the entries
 	 */
-	MemberEntries(KvServerOptions options, Membership membership, LeaderTerm term, Proposer proposer) {
+	public MemberEntries(KvServerOptions options, Membership membership, LeaderTerm term, Proposer proposer) {
 		this.options = options;
 		this.membership = membership;
 		this.term = term;
@@ -64,7 +64,7 @@ final class MemberEntries implements Agent {
 	}
 
 	/** Sets the client URLs of this member. Any thread. */
-	void advertise(List<String> urls) {
+	public void advertise(List<String> urls) {
 		this.clientUrls = List.copyOf(urls);
 	}
 

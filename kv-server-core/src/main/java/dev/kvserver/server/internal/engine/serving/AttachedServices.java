@@ -18,18 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's services for a gRPC server that outlives engines. Calls go to the engine that is
- * attached. While there is none, they are forwarded to another member, or else rejected.
+ * attached. While there is none, they are rejected, unless a subclass can serve them.
  * Thread-safe.
  */
-public final class AttachedServices {
+public class AttachedServices {
 
 	private final Function<Engine, Services> source;
 
 	private final Function<Engine, List<ServerInterceptor>> interceptors;
 
 	private final List<ServerServiceDefinition> definitions;
-
-	private final @Nullable Forwarder forwarder;
 
 	/** Removes the listener for failures of the engine. Guarded by this. */
 	private Runnable unregister = () -> {
@@ -52,11 +50,10 @@ public final class AttachedServices {
 	 * @param descriptors the services to offer
 	 * @param source creates the services of an engine
 	 * @param interceptors creates the interceptors of an engine
-	 * @param forwarder takes the calls while there is no engine, {@code null} for none
 	 */
+	@SuppressWarnings("this-escape") // the handlers are only called later
 	public AttachedServices(List<ServiceDescriptor> descriptors, Function<Engine, Services> source,
-			Function<Engine, List<ServerInterceptor>> interceptors, @Nullable Forwarder forwarder) {
-		this.forwarder = forwarder;
+			Function<Engine, List<ServerInterceptor>> interceptors) {
 		this.source = source;
 		this.interceptors = interceptors;
 		this.definitions = descriptors.stream().map(this::delegating).toList();
@@ -97,10 +94,12 @@ public final class AttachedServices {
 
 	private <Q, A> ServerCall.Listener<Q> start(String method, ServerCall<Q, A> call, Metadata headers) {
 		Running now = this.running;
-		if (now != null) {
-			return now.<Q, A>handler(method).startCall(call, headers);
-		}
-		return (this.forwarder != null) ? this.forwarder.start(call, headers) : FailureInterceptor.reject(call);
+		return (now != null) ? now.<Q, A>handler(method).startCall(call, headers) : startWithoutEngine(call, headers);
+	}
+
+	/** Starts a call while there is no engine. */
+	protected <Q, A> ServerCall.Listener<Q> startWithoutEngine(ServerCall<Q, A> call, Metadata headers) {
+		return FailureInterceptor.reject(call);
 	}
 
 	public List<ServerServiceDefinition> definitions() {
@@ -111,9 +110,6 @@ public final class AttachedServices {
 	public synchronized void drain() {
 		this.drained = true;
 		endStreams();
-		if (this.forwarder != null) {
-			this.forwarder.endStreams();
-		}
 	}
 
 	private void endStreams() {
@@ -127,9 +123,6 @@ public final class AttachedServices {
 	public synchronized void resume() {
 		if (this.drained && this.engine != null) {
 			this.running = run(this.engine);
-		}
-		if (this.forwarder != null) {
-			this.forwarder.resume();
 		}
 		this.drained = false;
 		this.advertised = true;
@@ -154,9 +147,6 @@ public final class AttachedServices {
 	/** Ends all streams, and rejects later calls. */
 	public synchronized void close() {
 		detach();
-		if (this.forwarder != null) {
-			this.forwarder.close();
-		}
 	}
 
 	/** The services of an engine and the handlers of their methods. */

@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,12 +19,9 @@ import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.extension.KvHttpApi;
-import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvWebUi;
 import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
 import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
@@ -47,7 +45,6 @@ import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.report.KvClusterStatus;
 
 import static java.util.Objects.requireNonNull;
 
@@ -80,16 +77,11 @@ public final class ClientPort implements AutoCloseable {
 	/** Whether all handlers and services of the application are known. */
 	private volatile boolean complete;
 
-	/** None without autopilot. */
-	private final @Nullable Autopilot autopilot;
-
-	/** Creates the port of a server that has an engine, an autopilot, or both. */
-	public ClientPort(KvServerOptions options, PortOptions portOptions, @Nullable Engine engine,
-			@Nullable Autopilot autopilot, KvServerExtensions added) {
+	/** Creates the port. The function gets the port's client URLs. */
+	public ClientPort(KvServerOptions options, PortOptions portOptions, KvServerExtensions added,
+			Function<Supplier<List<String>>, PortBackend> backend) {
 		this.options = options;
-		this.autopilot = autopilot;
-		this.backend = (engine != null) ? new EngineBackend(options, engine, autopilot, added, this::advertisedUrls)
-				: new ReplicaBackend(options, requireNonNull(autopilot), added);
+		this.backend = backend.apply(this::advertisedUrls);
 		this.grpcHealth = new GrpcHealth(this.backend::isStalled);
 		this.own = ownServices();
 		List<ServerServiceDefinition> services = new ArrayList<>(this.own);
@@ -159,9 +151,6 @@ public final class ClientPort implements AutoCloseable {
 	private HttpRoutes routes(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors,
 			@Nullable KvWebUi ui) {
 		List<HttpRoute> routes = this.backend.routes(() -> !this.complete);
-		if (this.autopilot != null && this.options.endpoints().health()) {
-			routes.add(toleranceRoute(this.autopilot));
-		}
 		List<HttpTree> trees = new ArrayList<>(this.apis);
 		if (this.options.endpoints().gateway()) {
 			trees.add(gateway(services, interceptors));
@@ -210,21 +199,6 @@ public final class ClientPort implements AutoCloseable {
 			}
 		}
 		return kept.build();
-	}
-
-	/** Not a part of {@code /readyz}, or one failed member would make all unready. */
-	private static HttpRoute toleranceRoute(Autopilot autopilot) {
-		return HttpRoute.get("/readyz/fault_tolerance", (query) -> {
-			KvClusterStatus status = autopilot.status();
-			if (status.complete() && status.failuresTolerated() > 0) {
-				return CompletableFuture.completedFuture(KvHttpResponse.error(200, "ok"));
-			}
-			// A single voter is an explicit choice, so it has no warning.
-			String reason = status.warnings().isEmpty()
-					? "The cluster has fewer than three voters, and stops when a voter does"
-					: String.join(". ", status.warnings());
-			return CompletableFuture.completedFuture(KvHttpResponse.error(503, "[-]fault_tolerance failed: " + reason));
-		});
 	}
 
 	/**

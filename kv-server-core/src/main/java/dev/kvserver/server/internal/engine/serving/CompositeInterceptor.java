@@ -12,7 +12,7 @@ import io.grpc.ServerInterceptor;
  *
  * @param interceptors in the order in which a call passes them
  */
-record CompositeInterceptor(List<ServerInterceptor> interceptors) implements ServerInterceptor {
+public record CompositeInterceptor(List<ServerInterceptor> interceptors) implements ServerInterceptor {
 
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

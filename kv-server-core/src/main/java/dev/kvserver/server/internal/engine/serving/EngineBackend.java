@@ -12,15 +12,14 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.Workers;
-import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 
-/** An engine behind the client port. */
-final class EngineBackend implements PortBackend {
+/** An engine behind the client port. A subclass can let others serve some calls. */
+public class EngineBackend implements PortBackend {
 
 	private final KvServerOptions options;
 
@@ -30,23 +29,15 @@ final class EngineBackend implements PortBackend {
 
 	private final KvServerExtensions added;
 
-	/** None without autopilot. */
-	private final @Nullable Forwarder forwarder;
-
-	private final Supplier<@Nullable KvClusterStatus> cluster;
-
 	private Runnable unregister = () -> {
 	};
 
-	EngineBackend(KvServerOptions options, Engine engine, @Nullable Autopilot autopilot, KvServerExtensions added,
+	public EngineBackend(KvServerOptions options, Engine engine, KvServerExtensions added,
 			Supplier<List<String>> clientUrls) {
 		this.options = options;
 		this.engine = engine;
 		this.etcd = Services.forClients(options, engine, clientUrls);
 		this.added = added;
-		this.cluster = () -> (autopilot != null) ? autopilot.status() : null;
-		this.forwarder = (autopilot != null)
-				? new Forwarder(options, autopilot, engine::memory, added.interceptors(), added.authenticator()) : null;
 	}
 
 	@Override
@@ -56,13 +47,18 @@ final class EngineBackend implements PortBackend {
 
 	@Override
 	public ServerServiceDefinition inspect() {
-		return this.etcd.inspect(this.cluster);
+		return this.etcd.inspect(this::cluster);
+	}
+
+	/** Returns the state of all servers, if it is known. */
+	protected @Nullable KvClusterStatus cluster() {
+		return null;
 	}
 
 	@Override
 	public List<ServerInterceptor> interceptors(List<ServerInterceptor> more) {
 		List<ServerInterceptor> all = Stream.concat(this.added.interceptors().stream(), more.stream()).toList();
-		return Services.interceptors(this.options, this.engine, all, this.added.authenticator(), this.forwarder);
+		return Services.interceptors(this.options, this.engine, all, this.added.authenticator());
 	}
 
 	@Override
@@ -118,17 +114,11 @@ final class EngineBackend implements PortBackend {
 	@Override
 	public void endStreams() {
 		this.etcd.endStreams();
-		if (this.forwarder != null) {
-			this.forwarder.endStreams();
-		}
 	}
 
 	@Override
 	public void close() {
 		this.unregister.run();
-		if (this.forwarder != null) {
-			this.forwarder.close();
-		}
 	}
 
 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.StringValue;
@@ -100,14 +101,16 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	private CompletableFuture<String> identify(ReportedCaller caller) {
-		return new MemberCall<>(ReportedCaller.IDENTIFY, Empty.getDefaultInstance(), caller::headers, LOOKUP_TIMEOUT)
-			.send(this.autopilot.routes(), MemberRouter.ANY)
+		return new RoutedCalls(this.autopilot.routes())
+			.send(MemberRouter.ANY,
+					new MemberCall<>(ReportedCaller.IDENTIFY, Empty.getDefaultInstance(), caller::headers,
+							LOOKUP_TIMEOUT))
 			.thenApply(StringValue::getValue);
 	}
 
 	private CompletableFuture<LeaseKeys> leaseKeys(LeaseKeysRequest request) {
-		return new MemberCall<>(LeaseLookup.METHOD, request, Metadata::new, LOOKUP_TIMEOUT)
-			.send(this.autopilot.routes(), MemberRouter.ANY);
+		return new RoutedCalls(this.autopilot.routes()).send(MemberRouter.ANY,
+				new MemberCall<>(LeaseLookup.METHOD, request, Metadata::new, LOOKUP_TIMEOUT));
 	}
 
 	/**
@@ -127,11 +130,16 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the first interceptor of an engine. Member-specific calls, such as Status,
-	 * are not forwarded.
+	 * Returns the interceptors of an engine, after one that forwards what the engine
+	 * cannot serve. Member-specific calls, such as Status, are not forwarded.
 	 * @param added the interceptors of the application
+	 * @param ofEngine the interceptors of the engine
 	 */
-	ServerInterceptor beforeEngine(List<ServerInterceptor> added) {
+	List<ServerInterceptor> before(List<ServerInterceptor> added, List<ServerInterceptor> ofEngine) {
+		return Stream.concat(Stream.of(diverting(added)), ofEngine.stream()).toList();
+	}
+
+	private ServerInterceptor diverting(List<ServerInterceptor> added) {
 		ServerInterceptor before = interceptor(added);
 		return new ServerInterceptor() {
 

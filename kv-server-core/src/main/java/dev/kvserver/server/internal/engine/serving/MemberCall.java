@@ -2,13 +2,12 @@ package dev.kvserver.server.internal.engine.serving;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.server.internal.engine.autopilot.MemberRouter;
-import dev.kvserver.server.internal.engine.autopilot.MemberRouter.Route;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -19,7 +18,7 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unary call that this replica makes itself. Its futures fail with a
+ * A unary call that this server makes itself. Its futures fail with a
  * {@link KvException}, and do not depend on the caller's gRPC context.
  *
  * @param <Q> the request
@@ -29,39 +28,22 @@ import org.jspecify.annotations.Nullable;
  * @param headers creates the metadata of an attempt
  * @param timeout how long a member may take
  */
-record MemberCall<Q, A>(MethodDescriptor<Q, A> method, Q request, Supplier<Metadata> headers, Duration timeout) {
+public record MemberCall<Q, A>(MethodDescriptor<Q, A> method, Q request, Supplier<Metadata> headers, Duration timeout) {
 
-	/** Waits for a member, and tries again while it is refused. */
-	CompletableFuture<A> send(MemberRouter routes, long memberId) {
-		CompletableFuture<A> result = new CompletableFuture<>();
-		attempt(routes, memberId, routes.deadlineNanos(), result);
-		return result;
+	/** Waits for the response of a call. */
+	public static <A> A await(CompletableFuture<A> response) {
+		try {
+			return response.get();
+		}
+		catch (InterruptedException ex) {
+			throw KvException.interrupted(ex);
+		}
+		catch (ExecutionException ex) {
+			throw (ex.getCause() instanceof KvException known) ? known : KvException.of(Status.fromThrowable(ex));
+		}
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // each attempt completes the result
-	private void attempt(MemberRouter routes, long memberId, long deadlineNanos, CompletableFuture<A> result) {
-		routes.await(memberId, deadlineNanos).thenCompose(this::sendOn).whenComplete((response, failure) -> {
-			if (failure == null) {
-				result.complete(response);
-			}
-			else if (MemberRouter.wasRefused(failure)) {
-				attempt(routes, memberId, deadlineNanos, result);
-			}
-			else {
-				result.completeExceptionally(failure.getCause());
-			}
-		});
-	}
-
-	private CompletableFuture<A> sendOn(Route route) {
-		return send(route.link().channel()).whenComplete((response, failure) -> {
-			if (failure != null && MemberRouter.wasRefused(failure)) {
-				route.avoid();
-			}
-		});
-	}
-
-	CompletableFuture<A> send(Channel channel) {
+	public CompletableFuture<A> send(Channel channel) {
 		Response<A> response = new Response<>();
 		Context.ROOT.run(() -> {
 			ClientCall<Q, A> call = channel.newCall(this.method,

@@ -197,8 +197,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 			return this.engine.failure().toString();
 		}
 		String stallReason = this.engine.consensus().stallReason();
-		return stallReason.isEmpty() ? StatusReader.waitingReason(this.engine, this.options.cluster().peers())
-				: stallReason;
+		return stallReason.isEmpty() ? this.engine.waitingReason() : stallReason;
 	}
 
 	private void describeKeys(CallerRanges caller, OverviewResponse.Builder response) {

@@ -5,9 +5,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.transport.peer.PeerPort;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
@@ -22,17 +22,16 @@ public final class MemoryUse {
 
 	/** Returns the plan and its use. A part that is missing now uses nothing. */
 	public static KvMemoryStatus read(MemoryPlan plan, @Nullable Engine engine, @Nullable ClientPort port,
-			PeerPort peerPort) {
+			Map<MemoryShare, Long> others) {
 		KvPort.Usage clients = (port != null) ? port.usage() : new KvPort.Usage(0, 0, 0);
-		KvPort.Usage peers = peerPort.usage();
 		Map<MemoryShare, Long> used = new EnumMap<>(MemoryShare.class);
 		used.put(MemoryShare.DATA, (engine != null) ? engine.heap().bytes() : 0);
 		used.put(MemoryShare.RESPONSES, (engine != null) ? engine.memory().bytes() : clients.responseBytes());
 		used.put(MemoryShare.REQUESTS, clients.requestBytes());
 		used.put(MemoryShare.OPEN, clients.openBytes());
-		used.put(MemoryShare.PEER_RESPONSES, peers.responseBytes());
-		used.put(MemoryShare.PEER_REQUESTS, peers.requestBytes());
-		used.put(MemoryShare.PEER_OPEN, peers.openBytes());
+		Stream.of(MemoryShare.PEER_RESPONSES, MemoryShare.PEER_REQUESTS, MemoryShare.PEER_OPEN)
+			.forEach((share) -> used.put(share, 0L));
+		used.putAll(others);
 		List<KvMemoryStatus.Share> shares = new ArrayList<>();
 		for (MemoryShare share : MemoryShare.values()) {
 			if (plan.bytes(share) > 0) {

@@ -10,8 +10,8 @@ import dev.kvserver.server.internal.transport.http.HttpRoute;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 
-/** What a {@link ClientPort} serves: an engine, or a replica without one. */
-interface PortBackend extends AutoCloseable {
+/** What a {@link ClientPort} serves: an engine, or other servers. */
+public interface PortBackend extends AutoCloseable {
 
 	/** Returns etcd's services, without interceptors. */
 	List<ServerServiceDefinition> services();
@@ -24,7 +24,7 @@ interface PortBackend extends AutoCloseable {
 
 	/**
 	 * Returns the interceptors of all services, in the order in which they are passed.
-	 * @param more follow those of the application, also if a call is forwarded
+	 * @param more follow those of the application, whoever serves a call
 	 */
 	List<ServerInterceptor> interceptors(List<ServerInterceptor> more);
 

@@ -21,6 +21,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Workers;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
@@ -44,13 +45,14 @@ import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MetricsLevel;
+import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
 
 /**
  * A replica that has no engine behind the client port, for now or for good. It forwards
  * the calls of etcd's services.
  */
-final class ReplicaBackend implements PortBackend {
+public final class ReplicaBackend implements PortBackend {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReplicaBackend.class);
 
@@ -70,7 +72,7 @@ final class ReplicaBackend implements PortBackend {
 
 	private final List<ServerInterceptor> added;
 
-	ReplicaBackend(KvServerOptions options, Autopilot autopilot, KvServerExtensions added) {
+	public ReplicaBackend(KvServerOptions options, Autopilot autopilot, KvServerExtensions added) {
 		this.options = options;
 		this.autopilot = autopilot;
 		this.memory = autopilot.responses();
@@ -118,6 +120,7 @@ final class ReplicaBackend implements PortBackend {
 			HealthCheck health = new Health(starting);
 			routes.addAll(ProbeRoutes.of(health, checks));
 			routes.add(HealthRoute.of(health, checks));
+			routes.add(toleranceRoute(this.autopilot));
 		}
 		if (wanted.metrics()) {
 			MetricRegistry registry = new MetricRegistry();
@@ -131,6 +134,21 @@ final class ReplicaBackend implements PortBackend {
 			routes.addAll(ProfileRoutes.of(this.workers.readers()));
 		}
 		return routes;
+	}
+
+	/** Not a part of {@code /readyz}, or one failed member would make all unready. */
+	static HttpRoute toleranceRoute(Autopilot autopilot) {
+		return HttpRoute.get("/readyz/fault_tolerance", (query) -> {
+			KvClusterStatus status = autopilot.status();
+			if (status.complete() && status.failuresTolerated() > 0) {
+				return CompletableFuture.completedFuture(KvHttpResponse.error(200, "ok"));
+			}
+			// A single voter is an explicit choice, so it has no warning.
+			String reason = status.warnings().isEmpty()
+					? "The cluster has fewer than three voters, and stops when a voter does"
+					: String.join(". ", status.warnings());
+			return CompletableFuture.completedFuture(KvHttpResponse.error(503, "[-]fault_tolerance failed: " + reason));
+		});
 	}
 
 	/**

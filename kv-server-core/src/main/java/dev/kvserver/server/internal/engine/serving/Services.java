@@ -22,14 +22,12 @@ import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
-import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.service.auth.AuthInterceptor;
-import dev.kvserver.server.internal.service.auth.ReportedCaller;
 import dev.kvserver.server.internal.service.cluster.ClusterService;
 import dev.kvserver.server.internal.service.coordination.ElectionService;
 import dev.kvserver.server.internal.service.coordination.LockService;
@@ -41,7 +39,6 @@ import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
 import dev.kvserver.server.internal.service.kv.KvService;
 import dev.kvserver.server.internal.service.kv.RangeStreams;
 import dev.kvserver.server.internal.service.lease.LeaseService;
-import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.maintenance.MaintenanceService;
 import dev.kvserver.server.internal.service.maintenance.SnapshotStreams;
 import dev.kvserver.server.internal.service.watch.grpc.CallWatchAuthorizer;
@@ -96,56 +93,28 @@ public final class Services {
 		return new Services(options, engine, clientUrls);
 	}
 
-	/**
-	 * Creates the peer port's services for forwarded calls. Calls from another replica's
-	 * application have all permissions, like the embedded store. Calls from its clients
-	 * have already passed the first interceptors on that replica.
-	 */
-	public static AttachedServices forReplicas(KvServerOptions options, Supplier<List<String>> clientUrls,
-			Supplier<@Nullable KvClusterStatus> cluster) {
-		List<ServiceDescriptor> offered = descriptors(options);
-		offered.add(ReportedCaller.SERVICE);
-		if (options.cluster().autopilot() != null) {
-			// Only needed with an autopilot; other servers avoid loading these classes.
-			offered.add(InspectGrpc.getServiceDescriptor());
-			offered.add(LeaseLookup.SERVICE);
-		}
-		return new AttachedServices(offered, (engine) -> withoutPort(options, engine, clientUrls, cluster),
-				(engine) -> List.of(new Choice((call, headers) -> ReportedCaller.isIn(headers), ofForwarded(engine),
-						ofEmbedder(engine))),
-				null);
+	/** Creates services that are not notified when the client port opens. */
+	public static Services withoutPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+		Services services = new Services(options, engine, clientUrls);
+		services.cluster.advertise(clientUrls);
+		return services;
 	}
 
 	/** Returns the services with all permissions, including their interceptors. */
 	static List<ServerServiceDefinition> forEmbedder(KvServerOptions options, Engine engine,
 			Supplier<List<String>> clientUrls) {
-		return KvPort.intercept(withoutPort(options, engine, clientUrls, () -> null).bind(),
-				List.of(ofEmbedder(engine)));
+		return KvPort.intercept(withoutPort(options, engine, clientUrls).bind(), List.of(ofEmbedder(engine)));
 	}
 
-	/** Creates services that are not notified when the client port opens. */
-	private static Services withoutPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
-			Supplier<@Nullable KvClusterStatus> cluster) {
-		Services services = new Services(options, engine, clientUrls);
-		services.others.add(ReportedCaller.service(engine.auth().authorizer()));
-		services.others.add(services.inspect(cluster));
-		services.others.add(leaseLookup(engine).service(engine.largeResponses()));
-		services.cluster.advertise(clientUrls);
-		return services;
+	/** Adds a service to those of etcd, before {@link #bind()}. */
+	public void add(ServerServiceDefinition service) {
+		this.others.add(service);
 	}
 
-	private static LeaseLookup leaseLookup(Engine engine) {
-		return LeaseLookup.of(engine.lessor(), engine.barrier());
-	}
-
-	private static CompositeInterceptor ofEmbedder(Engine engine) {
+	/** Returns the interceptors of calls that have all permissions. */
+	public static CompositeInterceptor ofEmbedder(Engine engine) {
 		return new CompositeInterceptor(List.of(new FailureInterceptor(engine.failure()::isBroken),
 				engine.leaderInterceptor().forStreams(), AuthInterceptor.ofEmbedder()));
-	}
-
-	private static CompositeInterceptor ofForwarded(Engine engine) {
-		return new CompositeInterceptor(List.of(new ResponseSizeInterceptor(), RevocationCondition::provide,
-				new CompositeInterceptor(ofMember(engine)), ReportedCaller.interceptor(engine.auth().store())));
 	}
 
 	/** Returns the descriptors of the services in {@link #bind()}. */
@@ -184,7 +153,7 @@ public final class Services {
 	 * Creates the service Inspect, without interceptors. Clients do not get it with
 	 * {@link #bind()}, so its classes are only loaded if this method is called. Each
 	 * instance limits the calls of a user for itself.
-	 * @param cluster returns the status from the autopilot, {@code null} without one
+	 * @param cluster returns the state of all servers, {@code null} if it is not known
 	 */
 	public ServerServiceDefinition inspect(Supplier<@Nullable KvClusterStatus> cluster) {
 		LimitedReads reads = new LimitedReads(this.engine.auth().authorizer(), this.engine.workers().inspection(),
@@ -196,16 +165,13 @@ public final class Services {
 
 	/** Returns the interceptors in the order in which a call passes them. */
 	public static List<ServerInterceptor> interceptors(KvServerOptions options, Engine engine,
-			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator, @Nullable Forwarder forwarder) {
+			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator) {
 		AuthInterceptor auth = engine.auth().interceptor(authenticator);
 		List<ServerInterceptor> interceptors = new ArrayList<>();
-		if (forwarder != null) {
-			interceptors.add(forwarder.beforeEngine(added));
-		}
 		if (!added.isEmpty() || authenticator != null) {
 			boolean mayBlock = authenticator != null || added.stream().anyMatch(KvServerInterceptor::mayBlock);
 			interceptors.add(auth.first());
-			interceptors.add(leaseLookup(engine));
+			interceptors.add(LeaseLookup.of(engine.lessor(), engine.barrier()));
 			interceptors.add(new Choice((call, headers) -> mayBlock || LeaseLookup.isNeededBy(call),
 					new CompositeInterceptor(engine.workers().extensions().around(added)),
 					new CompositeInterceptor(added)));
@@ -222,7 +188,7 @@ public final class Services {
 	}
 
 	/** The interceptors that reject or delay the calls that a member cannot serve now. */
-	private static List<ServerInterceptor> ofMember(Engine engine) {
+	public static List<ServerInterceptor> ofMember(Engine engine) {
 		ServerInterceptor failure = new FailureInterceptor(engine.failure()::isBroken);
 		return engine.consensus().leadership().isStandalone() ? List.of(failure)
 				: List.of(failure, engine.leaderInterceptor(), new CatchUpInterceptor(engine.gate(),
@@ -263,7 +229,7 @@ public final class Services {
 	}
 
 	/** Chooses one of two chains for each call. */
-	private record Choice(BiPredicate<ServerCall<?, ?>, Metadata> condition, CompositeInterceptor then,
+	public record Choice(BiPredicate<ServerCall<?, ?>, Metadata> condition, CompositeInterceptor then,
 			CompositeInterceptor otherwise) implements ServerInterceptor {
 
 		@Override

@@ -9,37 +9,30 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
+import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.TermStart;
-import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.consensus.StandaloneConsensus;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.EntryLevels;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.replication.log.LogRetention;
-import dev.kvserver.server.internal.store.storage.DataFile;
-import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.Scheduler;
-import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
-import dev.kvserver.server.options.PeerOptions;
 
 import static java.util.Objects.requireNonNull;
 
 /**
- * Opens the consensus of an engine: its own log, or that of a cluster. First it replays
- * the own log, which also exists if a single server becomes the first member of a
- * cluster.
+ * Provides the parts from which a {@link LogSource} opens the consensus of an engine.
  */
 public final class ConsensusOpener {
 
@@ -55,10 +48,23 @@ public final class ConsensusOpener {
 
 	private final LongSupplier appliedIndex;
 
+	private final DiskOptions disk;
+
+	private final LeaderCallHandler leaderCalls;
+
+	private final Scheduler scheduler;
+
+	private final Consumer<Throwable> onFailure;
+
 	/** Removes compacted revisions; none if the thread of the log does that. */
 	private @Nullable AgentRunner remover;
 
-	public ConsensusOpener(KvServerOptions options, OpenedData data, ReplicatedState state, ApplyLoop apply) {
+	public ConsensusOpener(KvServerOptions options, OpenedData data, ReplicatedState state, ApplyLoop apply,
+			DiskOptions disk, LeaderCallHandler leaderCalls, Scheduler scheduler, Consumer<Throwable> onFailure) {
+		this.disk = disk;
+		this.leaderCalls = leaderCalls;
+		this.scheduler = scheduler;
+		this.onFailure = onFailure;
 		this.options = options;
 		this.data = data;
 		this.state = state;
@@ -71,16 +77,28 @@ public final class ConsensusOpener {
 		this.appliedIndex = () -> state.store().view().appliedIndex();
 	}
 
-	/** Opens the consensus that the options ask for. Blocks on the disk. */
-	public Consensus open(DataOpener source, LeaderCallHandler leaderCalls, Scheduler scheduler,
-			Consumer<Throwable> onFailure) {
-		ConsensusProvider provider = source.consensus(this.options);
-		return (provider == null) ? standalone(source.segmentBytes(), leaderCalls, scheduler)
-				: clustered(provider, source.disk(), leaderCalls, scheduler, onFailure);
+	public KvServerOptions options() {
+		return this.options;
+	}
+
+	public OpenedData data() {
+		return this.data;
+	}
+
+	public Membership membership() {
+		return this.state.membership();
+	}
+
+	public Disk disk() {
+		return this.disk.disk();
+	}
+
+	public LogLimits limits() {
+		return this.limits;
 	}
 
 	/** Opens the consensus of a single server and begins a new term. */
-	private Consensus standalone(long segmentBytes, LeaderCallHandler leaderCalls, Scheduler scheduler) {
+	Consensus standalone() {
 		Log log = requireNonNull(this.data.log());
 		log.replay(this.appliedIndex.getAsLong(), this.apply::apply);
 		List<LogEntry> entries = TermStart.entries(log, this.state.membership(), this.options.name(),
@@ -88,11 +106,10 @@ public final class ConsensusOpener {
 		log.append(entries);
 		this.apply.apply(entries);
 		raiseFormat(log);
-		Agent retention = this.data.durable()
-				? new LogRetention(log, this.data.storage(), this.appliedIndex, segmentBytes, this.options.log())
-				: null;
+		Agent retention = this.data.durable() ? new LogRetention(log, this.data.storage(), this.appliedIndex,
+				this.disk.segmentBytes(), this.options.log()) : null;
 		return new StandaloneConsensus(log, this.apply, this.data.memberId(), this.limits, this.options.log().sync(),
-				this.options.clock(), retention, leaderCalls, scheduler);
+				this.options.clock(), retention, this.leaderCalls, this.scheduler);
 	}
 
 	/** A single server does not know the builds of members that were added to it. */
@@ -115,27 +132,22 @@ public final class ConsensusOpener {
 		consensus.start();
 	}
 
-	/** Opens the consensus of a member of a cluster. */
-	private Consensus clustered(ConsensusProvider provider, Disk disk, LeaderCallHandler leaderCalls,
-			Scheduler scheduler, Consumer<Throwable> onFailure) {
+	/**
+	 * Returns the state for a log that is shared with others. An own log is replayed
+	 * first, which exists if a single server becomes the first member of a cluster.
+	 */
+	public StateMachine stateMachine() {
 		Log log = this.data.log();
 		if (log != null) {
 			log.replay(this.appliedIndex.getAsLong(), this.apply::apply);
 			this.data.storage().flush();
 		}
 		MemberStateMachine replicated = new MemberStateMachine(this.state, this.data.storage(), this.data::acknowledged,
-				this.apply, leaderCalls, onFailure);
+				this.apply, this.leaderCalls, this.onFailure);
 		replicated.verifyAfterDamage();
-		this.remover = scheduler.blocking("kv-compaction", replicated);
+		this.remover = this.scheduler.blocking("kv-compaction", replicated);
 		this.apply.onCompacting(this.remover::wakeUp);
-		ClusterOptions cluster = this.options.cluster();
-		PeerOptions peers = requireNonNull(this.data.startParameters().peers(cluster))
-			.withForceNewCluster(this.state.membership().isForced());
-		DataLayout layout = requireNonNull(this.data.files()).layout();
-		return provider.open(new ClusterMember(this.data.identity(), this.options.version(), this.state.format(), peers,
-				cluster.port().tls(), layout.consensus(), layout.path(DataFile.SNAPSHOT),
-				requireNonNull(this.data.progress()), disk, this.limits,
-				MemoryPlan.of(this.options).bytes(MemoryShare.REPLICATION), this.options.clock()), replicated);
+		return replicated;
 	}
 
 }

@@ -37,19 +37,15 @@ public final class DataOpener implements AutoCloseable {
 
 	private final DiskOptions disk;
 
-	private final @Nullable ConsensusProvider provider;
-
 	private final MemoryStorage memory = new MemoryStorage();
 
 	/** For the next engine; none until it is known. */
-	private volatile @Nullable StartParameters startParameters;
+	private volatile @Nullable DataStart start;
 
 	private @Nullable BackupLocationReader location;
 
-	/** The provider is {@code null} for a server that can never have other members. */
-	public DataOpener(DiskOptions disk, @Nullable ConsensusProvider provider) {
+	public DataOpener(DiskOptions disk) {
 		this.disk = disk;
-		this.provider = provider;
 	}
 
 	/** Returns access to the files of a data directory without opening the store. */
@@ -61,7 +57,7 @@ public final class DataOpener implements AutoCloseable {
 	/** Returns {@code null} for data in memory. */
 	public @Nullable MemberData files(KvServerOptions options) {
 		DataLayout layout = DataLayout.of(options.store());
-		return (layout != null) ? files(disk(), layout) : null;
+		return (layout != null) ? files(this.disk.disk(), layout) : null;
 	}
 
 	public Build build() {
@@ -74,43 +70,42 @@ public final class DataOpener implements AutoCloseable {
 	public void requireSupport(KvServerOptions options) {
 		Path directory = options.store().dataDirectory();
 		if (directory != null) {
-			DataDirectory.requireSupport(disk(), directory, build());
+			DataDirectory.requireSupport(this.disk.disk(), directory, build());
 			RocksLibrary.requireFor(DataFile.DATABASE.in(directory));
 		}
 	}
 
 	/** Sets how the next engine begins, in place of its options. */
-	public void setStartParameters(StartParameters next) {
-		this.startParameters = next;
+	public void setStart(DataStart next) {
+		this.start = next;
 	}
 
-	private StartParameters startParameters(KvServerOptions options) {
-		StartParameters next = this.startParameters;
-		return (next != null) ? next : StartParameters.of(options);
+	private DataStart start(KvServerOptions options) {
+		DataStart next = this.start;
+		return (next != null) ? next : DataStart.of(options);
 	}
 
 	/** Makes later engines skip the restore and the startup check. Any thread. */
-	public void admitted(KvServerOptions options) {
-		// Without an autopilot, a marker file prevents forcing a new cluster twice.
-		this.startParameters = new StartParameters(null, startParameters(options).existing(),
-				StartParameters.of(options).force(), true);
+	public void admitted() {
+		this.start = new DataStart(null, false, true);
 	}
 
 	/**
 	 * Opens the data for an engine, and adds what has to be closed to the closer. A
 	 * snapshot is only restored once.
 	 */
-	public OpenedData open(KvServerOptions options, Closer closer) {
-		StartParameters used = startParameters(options);
+	public OpenedData open(KvServerOptions options, LogSource log, Closer closer) {
+		DataStart used = start(options);
 		MemberData files = files(options);
 		OpenedData data = (files != null)
-				? new DirectoryOpener(options, used, files, this.disk, consensus(options), closer).open()
+				? log.directory(new DirectoryOpener.Context(options, used, files, files.read(), this.disk, closer))
+					.open()
 				: openInMemory(options, used, closer);
-		this.startParameters = new StartParameters(null, used.existing(), used.force(), used.admitted());
+		this.start = new DataStart(null, used.forced(), used.admitted());
 		return data;
 	}
 
-	private OpenedData openInMemory(KvServerOptions options, StartParameters used, Closer closer) {
+	private OpenedData openInMemory(KvServerOptions options, DataStart used, Closer closer) {
 		RestoreOptions source = used.restore();
 		if (source != null) {
 			try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision(), build())) {
@@ -143,23 +138,12 @@ public final class DataOpener implements AutoCloseable {
 	 */
 	public StorageException withRemedy(KvServerOptions options, StorageException failure) {
 		MemberData files = files(options);
-		return (files != null && startParameters(options).restore() == null && files.hasFilesOfMember())
+		return (files != null && start(options).restore() == null && files.hasFilesOfMember())
 				? CorruptionErrors.inMember(failure) : failure;
 	}
 
-	/**
-	 * Returns the provider for a member of a cluster, {@code null} for a single server.
-	 */
-	@Nullable ConsensusProvider consensus(KvServerOptions options) {
-		return (options.cluster().peers() != null) ? this.provider : null;
-	}
-
-	Disk disk() {
-		return this.disk.disk();
-	}
-
-	public long segmentBytes() {
-		return this.disk.segmentBytes();
+	public DiskOptions disk() {
+		return this.disk;
 	}
 
 	/** Discards data in memory. */

@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.engine.startup;
 
-import java.util.function.IntConsumer;
 import java.nio.file.Path;
+import java.util.function.IntConsumer;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +23,7 @@ import dev.kvserver.server.internal.store.storage.StoredEpochs;
  * @param files their directory
  * @param index an entry that they must contain
  */
-record ReceivedState(Path files, long index) {
+public record ReceivedState(Path files, long index) {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReceivedState.class);
 
@@ -50,7 +50,7 @@ record ReceivedState(Path files, long index) {
 	 * them, so that the leader sends them again.
 	 * @return whether they are intact
 	 */
-	boolean verifyOrDelete(Disk disk) {
+	public boolean verifyOrDelete(Disk disk) {
 		try {
 			// The directory has had their level since they were received.
 			verify((level) -> {

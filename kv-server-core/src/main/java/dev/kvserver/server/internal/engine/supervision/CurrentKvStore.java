@@ -13,9 +13,9 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.MethodDescriptor;
 
 /**
- * The store of the current engine, or of the autopilot, for the application. Its
- * callbacks never run on a thread of the engine. Without a store, calls fail with the
- * error of a stopped server, and watches end.
+ * The store that the {@link Topology} chooses, for the application. Its callbacks never
+ * run on a thread of the engine. Without a store, calls fail with the error of a stopped
+ * server, and watches end.
  */
 public final class CurrentKvStore extends ForwardingKvStore {
 
@@ -34,7 +34,7 @@ public final class CurrentKvStore extends ForwardingKvStore {
 		KvStore current = this.engine.store();
 		return (current != null)
 				? completedBy(BlockingCall.executor(this.callbacks),
-						this.engine.majority().call(current, request, send))
+						this.engine.topology().call(current, request, send))
 				: CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
 	}
 

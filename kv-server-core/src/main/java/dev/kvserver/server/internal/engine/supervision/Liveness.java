@@ -49,7 +49,7 @@ public final class Liveness {
 		return this.live;
 	}
 
-	synchronized boolean isUp() {
+	public synchronized boolean isUp() {
 		return this.changes % 2 == 0;
 	}
 

@@ -11,21 +11,20 @@ import dev.kvserver.server.internal.engine.EngineFailure;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.FailurePolicy;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the engine of a server after a failure, as a restart of the process would do,
- * and when a single server becomes a member of a cluster. The first attempt is made at
- * once. Further attempts, and those after an engine that failed again soon, are delayed
- * by increasing pauses. The server only counts as up again when its new engine has been
- * running for as long as the last pause.
+ * and when its {@link Topology} asks for that. The first attempt is made at once. Further
+ * attempts, and those after an engine that failed again soon, are delayed by increasing
+ * pauses. The server only counts as up again when its new engine has been running for as
+ * long as the last pause.
  * <p>
  * The engine can have failed because of a lack of memory, so nothing here may refer to it
  * while a new one is opened.
  */
-final class Supervisor implements Agent {
+public final class Supervisor implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(Supervisor.class);
 
@@ -35,7 +34,9 @@ final class Supervisor implements Agent {
 
 	private static final int EXIT_CODE = 1;
 
-	private final Supervised supervised;
+	private final CurrentEngine supervised;
+
+	private final Topology topology;
 
 	private final FailurePolicy.Action action;
 
@@ -48,8 +49,8 @@ final class Supervisor implements Agent {
 
 	/**
 	 * Whether the engine has to be replaced without a failure: the leader has sent a
-	 * snapshot, or another member joins a single server. Also if it waits for space
-	 * instead of ending the process.
+	 * snapshot, or the topology changes. Also if it waits for space instead of ending the
+	 * process.
 	 */
 	private boolean planned;
 
@@ -67,8 +68,10 @@ final class Supervisor implements Agent {
 
 	private volatile String reason = "";
 
-	Supervisor(Supervised supervised, FailurePolicy.Action action, Liveness liveness, Clock clock) {
+	Supervisor(CurrentEngine supervised, Topology topology, FailurePolicy.Action action, Liveness liveness,
+			Clock clock) {
 		this.supervised = supervised;
+		this.topology = topology;
 		this.action = action;
 		this.liveness = liveness;
 		this.clock = clock;
@@ -93,7 +96,7 @@ final class Supervisor implements Agent {
 	}
 
 	/** Logs a failure. Logging itself can fail if the heap is exhausted. */
-	static void logFailure(Throwable ex) {
+	public static void logFailure(Throwable ex) {
 		try {
 			logger.warn("The KV server could not be checked. This is tried again", ex);
 		}
@@ -111,15 +114,15 @@ final class Supervisor implements Agent {
 		if (this.supervised.isClosed()) {
 			return 0;
 		}
-		if (this.supervised.reconcile()) {
+		this.topology.reconcile();
+		if (!this.topology.needsEngine()) {
 			this.down = false;
 			this.liveness.up();
 			return 0;
 		}
 		if (isUp()) {
 			this.down = false;
-			if (this.supervised.mustBecomeCluster()) {
-				grow();
+			if (replaceAsPlanned()) {
 				return 1;
 			}
 			if (this.clock.nanoTime() - this.openedNanos >= this.pauseNanos) {
@@ -128,7 +131,7 @@ final class Supervisor implements Agent {
 			return 0;
 		}
 		if (!this.down) {
-			if (this.supervised.handOver(null)) {
+			if (this.topology.recover(this.supervised.failure())) {
 				return 1;
 			}
 			reportFailure();
@@ -143,7 +146,7 @@ final class Supervisor implements Agent {
 	}
 
 	private boolean isUp() {
-		Engine engine = this.supervised.engine();
+		Engine engine = this.supervised.get();
 		if (engine == null) {
 			return false;
 		}
@@ -158,7 +161,7 @@ final class Supervisor implements Agent {
 	}
 
 	private void reportFailure() {
-		Engine engine = this.supervised.engine();
+		Engine engine = this.supervised.get();
 		if (engine == null) {
 			return;
 		}
@@ -207,20 +210,23 @@ final class Supervisor implements Agent {
 		return disk != null && !engine.failure().isBroken() && disk.expectsFailure();
 	}
 
-	private void grow() {
-		logger.info("Another member joins. This server becomes the first member of a cluster");
-		this.reason = "another member joins";
+	private boolean replaceAsPlanned() {
 		try {
-			this.supervised.grow();
+			String cause = this.topology.prepareReplacement();
+			if (cause.isEmpty()) {
+				return false;
+			}
+			this.reason = cause;
 		}
 		catch (InterruptedException ex) {
 			// The server is being closed.
 			Thread.currentThread().interrupt();
-			return;
+			return true;
 		}
 		this.planned = true;
 		this.down = true;
 		reopen();
+		return true;
 	}
 
 	/**
@@ -237,7 +243,7 @@ final class Supervisor implements Agent {
 	 * replaced when the disk is writable again.
 	 */
 	private boolean mayReopen() {
-		Engine engine = this.supervised.engine();
+		Engine engine = this.supervised.get();
 		DiskAlarm disk = (engine != null && !engine.failure().isBroken()) ? engine.diskAlarm() : null;
 		return disk == null || disk.allowsOpening();
 	}
@@ -260,7 +266,7 @@ final class Supervisor implements Agent {
 			}
 		}
 		catch (Throwable ex) {
-			if (this.supervised.handOver(ex)) {
+			if (this.topology.recover(ex)) {
 				return;
 			}
 			this.reason = "reopening failed: " + ex;
@@ -270,49 +276,6 @@ final class Supervisor implements Agent {
 		this.openedNanos = this.clock.nanoTime();
 		this.pauseNanos = Math.min(PAUSE_MAX_NANOS, Math.max(PAUSE_MIN_NANOS, 2 * this.pauseNanos));
 		this.dueNanos = this.openedNanos + this.pauseNanos;
-	}
-
-	/** The server that is supervised. */
-	interface Supervised {
-
-		/** Whether the server was closed. */
-		boolean isClosed();
-
-		/** Returns the engine, even if it has failed; null if there is none. */
-		@Nullable Engine engine();
-
-		/**
-		 * Lets the autopilot open or close the member. Blocks.
-		 * @return whether it has decided that this replica has none
-		 */
-		boolean reconcile();
-
-		/**
-		 * Lets the autopilot replace a member that has failed. Blocks.
-		 * @param failure the failure to open an engine, {@code null} for that of the
-		 * current one
-		 * @return {@code false} if that is no remedy, or if there is no autopilot
-		 */
-		boolean handOver(@Nullable Throwable failure);
-
-		/**
-		 * Whether a single server has to become a member of a cluster, since another one
-		 * joins.
-		 */
-		boolean mustBecomeCluster();
-
-		/**
-		 * Makes the next engine that of a member of a cluster. Blocks until the calls of
-		 * clients have ended.
-		 */
-		void grow() throws InterruptedException;
-
-		/**
-		 * Closes the engine, if there is one, and opens a new one with the same ports and
-		 * services. Blocks. After an exception there is no engine.
-		 */
-		void reopen();
-
 	}
 
 }

@@ -78,6 +78,11 @@ public enum LeaderCall {
 		return this.request.getParserForType().parseFrom(encoded);
 	}
 
+	/** Returns the response without any field. */
+	public Message emptyResponse() {
+		return this.response;
+	}
+
 	/**
 	 * Parses a response.
 	 * @param encoded the encoded message

@@ -36,7 +36,7 @@ public record HashComparison(MvccStore store, AlarmStore alarms, Proposer propos
 	 * Compares a hash. This member must have applied all entries that the other one had
 	 * applied.
 	 */
-	void compare(HashKVResponse other, Completion completion) {
+	public void compare(HashKVResponse other, Completion completion) {
 		RequestStep.on(this.jobs, completion, () -> {
 			AlarmMember alarm = AlarmMember.newBuilder()
 				.setMemberID(other.getHeader().getMemberId())

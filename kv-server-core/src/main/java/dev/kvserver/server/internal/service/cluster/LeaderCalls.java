@@ -1,20 +1,13 @@
 package dev.kvserver.server.internal.service.cluster;
 
-import java.time.Instant;
-
-import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
-import com.google.protobuf.Timestamp;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.proto.etcdserverpb.EmptyResponse;
-import dev.kvserver.proto.etcdserverpb.HashKVResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
-import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -35,11 +28,9 @@ public final class LeaderCalls implements LeaderCallHandler {
 
 	private final Lessor lessor;
 
-	private final Membership membership;
-
 	private final MemberChecks members;
 
-	private final HashComparison hashes;
+	private final LeaderCallHandler others;
 
 	private final Clock clock;
 
@@ -51,16 +42,15 @@ public final class LeaderCalls implements LeaderCallHandler {
 	 * @param strictReconfigCheck whether to reject changes of members that could cost the
 	 * majority
 	 * @param learnersMax the maximum number of learners
-	 * @param hashes compares the data of members
+	 * @param others completes the calls about members
 	 * @param clock measures the time of leases
 	 */
 	public LeaderCalls(Consensus consensus, Lessor lessor, Membership membership, boolean strictReconfigCheck,
-			int learnersMax, HashComparison hashes, Clock clock) {
+			int learnersMax, LeaderCallHandler others, Clock clock) {
 		this.consensus = consensus;
 		this.lessor = lessor;
-		this.membership = membership;
 		this.members = new MemberChecks(membership, consensus, strictReconfigCheck, learnersMax);
-		this.hashes = hashes;
+		this.others = others;
 		this.clock = clock;
 	}
 
@@ -77,24 +67,11 @@ public final class LeaderCalls implements LeaderCallHandler {
 			switch (call) {
 				case RENEW -> renewLocally(((LeaseKeepAliveRequest) request).getID(), completion);
 				case TIME_TO_LIVE -> completion.done(timeToLive((LeaseTimeToLiveRequest) request));
-				case COMPARE_HASH -> this.hashes.compare((HashKVResponse) request, completion);
 				case MAY_CHANGE_MEMBERS -> {
 					this.members.check((InternalRaftRequest) request);
-					completion.done(EmptyResponse.getDefaultInstance());
+					this.others.handle(call, request, completion);
 				}
-				case AWAIT_VOTERS -> this.consensus.awaitVoters(completion);
-				case MAY_START -> {
-					if (this.membership.hasRun(((Member) request).getID())) {
-						throw EtcdError.MEMBER_EXIST.exception();
-					}
-					completion.done(BoolValue.getDefaultInstance());
-				}
-				case IS_HEALTHY -> throw new IllegalArgumentException("the consensus responds to " + call);
-				case TIME -> {
-					Instant now = this.clock.now();
-					completion
-						.done(Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano()).build());
-				}
+				default -> this.others.handle(call, request, completion);
 			}
 		}));
 	}

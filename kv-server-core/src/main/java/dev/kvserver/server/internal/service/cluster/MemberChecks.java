@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.service.cluster;
 
 import java.util.List;
-import java.util.Set;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -75,12 +74,6 @@ record MemberChecks(Membership membership, Consensus consensus, boolean strict, 
 		// A stopped member does not count for the current majority.
 		boolean active = member != null && isActive(member);
 		if (active && active(voters) - 1 < majority(voters.size() - 1)) {
-			throw EtcdError.UNHEALTHY.exception();
-		}
-		// New members that are still receiving the log cannot replace a removed one yet.
-		Set<Long> votes = this.consensus.voters();
-		List<Member> voting = left.stream().filter((voter) -> votes.contains(voter.getID())).toList();
-		if (votes.contains(id) && active(voting) < majority(left.size())) {
 			throw EtcdError.UNHEALTHY.exception();
 		}
 	}

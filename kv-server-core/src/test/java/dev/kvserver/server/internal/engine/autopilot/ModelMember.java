@@ -15,7 +15,6 @@ import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
-import dev.kvserver.server.internal.engine.startup.StartParameters;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;

@@ -25,6 +25,7 @@ import dev.kvserver.server.Loopback;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -149,8 +150,8 @@ class EmbeddedKvStoreTests {
 	@Test
 	void closeFailsReadsThatWaitForAThread() {
 		CompletableFuture<RangeResponse> read;
-		try (Engine engine = Engine.open(KvServerOptions.builder().build(), new DataOpener(DiskOptions.DEFAULT, null),
-				() -> {
+		try (Engine engine = Engine.open(KvServerOptions.builder().build(), new DataOpener(DiskOptions.DEFAULT),
+				OwnLog.INSTANCE, () -> {
 				})) {
 			KvStore embedded = engine.embedded();
 			embedded.put("large", ByteString.copyFrom(new byte[1_200_000]), TIMEOUT);

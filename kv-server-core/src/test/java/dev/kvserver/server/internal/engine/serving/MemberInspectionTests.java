@@ -56,6 +56,7 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
@@ -104,13 +105,13 @@ class MemberInspectionTests {
 				.clock(this.clock)
 				.auth(AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(users)))
 			.build();
-		this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
+		this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 		});
 		Services etcd = Services.forClients(options, this.engine, List::of);
 		List<ServerServiceDefinition> services = new ArrayList<>(etcd.bind());
 		services.add(etcd.inspect(() -> null));
 		List<ServerInterceptor> interceptors = Services.interceptors(options, this.engine, List.of(),
-				(call, headers) -> headers.get(USER), null);
+				(call, headers) -> headers.get(USER));
 		this.port = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(), () -> false, null),
 				KvPort.intercept(services, interceptors), new CallMetrics(false),
 				Http2Memory.ofClients(MemoryPlan.of(options), this.engine.memory()),

@@ -47,6 +47,7 @@ import dev.kvserver.server.Loopback;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
@@ -168,8 +169,9 @@ class StoredBytesTests {
 		.auth(AuthOptions.DEFAULTS.withBcryptCost(4))
 		.build();
 
-	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
-	});
+	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE,
+			() -> {
+			});
 
 	private final MemoryBudget memory = this.engine.memory();
 

@@ -22,6 +22,7 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.transport.port.InProcessPort;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.AuthOptions;
@@ -45,14 +46,14 @@ final class InspectedServer implements AutoCloseable {
 
 	InspectedServer(KvServerOptions.Builder builder, ServerInterceptor... added) {
 		KvServerOptions options = builder.auth(new AuthOptions("simple", AuthOptions.DEFAULTS.tokenTtl(), 4)).build();
-		this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
+		this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 		});
 		Services services = Services.forClients(options, this.engine, List::of);
 		List<ServerServiceDefinition> definitions = new ArrayList<>(services.bind());
 		definitions.add(services.inspect(() -> null));
 		String name = UUID.randomUUID().toString();
 		this.port = new InProcessPort(name,
-				KvPort.intercept(definitions, Services.interceptors(options, this.engine, List.of(added), null, null)));
+				KvPort.intercept(definitions, Services.interceptors(options, this.engine, List.of(added), null)));
 		this.port.start();
 		this.channel = InProcessChannelBuilder.forName(name).directExecutor().build();
 	}

@@ -28,6 +28,7 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
@@ -74,8 +75,9 @@ class ClientMemoryPortTests {
 
 	private final KvServerOptions options = KvServerOptions.builder().port(Loopback.PORT).build();
 
-	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
-	});
+	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE,
+			() -> {
+			});
 
 	private final ClientMemoryLimiter memoryLimiter = new ClientMemoryLimiter(LIMIT, 0,
 			() -> this.engine.auth().store().state().enabled());
@@ -92,7 +94,7 @@ class ClientMemoryPortTests {
 				Services.forClients(this.options, this.engine, List::of).bind());
 		services.add(new GrpcHealth(() -> false).bindService());
 		List<ServerInterceptor> interceptors = new ArrayList<>(
-				Services.interceptors(this.options, this.engine, List.of(), null, null));
+				Services.interceptors(this.options, this.engine, List.of(), null));
 		interceptors.add(0, new LargeCalls());
 		GatewayRoutes gateway = new GatewayRoutes(services, interceptors, 2 << 20, this.engine.workers().gateway());
 		KvPort opened = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(gateway), () -> false, null),

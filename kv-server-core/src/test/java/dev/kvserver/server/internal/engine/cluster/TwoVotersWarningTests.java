@@ -1,14 +1,13 @@
-package dev.kvserver.server.internal.engine.supervision;
+package dev.kvserver.server.internal.engine.cluster;
 
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import org.junit.jupiter.api.Test;
-
 import com.google.common.collect.Maps;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.options.PeerOptions;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,14 +1,14 @@
-package dev.kvserver.server.internal.engine.supervision;
+package dev.kvserver.server.internal.engine.cluster;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
-import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.api.KvStore;
@@ -16,13 +16,8 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.engine.StatusReader;
-import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.options.ClusterOptions;
-import dev.kvserver.server.options.PeerOptions;
 
 /**
  * Decides that the majority is lost, and then fails the calls of the application. That
@@ -41,11 +36,9 @@ final class MajorityMonitor implements Agent {
 	/** Added until the first leader is seen, since the others may still be starting. */
 	private static final Duration START_GRACE = Duration.ofSeconds(10);
 
-	private final Supplier<@Nullable Engine> engine;
+	private final BooleanSupplier hasLeader;
 
-	private final @Nullable Autopilot autopilot;
-
-	private final boolean standalone;
+	private final Supplier<String> evidence;
 
 	private final long graceNanos;
 
@@ -61,22 +54,26 @@ final class MajorityMonitor implements Agent {
 	/** For how long the majority has been missing without interruption. */
 	private long missingNanos;
 
-	MajorityMonitor(Supplier<@Nullable Engine> engine, @Nullable Autopilot autopilot, ClusterOptions cluster) {
-		PeerOptions peers = (cluster.peers() != null) ? cluster.peers() : cluster.growth();
-		this.engine = engine;
-		this.autopilot = autopilot;
-		this.standalone = peers == null;
-		this.graceNanos = Math.max(GRACE_MIN.toNanos(), (peers != null) ? 2 * peers.electionTimeout().toNanos() : 0);
+	/**
+	 * Creates the monitor.
+	 * @param hasLeader whether there is a leader
+	 * @param evidence returns who is missing for a majority; empty if there may be one
+	 * @param electionTimeout the election timeout of the cluster
+	 */
+	MajorityMonitor(BooleanSupplier hasLeader, Supplier<String> evidence, Duration electionTimeout) {
+		this.hasLeader = hasLeader;
+		this.evidence = evidence;
+		this.graceNanos = Math.max(GRACE_MIN.toNanos(), 2 * electionTimeout.toNanos());
 	}
 
 	/** Sends a call unless the majority is lost, and fails it if that happens later. */
 	@SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
 	<T> CompletableFuture<T> call(KvStore store, Message request, Function<KvStore, CompletableFuture<T>> send) {
-		if (this.standalone || isSerializable(request)) {
+		if (isSerializable(request)) {
 			return send.apply(store);
 		}
 		// Checked again, so that the first call after the return of a member is served.
-		String evidence = this.lost ? evidence() : "";
+		String evidence = this.lost ? this.evidence.get() : "";
 		if (!evidence.isEmpty()) {
 			return CompletableFuture.failedFuture(new KvNoMajorityException(evidence, false));
 		}
@@ -91,31 +88,14 @@ final class MajorityMonitor implements Agent {
 				|| (request instanceof TxnRequest txn && TxnReader.isSerializable(txn));
 	}
 
-	private boolean hasLeader() {
-		if (this.autopilot != null && this.autopilot.forwards()) {
-			return this.autopilot.status().leaderId() != 0;
-		}
-		Engine current = this.engine.get();
-		return current != null && current.consensus().leadership().hasLeader();
-	}
-
-	/** Returns who is missing for a majority; empty if there may be one. */
-	private String evidence() {
-		if (this.autopilot != null && this.autopilot.forwards()) {
-			return this.autopilot.missingMajority();
-		}
-		Engine current = this.engine.get();
-		return (current != null && current.isUp() && !hasLeader()) ? StatusReader.missingMajority(current) : "";
-	}
-
 	@Override
 	public int doWork() {
 		long nowNanos = System.nanoTime();
 		// A pause of this process or thread says nothing about the other members.
 		long observedNanos = Math.min(nowNanos - this.checkedNanos, 2 * INTERVAL.toNanos());
 		this.checkedNanos = nowNanos;
-		this.hadLeader |= hasLeader();
-		String evidence = evidence();
+		this.hadLeader |= this.hasLeader.getAsBoolean();
+		String evidence = this.evidence.get();
 		this.missingNanos = evidence.isEmpty() ? 0 : this.missingNanos + observedNanos;
 		this.lost = this.missingNanos >= this.graceNanos + (this.hadLeader ? 0 : START_GRACE.toNanos());
 		if (this.lost) {
@@ -126,7 +106,7 @@ final class MajorityMonitor implements Agent {
 
 	@Override
 	public long idleNanos() {
-		return (this.standalone || hasLeader()) ? Long.MAX_VALUE : INTERVAL.toNanos();
+		return this.hasLeader.getAsBoolean() ? Long.MAX_VALUE : INTERVAL.toNanos();
 	}
 
 }

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.engine.supervision;
+package dev.kvserver.server.internal.engine.cluster;
 
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.engine.StatusReader;
+import dev.kvserver.server.internal.engine.supervision.Supervisor;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
 

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.engine.supervision;
+package dev.kvserver.server.internal.engine.cluster;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -8,9 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.engine.StatusReader;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.options.PeerOptions;
 
 /**
  * Logs why a member of a cluster has no leader, at increasing intervals while this is the
@@ -26,8 +24,6 @@ final class NoLeaderWarning implements Agent {
 
 	private final Supplier<@Nullable Engine> engine;
 
-	private final @Nullable PeerOptions peers;
-
 	private boolean missing;
 
 	private long intervalNanos;
@@ -37,16 +33,9 @@ final class NoLeaderWarning implements Agent {
 	/**
 	 * Creates the agent, which has to be woken up when the leader changes.
 	 * @param engine returns the current engine, {@code null} if there is none
-	 * @param peers the options of the cluster, {@code null} for a single server
 	 */
-	NoLeaderWarning(Supplier<@Nullable Engine> engine, @Nullable PeerOptions peers) {
+	NoLeaderWarning(Supplier<@Nullable Engine> engine) {
 		this.engine = engine;
-		this.peers = peers;
-	}
-
-	/** See {@link StatusReader#waitingReason}. */
-	String reason(Engine engine) {
-		return StatusReader.waitingReason(engine, this.peers);
 	}
 
 	@Override
@@ -62,7 +51,7 @@ final class NoLeaderWarning implements Agent {
 			this.dueNanos = nowNanos + INTERVAL_MIN_NANOS;
 		}
 		else if (nowNanos - this.dueNanos >= 0) {
-			logger.warn(reason(current));
+			logger.warn(current.waitingReason());
 			this.intervalNanos = Math.min(INTERVAL_MAX_NANOS, 2 * this.intervalNanos);
 			this.dueNanos = nowNanos + this.intervalNanos;
 		}

@@ -1,0 +1,21 @@
+package dev.kvserver.server.internal.engine.cluster;
+
+import dev.kvserver.server.internal.engine.startup.LogSource;
+import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+
+import static java.util.Objects.requireNonNull;
+
+/** A member of a cluster whose members only clients change, as in etcd. */
+final class StaticMember extends PeerTopology {
+
+	StaticMember(CurrentEngine server, ConsensusProvider raft) {
+		super(server, raft);
+	}
+
+	@Override
+	public LogSource log() {
+		return new RaftLogSource(this.raft, requireNonNull(this.server.options().cluster().peers()));
+	}
+
+}

@@ -1,0 +1,31 @@
+package dev.kvserver.server.internal.engine.startup;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.RestoreOptions;
+
+/**
+ * How an engine starts from its data.
+ *
+ * @param restore the snapshot for an empty directory, {@code null} for none
+ * @param forced whether the data continues without others that may have later writes, so
+ * that its revision has to be raised
+ * @param admitted whether the data needs no {@link StartAdmission}, since it is being
+ * served
+ */
+public record DataStart(@Nullable RestoreOptions restore, boolean forced, boolean admitted) {
+
+	/** Returns the start that the options ask for. */
+	public static DataStart of(KvServerOptions options) {
+		return new DataStart(options.store().restore(), false, false);
+	}
+
+	/** Returns the start of a server without data; {@code null} if it has no backup. */
+	public static DataStart restoring(KvBackup.@Nullable Fetched backup) {
+		return new DataStart((backup != null) ? new RestoreOptions(backup.file(), 0, backup.name()) : null, false,
+				false);
+	}
+
+}
