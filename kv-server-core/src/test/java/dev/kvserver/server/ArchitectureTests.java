@@ -3,11 +3,14 @@ package dev.kvserver.server;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -35,11 +38,11 @@ class ArchitectureTests {
 	private static final String ROOT = "dev.kvserver.server";
 
 	/** From top to bottom; the empty name is the root package. */
-	private static final List<String> LAYERS = List.of("", "engine.cluster", "engine.supervision", "engine.serving",
-			"engine.autopilot", "engine", "engine.embedded", "engine.startup", "engine.membership", "transport.gateway",
-			"transport.peer", "transport.port", "transport.http2", "transport.http", "service.guard", "service.inspect",
-			"service.coordination", "service.interceptor", "service.cluster", "service.maintenance", "service.lease",
-			"service.kv", "service.watch.grpc", "service.auth", "service.rpc", "service.watch", "replication.compact",
+	private static final List<String> LAYERS = List.of("", "engine.supervision", "engine.serving", "engine",
+			"engine.embedded", "engine.startup", "engine.membership", "transport.gateway", "transport.port",
+			"transport.http2", "transport.http", "service.guard", "service.inspect", "service.coordination",
+			"service.interceptor", "service.cluster", "service.maintenance", "service.lease", "service.kv",
+			"service.watch.grpc", "service.auth", "service.rpc", "service.watch", "replication.compact",
 			"replication.journal", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",
 			"store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "support.tls",
 			"extension", "options", "backup", "tls", "support.loop", "support.memory", "support.metrics",
@@ -71,6 +74,21 @@ class ArchitectureTests {
 		assertThat(api).isNotEmpty()
 			.allSatisfy(
 					(type) -> assertThat(exposedBy(type)).as(type.getName()).noneMatch(ArchitectureTests::isInternal));
+	}
+
+	/** Both are in kv-server-raft. The core only has their options. */
+	@Test
+	void neitherTheAutopilotNorForwardingIsNamed() {
+		Pattern names = Pattern.compile("(?i).*(autopilot|forward(er|ed|s)).*");
+		Stream<JavaClass> code = CLASSES.stream().filter((type) -> !type.getPackageName().equals(ROOT + ".options"));
+		assertThat(code).isNotEmpty().allSatisfy((type) -> {
+			Stream<String> declared = Stream.concat(Stream.of(type.getName()),
+					type.getMembers().stream().map(JavaMember::getName));
+			Stream<String> used = type.getAccessesFromSelf()
+				.stream()
+				.map((access) -> access.getTargetOwner().getName() + "." + access.getName());
+			assertThat(Stream.concat(declared, used)).as(type.getName()).noneMatch(names.asMatchPredicate());
+		});
 	}
 
 	@Test

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import dev.kvserver.server.internal.transport.peer.PeerPort;
+import dev.kvserver.raft.internal.port.PeerPort;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.Loopback;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;

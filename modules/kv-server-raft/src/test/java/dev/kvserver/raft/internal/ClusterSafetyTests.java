@@ -133,7 +133,7 @@ class ClusterSafetyTests {
 				Map.of("m0", List.of(this.cluster.url(0)), "m1", List.of(this.cluster.url(1))));
 		members.put("missing", List.of("http://missing.invalid:2380"));
 		customize(members);
-		awaitLog("dev.kvserver.server.internal.engine.supervision.NoLeaderWarning", "m1 at " + this.cluster.url(1),
+		awaitLog("dev.kvserver.raft.internal.topology.NoLeaderWarning", "m1 at " + this.cluster.url(1),
 				() -> this.cluster.start(0));
 		this.cluster.stop(0);
 		members.remove("missing");
@@ -188,7 +188,7 @@ class ClusterSafetyTests {
 		this.cluster.stop(0);
 		this.cluster.start(1);
 		this.cluster.start(2);
-		awaitLog("dev.kvserver.server.internal.engine.supervision.NoLeaderWarning", "(cluster ID mismatch",
+		awaitLog("dev.kvserver.raft.internal.topology.NoLeaderWarning", "(cluster ID mismatch",
 				() -> this.cluster.start(0));
 		assertThat(this.cluster.get(1).status().leaderId()).isZero();
 		assertThat(this.cluster.get(2).status().leaderId()).isZero();
@@ -199,8 +199,7 @@ class ClusterSafetyTests {
 	void serverWithDataWarnsThatItContinuesAlone() {
 		this.cluster.startAlone(0);
 		this.cluster.stop(0);
-		awaitLog("dev.kvserver.server.internal.engine.startup.OpenedData", "continues alone",
-				() -> this.cluster.start(0));
+		awaitLog("dev.kvserver.raft.internal.member.RaftLogSource", "continues alone", () -> this.cluster.start(0));
 	}
 
 	/** Its own member is only in its log, not yet in its store. */

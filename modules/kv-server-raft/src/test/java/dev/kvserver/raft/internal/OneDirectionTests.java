@@ -92,7 +92,7 @@ class OneDirectionTests {
 		this.cluster.proxy(other).refuseNew();
 
 		try (LogMessages log = new LogMessages("dev.kvserver.raft.internal.snapshot");
-				LogMessages startup = new LogMessages("dev.kvserver.server.internal.engine.startup")) {
+				LogMessages startup = new LogMessages("dev.kvserver.raft.internal.member")) {
 			this.members.start(behind);
 
 			this.cluster.awaitService(behind);

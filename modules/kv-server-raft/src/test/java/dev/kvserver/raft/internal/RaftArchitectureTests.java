@@ -5,8 +5,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -19,10 +21,32 @@ class RaftArchitectureTests {
 		.withImportOption(new ImportOption.DoNotIncludeTests())
 		.importPackages("dev.kvserver.raft.internal");
 
+	/** The packages that work with the server. All others only know its log. */
+	private static final String[] OF_SERVER = { "..raft.internal.topology", "..raft.internal.forwarding",
+			"..raft.internal.autopilot", "..raft.internal.member", "..raft.internal.port" };
+
 	@Test
-	void stateOfTheServerIsNotUsed() {
+	void packagesFormNoCycle() {
+		slices().matching("dev.kvserver.raft.(**)").should().beFreeOfCycles().check(CLASSES);
+	}
+
+	/** In the jar, {@code LoggerFactory} creates loggers that drop and shorten lines. */
+	@Test
+	void adviceToTheOperatorIsNotLimited() {
+		noClasses().that()
+			.resideInAnyPackage(OF_SERVER)
+			.should()
+			.dependOnClassesThat()
+			.areAssignableTo(LoggerFactory.class)
+			.check(CLASSES);
+	}
+
+	@Test
+	void raftDoesNotUseTheStateOfTheServer() {
 		assertThat(CLASSES).hasSizeGreaterThan(20);
-		noClasses().should()
+		noClasses().that()
+			.resideOutsideOfPackages(OF_SERVER)
+			.should()
 			.dependOnClassesThat()
 			.resideInAnyPackage("dev.kvserver.server", "..internal.engine..", "..internal.transport..",
 					"..internal.service..", "..replication.apply..", "..store.auth..", "..store.lease..",

@@ -1,8 +1,8 @@
 /**
- * What a server does as a member: forming or joining a cluster, and the periodic tasks of
- * its leader.
+ * What a server does as a member: the periodic tasks of its leader, and those that its
+ * log adds.
  * <p>
- * Start reading at {@code ClusterBootstrap} and {@code LeaderAgent}.
+ * Start reading at {@code LeaderAgent} and {@code MemberTasks}.
  * <p>
  * Entries that a leader proposes itself, such as the revocation of an expired lease, are
  * only accepted in the term in which they were proposed ({@code LeaderTerm}).

@@ -23,9 +23,9 @@ import dev.kvserver.server.internal.transport.http.HealthCheck;
  * @param engine the engine
  * @param starting whether the application is still starting
  */
-record EngineHealth(Engine engine, BooleanSupplier starting) implements HealthCheck {
+public record EngineHealth(Engine engine, BooleanSupplier starting) implements HealthCheck {
 
-	static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder()
+	public static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder()
 		.setKey(ByteString.copyFromUtf8("health"))
 		.setLimit(1)
 		.setKeysOnly(true)

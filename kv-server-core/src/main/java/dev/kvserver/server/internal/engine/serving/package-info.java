@@ -12,17 +12,10 @@
  * an interceptor closes a call, {@code ClosedCallInterceptor} tells its service that it
  * was cancelled.
  * <p>
- * A replica's client port stays open without an engine ({@code ReplicaBackend}), since
- * the probes of all pods are the same. Calls of clients pass the application's
- * interceptors there. {@code Forwarder} then sends them to a member with a
- * {@code ReportedCaller}, whose permissions that member checks.
- * <p>
  * An eviction does not free what another thread still has. So {@code ExtensionThreads}
- * and {@code ForwardedCall} count an ended call in the budget for requests until they let
- * go of it ({@code CallMemory}), and large messages of all methods wait for that budget
- * before they are decompressed. A call that ends while it waits for its start is dropped.
- * A replica only forwards new calls as fast as the member learns of cancelled ones
- * ({@code CancellationLimiter}).
+ * counts an ended call in the budget for requests until it lets go of it
+ * ({@code CallMemory}), and large messages of all methods wait for that budget before
+ * they are decompressed. A call that ends while it waits for its start is dropped.
  * <p>
  * Internal: may change in every release.
  */

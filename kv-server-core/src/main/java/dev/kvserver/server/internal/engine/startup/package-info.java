@@ -1,7 +1,7 @@
 /**
  * Opens the data of an engine, restores it from a snapshot, and replays its log.
  * <p>
- * Start reading at {@code DataOpener} and {@code ConsensusOpener}.
+ * Start reading at {@code ConfiguredStart}, {@code DataOpener} and {@code LogSource}.
  * <p>
  * Each engine passes {@code StartAdmission}, a pure function of its history and the
  * location, before its {@code StartGate} opens. {@code StartCheck} runs it after the

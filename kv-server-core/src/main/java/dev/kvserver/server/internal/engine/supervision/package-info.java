@@ -2,17 +2,12 @@
  * Keeps a server running: replaces an engine that has failed, and reports whether the
  * server is live.
  * <p>
- * Start reading at {@code CurrentEngine} and {@code Supervisor}.
+ * Start reading at {@code Topology}, {@code CurrentEngine} and {@code Supervisor}.
  * <p>
  * Objects of the application ({@code KvServer}, its {@code KvStore},
  * {@code KvTestControls}, {@code KvGrpcServices}) look up the current engine for each
  * call, and reject calls while there is none. In-memory data belongs to the server
  * ({@code DataOpener}), so the next engine continues with it.
- * <p>
- * {@code MajorityMonitor} decides that the majority is lost, from the connections of the
- * member or the polls of the autopilot. It only fails the calls of
- * {@code KvServer.store()}, so the ports behave like etcd's. A client of external servers
- * only has their responses ({@code OutageDetector}).
  * <p>
  * Internal: may change in every release.
  */

@@ -23,7 +23,7 @@ public final class CallerIdentity {
 
 	private volatile String principal = "";
 
-	CallerIdentity(Users users) {
+	public CallerIdentity(Users users) {
 		this.users = users;
 	}
 
@@ -37,14 +37,14 @@ public final class CallerIdentity {
 		this.principal = principal;
 	}
 
-	void setChecked(Credentials credentials) {
+	public void setChecked(Credentials credentials) {
 		this.checked = credentials;
 	}
 
 	/**
 	 * Returns the user. An early result is not kept, since later interceptors can
 	 * authenticate the caller or change the metadata. Blocks if the authenticator does,
-	 * and on a replica that asks a member ({@link RemoteAuth}).
+	 * and on a replica that asks a member ({@code RemoteAuth}).
 	 * @return the name, empty without a user and while auth is disabled
 	 * @throws EtcdException if the token is invalid
 	 */
@@ -54,7 +54,7 @@ public final class CallerIdentity {
 
 	/** Finds the user of a call, by its credentials if they were read already. */
 	@FunctionalInterface
-	interface Users {
+	public interface Users {
 
 		String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known);
 

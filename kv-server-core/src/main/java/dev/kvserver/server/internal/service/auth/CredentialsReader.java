@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public record CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> commonName,
 		BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user) {
 
-	static final Metadata.Key<String> TOKEN = key("token");
+	public static final Metadata.Key<String> TOKEN = key("token");
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(AuthInterceptor.class));
 
@@ -46,7 +46,7 @@ public record CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> com
 	}
 
 	/** Blocks if the function for the user does. */
-	Credentials read(ServerCall<?, ?> call, Metadata headers) {
+	public Credentials read(ServerCall<?, ?> call, Metadata headers) {
 		try {
 			String known = this.user.apply(call, headers);
 			return (known != null) ? Credentials.of(null, known) : shown(call, headers);
@@ -59,7 +59,7 @@ public record CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> com
 	}
 
 	/** Only reads the token and the certificate. Does not block. */
-	Credentials shown(ServerCall<?, ?> call, Metadata headers) {
+	public Credentials shown(ServerCall<?, ?> call, Metadata headers) {
 		return Credentials.of(token(headers), headers.containsKey(GATEWAY) ? null : this.commonName.apply(call));
 	}
 

@@ -53,6 +53,14 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 		return new LimitedLogger(LoggerFactory.getLogger(name), System::nanoTime);
 	}
 
+	/**
+	 * Returns an ordinary logger, also in the jar in which this class replaces
+	 * {@link LoggerFactory}. For advice to the operator, which must not be shortened.
+	 */
+	public static Logger withoutLimits(Class<?> type) {
+		return LoggerFactory.getLogger(type);
+	}
+
 	@Override
 	protected void handleNormalizedLoggingCall(Level level, @Nullable Marker marker, @Nullable String message,
 			Object @Nullable [] arguments, @Nullable Throwable cause) {

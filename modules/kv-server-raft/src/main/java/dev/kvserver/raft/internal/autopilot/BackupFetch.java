@@ -1,0 +1,114 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.failure.RestoreException;
+
+/**
+ * Fetches the newest backup in the background. So the replica can be stopped meanwhile,
+ * and can still join a member with data that returns. Thread-safe.
+ */
+final class BackupFetch {
+
+	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+	private final Supplier<KvBackup.@Nullable Fetched> source;
+
+	private final Clock clock;
+
+	private final Executor executor;
+
+	/** The running or completed attempt. */
+	private @Nullable FutureTask<?> attempt;
+
+	/** The number of attempts whose result is not wanted any more. */
+	private int ended;
+
+	private boolean done;
+
+	private KvBackup.@Nullable Fetched fetched;
+
+	private String failure = "";
+
+	private long retryNanos;
+
+	BackupFetch(Supplier<KvBackup.@Nullable Fetched> source, Clock clock, Executor executor) {
+		this.source = source;
+		this.clock = clock;
+		this.executor = executor;
+		this.retryNanos = clock.nanoTime();
+	}
+
+	/** Whether there is a result. Otherwise, starts an attempt if none is running. */
+	synchronized boolean isDone() {
+		if (this.attempt == null && this.clock.nanoTime() - this.retryNanos >= 0) {
+			int number = this.ended;
+			this.attempt = new FutureTask<>(() -> fetch(number), true);
+			this.executor.execute(this.attempt);
+		}
+		return this.done;
+	}
+
+	private void fetch(int number) {
+		try {
+			end(number, this.source.get(), "");
+		}
+		catch (Throwable ex) {
+			end(number, null, (ex instanceof RestoreException || ex instanceof UnsupportedFormatException)
+					? String.valueOf(ex.getMessage()) : ex.toString());
+		}
+	}
+
+	private synchronized void end(int number, KvBackup.@Nullable Fetched result, String reason) {
+		if (number != this.ended) {
+			if (result != null) {
+				result.close();
+			}
+			return;
+		}
+		this.fetched = result;
+		this.failure = reason;
+		this.done = reason.isEmpty();
+		if (!this.done) {
+			this.attempt = null;
+			this.retryNanos = this.clock.nanoTime() + RETRY_NANOS;
+		}
+	}
+
+	/** Describes for users why there is no result yet. */
+	synchronized String state() {
+		return this.failure.isEmpty() ? "This one looks for a backup, and restores it" : this.failure;
+	}
+
+	/**
+	 * Returns the result, which the caller closes; {@code null} if there is no backup.
+	 */
+	synchronized KvBackup.@Nullable Fetched take() {
+		KvBackup.Fetched result = this.fetched;
+		this.fetched = null;
+		this.attempt = null;
+		this.done = false;
+		this.ended++;
+		return result;
+	}
+
+	/** Ends the attempt, and deletes its result. */
+	synchronized void cancel() {
+		if (this.attempt != null) {
+			this.attempt.cancel(true);
+		}
+		KvBackup.Fetched unused = take();
+		if (unused != null) {
+			unused.close();
+		}
+	}
+
+}

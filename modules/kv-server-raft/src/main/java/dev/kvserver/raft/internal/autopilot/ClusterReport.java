@@ -1,0 +1,288 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.Place;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
+import dev.kvserver.server.internal.engine.StatusReader;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.report.KvBuild;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+import dev.kvserver.server.report.KvClusterStatus.Role;
+import dev.kvserver.server.report.KvFormatStatus;
+
+import static java.util.Objects.requireNonNull;
+
+/** Builds the cluster status and warnings from the states of the replicas. */
+final class ClusterReport {
+
+	/** How long the JVM may cache the failed DNS lookup of a restarting pod. */
+	private static final Duration RESTART = Duration.ofSeconds(12);
+
+	private final ClusterView view;
+
+	private final @Nullable ReplicaState leader;
+
+	private final List<Member> members;
+
+	private final List<Member> voters;
+
+	ClusterReport(ClusterView view) {
+		this.view = view;
+		this.leader = view.leader();
+		this.members = view.members().stream().sorted(Comparator.comparing(ClusterReport::name)).toList();
+		this.voters = this.members.stream().filter((member) -> !member.getIsLearner()).toList();
+	}
+
+	/** A member has no name until it has run. */
+	static String name(Member member) {
+		return member.getName().isEmpty() ? String.join(", ", member.getPeerURLsList()) : member.getName();
+	}
+
+	/** Adds to the notices about this replica itself, and leaves out empty ones. */
+	List<ClusterWarning> clusterWarnings(List<ClusterWarning> own) {
+		List<ClusterWarning> clusterWarnings = new ArrayList<>(own);
+		clusterWarnings.add(new ClusterWarning(Level.ERROR, conflict()));
+		if (this.leader != null && !isComplete()) {
+			clusterWarnings.add(missing());
+		}
+		((this.leader != null) ? withLeader() : withoutLeader())
+			.forEach((text) -> clusterWarnings.add(ClusterWarning.warning(text)));
+		clusterWarnings.removeIf((clusterWarning) -> clusterWarning.text().isEmpty());
+		return clusterWarnings;
+	}
+
+	/** Takes the result of {@link #clusterWarnings}. */
+	KvClusterStatus status(List<ClusterWarning> clusterWarnings) {
+		return new KvClusterStatus(role(), ((this.leader != null) ? this.leader : this.view.self()).getClusterId(),
+				(this.leader != null) ? this.leader.getMemberId() : 0, this.members.stream().map(this::status).toList(),
+				failuresTolerated(), isComplete(),
+				clusterWarnings.stream().anyMatch((each) -> each.level() == Level.ERROR),
+				clusterWarnings.stream().map(ClusterWarning::text).toList());
+	}
+
+	KvFormatStatus formats() {
+		Map<Long, KvBuild> builds = new HashMap<>();
+		for (Member member : this.members) {
+			ReplicaState replica = this.view.running(member);
+			Build build = (replica != null) ? Build.decode(replica.getBuild()) : null;
+			if (build != null) {
+				builds.put(member.getID(), StatusReader.report(build));
+			}
+		}
+		return new KvFormatStatus((this.leader != null) ? this.leader.getFormatLevel() : 0,
+				StatusReader.report(requireNonNull(Build.decode(this.view.self().getBuild()))), builds);
+	}
+
+	/** Describes the first two replicas whose histories have diverged, or nothing. */
+	private String conflict() {
+		List<ReplicaState> holders = this.view.replicas()
+			.stream()
+			.filter((each) -> !each.getReleased() && !each.getDiscarding())
+			.sorted(Comparator.comparing((each) -> each.getPlace().getName()))
+			.toList();
+		for (ReplicaState first : holders) {
+			for (ReplicaState second : holders) {
+				if (ClusterView.history(first).divergesFrom(ClusterView.history(second))) {
+					return ("Two histories have diverged, and neither is replaced. To give up the writes of %s. To "
+							+ "give up those of %s. Restart all replicas with one of the two")
+						.formatted(choice(first, second), choice(second, first));
+				}
+			}
+		}
+		return "";
+	}
+
+	private String choice(ReplicaState discarded, ReplicaState kept) {
+		String branch = ClusterView.history(discarded).branch(ClusterView.history(kept));
+		return ClusterView
+			.names(this.view.replicas().stream().filter((each) -> ClusterView.history(each).hasBranch(branch)))
+				+ ", set " + StartAdmission.discardOption(branch);
+	}
+
+	/** Reports missing members, at INFO level if all of them are just joining. */
+	private ClusterWarning missing() {
+		List<Member> absent = this.members.stream()
+			.filter((member) -> member.getIsLearner() || !this.view.isCurrent(member))
+			.toList();
+		List<Place> unfilled = this.view.unfilled();
+		int tolerated = failuresTolerated();
+		return new ClusterWarning(
+				(unfilled.isEmpty() && absent.stream().allMatch(this::isJoining)) ? Level.INFO : Level.WARN,
+				"The cluster can bear %s. Missing: %s".formatted(
+						(tolerated == 0) ? "no further failure"
+								: tolerated + " more failure" + ((tolerated > 1) ? "s" : ""),
+						Stream
+							.concat(absent.stream().map(this::describe),
+									unfilled.stream()
+										.map((place) -> describe(place.getName(), place.getPeerUrlsList())))
+							.collect(Collectors.joining(", "))));
+	}
+
+	private boolean isJoining(Member member) {
+		return member.getIsLearner() && this.view.running(member) != null;
+	}
+
+	private MemberStatus status(Member member) {
+		ReplicaState replica = this.view.running(member);
+		return new MemberStatus(member.getID(), member.getName(), member.getPeerURLsList(), member.getClientURLsList(),
+				member.getIsLearner(), this.view.isCurrent(member), (replica != null) ? replica.getAppliedIndex() : 0,
+				this.view.revision(member));
+	}
+
+	private Role role() {
+		ReplicaState self = this.view.self();
+		Member own = self.getMembersList()
+			.stream()
+			.filter((member) -> member.getID() == self.getMemberId())
+			.findFirst()
+			.orElse(null);
+		if (own != null && !own.getIsLearner() && self.getHasData()) {
+			return Role.VOTER;
+		}
+		return (!self.getVacant() || (ClusterView.wantsToVote(self) && !this.view.isSpare(self.getPlace())))
+				? Role.JOINING : Role.CLIENT;
+	}
+
+	private int failuresTolerated() {
+		int current = (int) this.voters.stream().filter(this.view::isCurrent).count();
+		return (this.leader != null) ? Math.max(0, current - (this.voters.size() / 2 + 1)) : -1;
+	}
+
+	private boolean isComplete() {
+		return this.leader != null && this.view.unfilled().isEmpty() && this.voters.equals(this.members)
+				&& this.voters.stream().allMatch(this.view::isCurrent);
+	}
+
+	/** Whether the leader has nothing to change. */
+	boolean isSettled() {
+		return isComplete() && this.members.stream().allMatch(this.view::isWanted)
+				&& this.members.stream().noneMatch(this.view::isSpare) && !differ();
+	}
+
+	private boolean differ() {
+		return this.view.replicas()
+			.stream()
+			.map(ReplicaState::getVotersCount)
+			.filter((size) -> size > 0)
+			.distinct()
+			.count() > 1;
+	}
+
+	private List<String> withLeader() {
+		List<String> warnings = new ArrayList<>();
+		if (this.voters.stream().anyMatch((member) -> isGone(member.getPeerURLsList(), RESTART))) {
+			warnings.add("A voting member has no address any more. If the replicas were reduced, restore their number, "
+					+ "lower 'kv.cluster.size' (etcd: --cluster-size), and reduce them when that is rolled out");
+		}
+		if (differ()) {
+			warnings.add("The replicas have different sizes of the cluster. It changes when all of them agree");
+		}
+		// A cluster of another size also has two voters while it changes its members.
+		if (StatusReader.hasTwoVoters(this.members) && this.view.unfilled().isEmpty()
+				&& this.members.stream().allMatch(this.view::isWanted)) {
+			warnings.add(StatusReader.TWO_VOTERS);
+		}
+		for (ReplicaState replica : this.view.replicas()) {
+			UnsupportedFormatException unsupported = this.view.unsupported(replica);
+			if (unsupported != null) {
+				warnings.add(replica.getPlace().getName() + " stays out of the cluster. " + unsupported.getMessage());
+			}
+		}
+		warnings.addAll(SharedSettings.differences(this.view));
+
+		this.view.others()
+			.filter(ReplicaState::getBackupFailing)
+			.forEach((each) -> warnings
+				.add("The backups of " + each.getPlace().getName() + " have a problem. Its log has the reason"));
+		return warnings;
+	}
+
+	private String describe(Member member) {
+		ReplicaState replica = this.view.running(member);
+		return (member.getIsLearner() && replica != null)
+				? replica.getPlace().getName() + " (joins as a new member, and votes when it has the data)"
+				: describe(name(member), member.getPeerURLsList());
+	}
+
+	private String describe(String name, List<String> urls) {
+		PollFailure pollFailure = this.view.pollFailure(urls);
+		boolean kept = this.view.holders()
+			.anyMatch((each) -> each.getPlace().getName().equals(name) && !each.getRunning() && !each.getReleased());
+		return "%s (%s)".formatted(name,
+				(pollFailure != null) ? pollFailure.reason() : kept ? "has not opened its data" : "catching up");
+	}
+
+	private boolean isGone(List<String> urls, Duration atLeast) {
+		PollFailure pollFailure = this.view.pollFailure(urls);
+		return pollFailure != null && pollFailure.unknownHost() && pollFailure.duration().compareTo(atLeast) >= 0;
+	}
+
+	private List<String> withoutLeader() {
+		List<Place> expected = this.view.self().getVotersList();
+		String silent = expected.stream()
+			.filter((place) -> this.view.pollFailure(place.getPeerUrlsList()) != null)
+			.map((place) -> describe(place.getName(), place.getPeerUrlsList()))
+			.collect(Collectors.joining(", "));
+		if (expected.isEmpty() && this.view.replicas().size() == 1) {
+			return List.of("No member of the cluster responds: " + this.view.silent()
+				.keySet()
+				.stream()
+				.map((url) -> describe(url, List.of(url)))
+				.collect(Collectors.joining(", ")));
+		}
+		if (this.view.hasMajority()) {
+			return List.of("The cluster is electing a leader" + (silent.isEmpty() ? "" : ". Missing: " + silent));
+		}
+		List<String> warnings = new ArrayList<>();
+		warnings.add("The cluster has no majority" + (silent.isEmpty() ? "" : ". Waiting for " + silent));
+		if (expected.stream()
+			.anyMatch((place) -> isGone(place.getPeerUrlsList(), Duration.ZERO)
+					&& place.getPeerUrls(0).contains(".svc"))) {
+			warnings.add("Other pods have no address. The StatefulSet needs 'podManagementPolicy: Parallel' instead of "
+					+ "OrderedReady, since no pod is ready without a majority, and at least " + expected.size()
+					+ " replicas. Its Service needs 'publishNotReadyAddresses: true'");
+		}
+		warnings.add(newest());
+		return warnings;
+	}
+
+	/** Forcing is only advised if the others have responded that their data is lost. */
+	private String newest() {
+		ReplicaState newest = this.view.newest();
+		if (this.view.silent().values().stream().anyMatch(PollFailure::isRefusal)) {
+			return "Other replicas are alive, but do not accept this one. "
+					+ "Unless they are still starting, compare their secrets, certificates and tokens";
+		}
+		if (newest == null || !conflict().isEmpty()) {
+			return "";
+		}
+		if (!newest.getRunning() && !newest.getVacant() && newest.getLastIndex() == 0) {
+			// It restores a backup, with which it will be the only voter.
+			return newest.getPlace().getName() + " is opening its data";
+		}
+		return ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). "
+				+ (this.view.isMajorityLost() ? "The majority has lost its data. Unless its volumes can return, set "
+						+ "'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and restart it"
+						+ ". If its data is in an emptyDir, restart only the container: deleting the pod or changing "
+						+ "its template erases the data"
+						: "Start the others, with new volumes only if theirs are lost for good"))
+			.formatted(newest.getPlace().getName(), newest.getLastTerm(), newest.getLastIndex());
+	}
+
+}

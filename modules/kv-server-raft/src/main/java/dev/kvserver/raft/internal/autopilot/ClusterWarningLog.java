@@ -1,0 +1,54 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import dev.kvserver.server.report.KvClusterStatus;
+import org.slf4j.Logger;
+
+/**
+ * Logs persistent warnings at increasing intervals. Transient warnings are normal during
+ * a restart or an election. Not thread-safe.
+ */
+final class ClusterWarningLog {
+
+	private static final Logger logger = LimitedLogger.withoutLimits(ClusterWarningLog.class);
+
+	private static final long INTERVAL_MIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private static final long INTERVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+	private final Map<ClusterWarning, NextWarning> due = new HashMap<>();
+
+	private boolean warned;
+
+	void update(KvClusterStatus status, List<ClusterWarning> warnings, long nowNanos) {
+		this.due.keySet().retainAll(warnings);
+		for (ClusterWarning warning : warnings) {
+			NextWarning next = this.due.computeIfAbsent(warning,
+					(absent) -> NextWarning.after(INTERVAL_MIN_NANOS, nowNanos));
+			if (nowNanos - next.nanos >= 0) {
+				logger.atLevel(warning.level()).log(warning.text());
+				this.warned |= !status.complete();
+				this.due.put(warning,
+						NextWarning.after(Math.min(INTERVAL_MAX_NANOS, 4 * next.intervalNanos), nowNanos));
+			}
+		}
+		if (this.warned && status.complete()) {
+			this.warned = false;
+			logger.info("The cluster has all its {} members", status.members().size());
+		}
+	}
+
+	private record NextWarning(long nanos, long intervalNanos) {
+
+		static NextWarning after(long intervalNanos, long nowNanos) {
+			return new NextWarning(nowNanos + intervalNanos, intervalNanos);
+		}
+
+	}
+
+}

@@ -1,0 +1,88 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.backup.EpochHistory;
+
+/**
+ * The part of a {@link StartPolicy} that says whether a member without a leader continues
+ * alone. The operator asks for that by naming it, or by discarding the history of the
+ * majority. It is refused while anything shows that the cluster lives, or has newer data.
+ */
+final class ForceNewClusterPolicy {
+
+	static final String OPTION = "'kv.cluster.force-new-cluster' (etcd: --force-new-cluster)";
+
+	/**
+	 * How long the other members must have been unreachable. Longer than the JVM caches a
+	 * failed DNS lookup.
+	 */
+	private static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(13);
+
+	private ForceNewClusterPolicy() {
+	}
+
+	/** Returns {@code otherwise} unless this replica is to force a new cluster. */
+	static StartAction of(StartContext now, StartAction otherwise) {
+		ClusterView view = now.view();
+		if (!view.self().getHasData() || !(now.isNamedToForce() || isChosen(view)) || view.hasMajority()) {
+			return otherwise;
+		}
+		String leaders = ClusterView.names(view.others().filter(ClusterView::leads));
+		if (!leaders.isEmpty()) {
+			return refuse(leaders + " leads a cluster with another id");
+		}
+		for (Map.Entry<String, ClusterView.PollFailure> silent : view.silent().entrySet()) {
+			if (silent.getValue().isRefusal()) {
+				return refuse(("a server at %s is alive, and may have a majority: %s. Mend that, and remove %s. "
+						+ "If it is only the proxy of a lost member, stop it, or start an empty replica there")
+					.formatted(silent.getKey(), silent.getValue().reason(), OPTION));
+			}
+		}
+		if (view.newest() == null || now.uptime().compareTo(UNREACHABLE_TIMEOUT) < 0
+				|| view.silent()
+					.values()
+					.stream()
+					.anyMatch((each) -> each.duration().compareTo(UNREACHABLE_TIMEOUT) < 0)) {
+			return new StartAction.Wait("This member continues alone unless the others return within %d seconds"
+				.formatted(UNREACHABLE_TIMEOUT.toSeconds()), true);
+		}
+		String newer = ClusterView
+			.names(view.holders().filter((each) -> !each.getVacant() && ClusterView.isAhead(each, view.self())));
+		if (!newer.isEmpty()) {
+			return refuse("this member lacks data that is on " + newer + ". Name the member with the newest data");
+		}
+		return StartPolicy.admitted(now.admission(true), new StartAction.Force(
+				now.isNamedToForce() ? OPTION + " names it" : "the history of the majority was discarded"));
+	}
+
+	private static StartAction refuse(String reason) {
+		return new StartAction.Refuse("No cluster is forced, since " + reason, false);
+	}
+
+	/** Whether this member has the newest data of the history that the operator keeps. */
+	private static boolean isChosen(ClusterView view) {
+		EpochHistory own = ClusterView.history(view.self());
+		return view.others().anyMatch((each) -> each.getDiscarding() && own.divergesFrom(ClusterView.history(each)))
+				&& view.isMajorityLost() && Objects.equals(view.self(), view.newest());
+	}
+
+	/**
+	 * Whether this member must not vote yet, since another member is configured to force
+	 * a new cluster. If that member does not respond, the wait is limited.
+	 */
+	static boolean holdsBack(StartContext now) {
+		String named = now.forcedMember();
+		return named != null && !now.isNamedToForce()
+				&& now.view()
+					.others()
+					.filter((each) -> each.getPlace().getName().equals(named))
+					.findFirst()
+					.map(ReplicaState::getForcing)
+					.orElse(now.uptime().compareTo(UNREACHABLE_TIMEOUT.multipliedBy(2)) < 0);
+	}
+
+}

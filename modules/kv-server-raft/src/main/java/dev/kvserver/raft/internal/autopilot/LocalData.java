@@ -1,0 +1,24 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import dev.kvserver.server.internal.store.storage.DirectoryState;
+
+/**
+ * The data of this replica, and what became of it.
+ *
+ * @param directory the directory, as it was last read
+ * @param open whether a member uses it. Its engine is missing while it is opened
+ * @param hasData whether it has entries of a log, or receives them
+ * @param defect why no member can run with it, or nothing
+ * @param generation how often a member was opened or closed
+ */
+record LocalData(DirectoryState directory, boolean open, boolean hasData, String defect, int generation) {
+
+	boolean isEmpty() {
+		return !this.open && this.directory.kind() == DirectoryState.Kind.EMPTY;
+	}
+
+	boolean isUnusable() {
+		return !this.defect.isEmpty();
+	}
+
+}

@@ -1,0 +1,224 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
+import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Chooses the next membership change on the leader. Replicas do not request changes. The
+ * leader polls them at their URLs, so only a process with the address and the credentials
+ * of a member can replace it.
+ * <p>
+ * During a rolling update, replicas disagree about the cluster size. A replica is only
+ * added if no configuration lists it as a spare, and a running member is only removed if
+ * none lists it as a voter. So the size changes once, when the last pod is updated.
+ * <p>
+ * A member is never replaced just because it is unreachable, since it may be restarting.
+ */
+final class MembershipPlanner {
+
+	/** Longer than it takes for the DNS name of a restarted pod to resolve again. */
+	static final Duration GONE = Duration.ofSeconds(30);
+
+	private final ClusterView view;
+
+	private final LongPredicate connected;
+
+	/** In descending order of names, in which a StatefulSet deletes its pods. */
+	private final List<Member> members;
+
+	/**
+	 * Creates the plan.
+	 * @param view a poll of the leader. Its members are older than the responses, so a
+	 * replica that is vacant at the URL of one of them has really lost it
+	 * @param connected whether a process answers the leader as a member, at any address
+	 */
+	MembershipPlanner(ClusterView view, LongPredicate connected) {
+		this.view = view;
+		this.connected = connected;
+		this.members = view.self()
+			.getMembersList()
+			.stream()
+			.sorted(Comparator.comparing(Member::getName).reversed())
+			.toList();
+	}
+
+	/**
+	 * Returns a replica with writes that this cluster lacks, if that needs a recovery:
+	 * the operator has discarded them, or no recovery has passed their revisions yet.
+	 */
+	Optional<ReplicaState> lostWrites() {
+		ReplicaState self = this.view.self();
+		EpochHistory own = ClusterView.history(self);
+		return this.view.others()
+			.filter((each) -> !each.getRunning() && !each.getReleased() && !own.contains(ClusterView.history(each)))
+			.filter((each) -> each.getDiscarding() ? own.divergesFrom(ClusterView.history(each))
+					: ClusterView.knows(self, each.getMemberId()) && (ClusterView.history(each).id() == own.id()
+							|| ClusterView.history(each).revision() >= own.revision()))
+			.max(Comparator.comparing((each) -> ClusterView.history(each).revision()));
+	}
+
+	/** Returns the recovery for a replica of {@link #lostWrites()}. */
+	static StartAdmission.Recovery recovery(ReplicaState replica) {
+		EpochHistory lost = ClusterView.history(replica);
+		return new StartAdmission.Recovery(replica.getDiscarding() ? List.of(lost) : List.of(), lost.revision());
+	}
+
+	/** Returns the next step, if there is one that can be taken now. */
+	Optional<Step> next() {
+		Optional<Member> learner = this.members.stream().filter(Member::getIsLearner).findFirst();
+		if (learner.isPresent()) {
+			return next(learner.get());
+		}
+		return move().or(() -> add().filter((step) -> hasRoom()))
+			.or(() -> remove(this::isLost, "which has lost its data"))
+			.or(() -> remove(this::isScaledDown, "which is beyond the size of the cluster and does not run"))
+			.or(() -> remove(this::isSurplus, "which is beyond the size of the cluster"));
+	}
+
+	/** No other membership change is made until the learner is promoted or removed. */
+	private Optional<Step> next(Member learner) {
+		if (isLost(learner) || isScaledDown(learner) || isSurplus(learner)) {
+			return Optional.of(new Step(Action.REMOVE, learner, "which cannot become a voting member any more"));
+		}
+		if (this.view.isCurrent(learner) && hasRun(learner) && this.view.isWanted(learner)
+				&& SpaceRule.hasSpace(requireNonNull(this.view.running(learner)))) {
+			return Optional.of(new Step(Action.PROMOTE, learner, "which has caught up"));
+		}
+		boolean blocks = add().isPresent() || this.members.stream().anyMatch(this::isLost);
+		if (blocks && this.view.withSpares() && this.view.isSpare(learner) && !this.view.isWanted(learner)) {
+			return Optional.of(new Step(Action.REMOVE, learner, "which is beyond the size of the cluster"));
+		}
+		return (blocks && isSilent(learner, (pollFailure) -> pollFailure.duration().compareTo(GONE) >= 0))
+				? Optional.of(new Step(Action.REMOVE, learner, "which does not run and holds up others"))
+				: Optional.empty();
+	}
+
+	/** Updates the peer URLs of a sole member if they differ from the configuration. */
+	private Optional<Step> move() {
+		List<String> urls = this.view.self().getPlace().getPeerUrlsList();
+		Member self = this.members.get(0);
+		return (this.members.size() == 1 && !Set.copyOf(urls).equals(Set.copyOf(self.getPeerURLsList())))
+				? Optional.of(new Step(Action.UPDATE, self.toBuilder().clearPeerURLs().addAllPeerURLs(urls).build(),
+						"as it is configured"))
+				: Optional.empty();
+	}
+
+	/** As in etcd, a majority must be left if the new member never runs. */
+	private boolean hasRoom() {
+		return this.members.size() == 1
+				|| this.members.stream().filter(this::answers).count() > (this.members.size() + 1) / 2;
+	}
+
+	private Optional<Step> add() {
+		return this.view.replicas()
+			.stream()
+			.filter((each) -> this.view.withSpares() && isFree(each) && ClusterView.wantsToVote(each))
+			.map(ReplicaState::getPlace)
+			.filter((place) -> !this.view.isSpare(place) && this.members.stream()
+				.noneMatch((member) -> ClusterView.isAt(member, place) || member.getName().equals(place.getName())))
+			.min(Comparator.comparing((place) -> place.getName()))
+			.map((place) -> new Step(Action.ADD,
+					Member.newBuilder().setName(place.getName()).addAllPeerURLs(place.getPeerUrlsList()).build(),
+					"as a learner"));
+	}
+
+	private Optional<Step> remove(Predicate<Member> due, String reason) {
+		// The leader is removed last, since it must transfer its leadership.
+		return this.members.stream()
+			.filter(due)
+			.min(Comparator.comparing((member) -> member.getID() == this.view.self().getMemberId()))
+			.map((member) -> new Step(Action.REMOVE, member, reason));
+	}
+
+	/** A member that has never run is waiting for the replica at its URL to join. */
+	private boolean isLost(Member member) {
+		return !answers(member) && this.view.replicas()
+			.stream()
+			.anyMatch((each) -> isFree(each) && ClusterView.isAt(member, each.getPlace())
+					&& (hasRun(member) || each.getMemberId() == member.getID() || !ClusterView.wantsToVote(each)));
+	}
+
+	/** A replica with data first checks that the cluster has its writes. */
+	private boolean isFree(ReplicaState replica) {
+		return replica.getVacant() && (!replica.getHasData() || replica.getReleased())
+				&& this.view.unsupported(replica) == null;
+	}
+
+	private boolean isScaledDown(Member member) {
+		boolean wanted = this.view.isWanted(member);
+		return this.view.withSpares() && this.view.isSpare(member) && isSilent(member, (pollFailure) -> wanted
+				? pollFailure.unknownHost() && pollFailure.duration().compareTo(GONE) >= 0 : areOthersCurrent());
+	}
+
+	private boolean isSurplus(Member member) {
+		return this.view.withSpares() && this.view.running(member) != null && !this.view.isWanted(member)
+				&& areOthersCurrent();
+	}
+
+	/**
+	 * Whether all remaining members are up to date. A member that is down may be the last
+	 * pod of a rolling update, which is still configured with the old cluster size.
+	 */
+	private boolean areOthersCurrent() {
+		List<Member> staying = this.members.stream().filter(this.view::isWanted).toList();
+		return !staying.isEmpty() && this.view.unfilled().isEmpty() && staying.stream().allMatch(this.view::isCurrent);
+	}
+
+	private boolean isSilent(Member member, Predicate<PollFailure> how) {
+		PollFailure pollFailure = this.view.pollFailure(member.getPeerURLsList());
+		return pollFailure != null && !answers(member) && how.test(pollFailure);
+	}
+
+	private boolean answers(Member member) {
+		return this.view.running(member) != null || this.connected.test(member.getID());
+	}
+
+	static boolean hasRun(Member member) {
+		return !member.getName().isEmpty();
+	}
+
+	/** The kinds of changes. */
+	enum Action {
+
+		/** Adds a learner. */
+		ADD,
+
+		/** Lets a learner vote. */
+		PROMOTE,
+
+		/** Removes a member. */
+		REMOVE,
+
+		/** Changes the peer URLs of a member. */
+		UPDATE,
+
+		/** Ends the alarm NOSPACE of a member that was removed. */
+		DISARM
+
+	}
+
+	/**
+	 * A change of members.
+	 *
+	 * @param action its kind
+	 * @param member the member; without an id if it is added
+	 * @param reason completes the sentence in the log
+	 */
+	record Step(Action action, Member member, String reason) {
+
+	}
+
+}

@@ -1,0 +1,104 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.proto.etcdserverpb.AlarmRequest.AlarmAction;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.replication.apply.AlarmStore;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Lets a cluster take writes while a majority of its voters runs and has space.
+ * <p>
+ * In etcd, each member that is short of space raises the alarm NOSPACE for all. Here it
+ * only reports that, and stores the writes of the others for as long as it can. The
+ * leader raises the alarm as soon as it needs such a member for its majority, so that
+ * there is space left for deletions. That alarm belongs to no member, so each later
+ * leader ends it, and leaves the alarms of clients alone.
+ */
+final class SpaceRule {
+
+	private static final Logger logger = LimitedLogger.withoutLimits(SpaceRule.class);
+
+	private static final AlarmMember ALARM = AlarmMember.newBuilder().setAlarm(AlarmType.NOSPACE).build();
+
+	private SpaceRule() {
+	}
+
+	/**
+	 * Raises or ends the alarm if this member leads. Does not wait for the result.
+	 * @return whether the next poll should follow soon, since the alarm may be near
+	 */
+	static boolean enforce(ClusterView view, @Nullable Engine engine) {
+		if (engine == null || !ClusterView.leads(view.self())) {
+			return false;
+		}
+		boolean raised = engine.alarms().isStored(ALARM);
+		if (!raised && stopsWrites(view)) {
+			propose(AlarmAction.ACTIVATE, view, engine);
+		}
+		else if (raised && majorityHasSpace(view)) {
+			propose(AlarmAction.DEACTIVATE, view, engine);
+		}
+		return !raised && isAnyVoterShort(view);
+	}
+
+	/** Names the members that are short of space; empty if there are none. */
+	static String warning(ClusterView view) {
+		String members = view.members()
+			.stream()
+			.map(view::running)
+			.filter(Objects::nonNull)
+			.filter((each) -> !hasSpace(each))
+			.map((each) -> each.getPlace().getName() + " is short of " + each.getShortage())
+			.sorted()
+			.collect(Collectors.joining(", "));
+		if (members.isEmpty()) {
+			return "";
+		}
+		return members + (stopsWrites(view) ? ". Writes that need space are rejected until" : ". Writes go on while")
+				+ " a majority of the voters runs and has space";
+	}
+
+	static boolean hasSpace(ReplicaState replica) {
+		return replica.getShortage().isEmpty();
+	}
+
+	private static boolean stopsWrites(ClusterView view) {
+		return isAnyVoterShort(view) && !majorityHasSpace(view);
+	}
+
+	private static boolean isAnyVoterShort(ClusterView view) {
+		return !runningVoters(view).stream().allMatch(SpaceRule::hasSpace);
+	}
+
+	static boolean majorityHasSpace(ClusterView view) {
+		long voters = view.members().stream().filter((member) -> !member.getIsLearner()).count();
+		return runningVoters(view).stream().filter(SpaceRule::hasSpace).count() > voters / 2;
+	}
+
+	static List<ReplicaState> runningVoters(ClusterView view) {
+		return view.members()
+			.stream()
+			.filter((member) -> !member.getIsLearner())
+			.map(view::running)
+			.filter(Objects::nonNull)
+			.toList();
+	}
+
+	private static void propose(AlarmAction action, ClusterView view, Engine engine) {
+		engine.consensus()
+			.proposerOfLeader(view.self().getTerm())
+			.propose(AlarmStore.request(action, ALARM.getAlarm(), 0), Completion.of((response) -> {
+			}, (failure) -> logger.debug("The alarm NOSPACE could not be changed. This is tried again", failure)));
+	}
+
+}

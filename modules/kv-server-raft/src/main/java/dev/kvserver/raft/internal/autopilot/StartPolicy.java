@@ -1,0 +1,279 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.Place;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.StoreOptions;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Decides whether this replica runs a member, and with which data. It is a pure function
+ * of a {@link StartContext}, and the only place where a replica gives up data:
+ *
+ * <pre>
+ *   empty    --&gt; member    the leader has added it, or no replica has data
+ *   stored   --&gt; member    unless the leader lacks its writes
+ *   member   --&gt; unusable  it was removed, is damaged, or has another history
+ *   unusable --&gt; empty     the leader has its writes, or their loss was accepted
+ * </pre>
+ */
+final class StartPolicy {
+
+	/**
+	 * How long to wait for starting spare replicas to report whether they have data.
+	 * Longer than the JVM caches a failed DNS lookup.
+	 */
+	private static final Duration SPARES = Duration.ofSeconds(20);
+
+	/** A deposed leader steps down within one election timeout. */
+	private static final int ELECTIONS_SUPERSEDED = 3;
+
+	private static final String UNLISTED = "the cluster continues without this member";
+
+	private final StartContext now;
+
+	private final ClusterView view;
+
+	private final ReplicaState self;
+
+	private final @Nullable ReplicaState leader;
+
+	private final EpochHistory history;
+
+	private final PeerOptions peers;
+
+	private StartPolicy(StartContext now) {
+		this.now = now;
+		this.view = now.view();
+		this.self = this.view.self();
+		this.leader = this.view.leader();
+		this.history = ClusterView.history(this.self);
+		this.peers = requireNonNull(now.options().cluster().peers());
+	}
+
+	static StartAction of(StartContext now) {
+		if (now.view().unsupported(now.view().self()) != null) {
+			return StartAction.NONE;
+		}
+		StartPolicy decision = new StartPolicy(now);
+		if (now.own().isEmpty()) {
+			return decision.withoutData();
+		}
+		if (now.own().isUnusable()) {
+			return decision.withUnusableData();
+		}
+		if (decision.isDiscarded() || decision.view.others().anyMatch(decision::hasReplacedThis)) {
+			return new StartAction.Leave("another history takes the place of its own");
+		}
+		if (now.own().directory().forcing() && decision.self.getLeaderId() == 0 && decision.leader != null) {
+			return new StartAction.Leave("the others have a leader, although this member has begun to force a cluster");
+		}
+		return now.own().open() ? decision.withMember() : decision.withStoredData();
+	}
+
+	/** A discarded branch only applies if another replica's history has diverged. */
+	private boolean isDiscarded() {
+		List<String> branches = this.now.options().store().discardedBranches();
+		return this.view.others()
+			.map(ClusterView::history)
+			.anyMatch((other) -> StartAdmission.discards(branches, this.history, other)
+					&& this.history.divergesFrom(other));
+	}
+
+	private boolean hasReplacedThis(ReplicaState other) {
+		EpochHistory theirs = ClusterView.history(other);
+		return ClusterView.leads(other) && theirs.contains(this.history) && !theirs.continues(this.history);
+	}
+
+	private StartAction withMember() {
+		if (!this.self.getRunning()) {
+			return StartAction.NONE;
+		}
+		if (!this.self.getHasData()) {
+			return whileForming();
+		}
+		if (this.leader != null && this.leader.getMemberId() == this.self.getLeaderId() && hasLostWrites(this.leader)) {
+			return new StartAction.Leave("the leader lacks committed writes of this member");
+		}
+		if (this.now.superseded().compareTo(this.peers.electionTimeout().multipliedBy(ELECTIONS_SUPERSEDED)) > 0) {
+			return new StartAction.Leave(UNLISTED);
+		}
+		if (this.leader == null && this.history.isBlank() && this.view.others().anyMatch(ClusterView::leads)) {
+			return new StartAction.Leave("it has no writes, and the others have formed another cluster");
+		}
+		return (this.leader == null && this.self.getLeaderId() == 0 && !this.self.getForcing())
+				? ForceNewClusterPolicy.of(this.now, StartAction.NONE) : StartAction.NONE;
+	}
+
+	/** A follower's applied index can exceed the leader's, but not its commit index. */
+	private boolean hasLostWrites(ReplicaState followed) {
+		EpochHistory theirs = ClusterView.history(followed);
+		return followed.hasHistory() && !theirs.contains(this.history)
+				&& (!this.history.contains(theirs) || (followed.getTerm() == this.self.getTerm()
+						&& followed.getCommittedIndex() < this.self.getCommittedIndex()));
+	}
+
+	/** Stops bootstrapping a new cluster if an existing cluster is found. */
+	private StartAction whileForming() {
+		if (this.leader == null) {
+			boolean onSpare = this.now.options().store().restore() == null
+					&& this.view.others().anyMatch((each) -> each.getHasData() && !this.view.isVoter(each.getPlace()));
+			return onSpare ? new StartAction.Leave("a spare replica has data") : StartAction.NONE;
+		}
+		Member listed = this.view.memberAt(this.self.getPlace());
+		boolean expected = listed != null && listed.getID() == this.self.getMemberId()
+				&& !MembershipPlanner.hasRun(listed) && this.leader.getClusterId() == this.self.getClusterId();
+		return expected ? StartAction.NONE : new StartAction.Leave("the cluster has formed before");
+	}
+
+	private StartAction withStoredData() {
+		if (this.now.own().directory().forcing()) {
+			return new StartAction.Force("it was interrupted in that");
+		}
+		if (this.leader == null) {
+			return ForceNewClusterPolicy.holdsBack(this.now)
+					? new StartAction.Wait("This member does not vote while " + this.now.forcedMember()
+							+ " may be forcing a cluster, as " + ForceNewClusterPolicy.OPTION + " says", false)
+					: new StartAction.Resume("it has data", false);
+		}
+		long id = this.self.getMemberId();
+		boolean replaceable = mayReplace(this.leader);
+		// A leader that knows this member would overwrite its log or reject it.
+		if (!replaceable && ClusterView.knows(this.leader, id)) {
+			return keep(this.leader);
+		}
+		boolean listed = ClusterView.lists(this.leader, id);
+		if (replaceable && !listed && this.now.forcedMember() != null && this.now.own().directory().isOfMember()) {
+			return new StartAction.Leave(UNLISTED);
+		}
+		return new StartAction.Resume("it has data",
+				listed && this.now.options().store().discardedBranches().isEmpty());
+	}
+
+	/**
+	 * The data stays in place while there is no leader, since it may be the last copy.
+	 */
+	private StartAction withUnusableData() {
+		String defect = this.now.own().defect();
+		if (this.leader != null && mayReplace(this.leader)) {
+			Member listed = this.view.memberAt(this.self.getPlace());
+			return (listed == null || (!MembershipPlanner.hasRun(listed) && listed.getID() != this.self.getMemberId()))
+					? new StartAction.SetAside(defect, !ClusterView.history(this.leader).continues(this.history))
+					: new StartAction.Release(defect);
+		}
+		if (isDiscarded()) {
+			return new StartAction.Yield(
+					"This replica gives up its history as configured, when the other one has a leader");
+		}
+		return (this.leader != null) ? keep(this.leader)
+				: ForceNewClusterPolicy.of(this.now,
+						new StartAction.Wait(
+								"The data of this member cannot be used: " + defect
+										+ ". It is kept, and the member is replaced when the others have a leader",
+								false));
+	}
+
+	/** By forcing a cluster, the operator has accepted the loss of all earlier writes. */
+	private boolean mayReplace(ReplicaState other) {
+		EpochHistory theirs = ClusterView.history(other);
+		Instant forced = theirs.forcedFrom(this.history);
+		return !other.hasHistory() || theirs.contains(this.history)
+				|| (forced != null && this.now.forcedMember() != null && !this.now.isNamedToForce()
+						&& other.getRemovedIdsList().contains(this.self.getMemberId())
+						&& this.now.own().directory().lastWrite().isBefore(forced));
+	}
+
+	private StartAction keep(ReplicaState other) {
+		return new StartAction.Refuse(
+				("This member keeps its data at revision %d, and stays out of the cluster, since the "
+						+ "leader lacks writes that it has committed. To give them up, set %s")
+					.formatted(this.history.revision(),
+							StartAdmission.discardOption(this.history.branch(ClusterView.history(other)))),
+				false);
+	}
+
+	private StartAction withoutData() {
+		if (!ClusterView.wantsToVote(this.self)) {
+			return StartAction.NONE;
+		}
+		if (this.leader != null) {
+			Member listed = this.view.memberAt(this.self.getPlace());
+			// A client can have added this member with other names for its addresses.
+			boolean added = (listed != null) ? !MembershipPlanner.hasRun(listed)
+					: this.peers.existing() && !this.view.members().stream().allMatch(MembershipPlanner::hasRun);
+			return added ? new StartAction.Join("the leader has added it", this.view.members()) : StartAction.NONE;
+		}
+		if (this.now.isNamedToForce()) {
+			return new StartAction.Refuse(
+					ForceNewClusterPolicy.OPTION + " names this replica, but it has no data, so no cluster "
+							+ "is forced. Name one that has data. To start a new cluster, remove the option",
+					false);
+		}
+		String blocker = blocker();
+		if (!blocker.isEmpty()) {
+			return new StartAction.Wait("This replica has no data, and " + blocker, false);
+		}
+		String reason = "no replica has data";
+		if (restoresBackup()) {
+			return admitted(StartAdmission.ofTakeOver(this.now.location()), new StartAction.Restore(reason));
+		}
+		// Restored data is compared with the location when it is open.
+		StoreOptions store = this.now.options().store();
+		return (store.restoresBackup() || store.restore() != null) ? new StartAction.Form(reason)
+				: admitted(this.now.admission(false), new StartAction.Form(reason));
+	}
+
+	/** Returns the action, unless the backup location check is pending or failed. */
+	static StartAction admitted(StartAdmission admission, StartAction action) {
+		if (admission instanceof StartAdmission.Pending pending) {
+			return new StartAction.Wait(pending.reason(), true);
+		}
+		return (admission instanceof StartAdmission.Refused refused) ? new StartAction.Refuse(refused.message(), true)
+				: action;
+	}
+
+	/** Returns why this replica must not take part in a new cluster. */
+	private String blocker() {
+		String holders = ClusterView.names(this.view.others().filter(ReplicaState::getHasData));
+		if (!holders.isEmpty()) {
+			return "forms no new cluster, since there is data on " + holders;
+		}
+		for (Place voter : this.self.getVotersList()) {
+			if (restoresBackup() && !voter.equals(this.self.getPlace())
+					&& this.view.pollFailure(voter.getPeerUrlsList()) != null) {
+				return "restores no backup until it knows that " + voter.getName() + " has none either";
+			}
+		}
+		// Several voters wait for each other, by which time all pods have their names.
+		boolean alone = this.self.getVotersCount() == 1;
+		for (Place spare : this.self.getSparesList()) {
+			ClusterView.PollFailure pollFailure = this.view.pollFailure(spare.getPeerUrlsList());
+			if (!this.view.withSpares() || (pollFailure != null && (pollFailure.isRefusal()
+					|| ((alone || !pollFailure.unknownHost()) && this.now.uptime().compareTo(SPARES) < 0)))) {
+				return "waits to learn whether " + spare.getName() + " has any";
+			}
+		}
+		return "";
+	}
+
+	/**
+	 * Whether this is the voter that looks for a backup. The others wait for it as for
+	 * any new cluster, and join it if it has found one.
+	 */
+	private boolean restoresBackup() {
+		return this.now.options().store().restoresBackup()
+				&& this.now.options().name().equals(Collections.min(this.peers.initialMembers().keySet()));
+	}
+
+}

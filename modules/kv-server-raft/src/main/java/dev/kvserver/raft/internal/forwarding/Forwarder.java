@@ -1,0 +1,234 @@
+package dev.kvserver.raft.internal.forwarding;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.StringValue;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
+import dev.kvserver.proto.replicapb.LeaseKeys;
+import dev.kvserver.proto.replicapb.LeaseKeysRequest;
+import dev.kvserver.raft.internal.autopilot.Autopilot;
+import dev.kvserver.raft.internal.autopilot.MemberRouter;
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.internal.engine.serving.CompositeInterceptor;
+import dev.kvserver.server.internal.engine.serving.FailureInterceptor;
+import dev.kvserver.server.internal.engine.serving.MemberCall;
+import dev.kvserver.server.internal.service.guard.LeaseLookup;
+import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
+import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
+import dev.kvserver.server.internal.service.interceptor.LeaderInterceptor;
+import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
+import dev.kvserver.server.internal.service.lease.RevocationCondition;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.KvServerOptions;
+
+/**
+ * Passes the calls of clients to another member while this replica has none that can
+ * serve them. The chain of interceptors is cut in two: <pre>
+ * replica: the application's interceptors, its authenticator
+ *            | peer port: the request, and a ReportedCaller
+ * member:  leader, tokens, permissions, service
+ * </pre> The first part cannot run on the member. It needs the connection and the context
+ * of the call, and the member may belong to another application. Thread-safe.
+ */
+public final class Forwarder implements AutoCloseable {
+
+	private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
+
+	/** The member-specific methods outside the Maintenance service. */
+	private static final Set<String> OF_MEMBER = Set.of(InspectGrpc.SERVICE_NAME + "/Overview",
+			InspectGrpc.SERVICE_NAME + "/Load");
+
+	/** The method that only the leader executes. */
+	private static final String OF_LEADER = InspectGrpc.SERVICE_NAME + "/BackUp";
+
+	private final Autopilot autopilot;
+
+	private final Supplier<MemoryBudget> memory;
+
+	private final RemoteAuth auth;
+
+	/** A separate pool, since interceptors here can block while waiting for a member. */
+	private final ExtensionThreads threads = new ExtensionThreads();
+
+	private final boolean hasAuthenticator;
+
+	private final SlowCallLogger slowCalls;
+
+	private final ServerInterceptor chain;
+
+	/** The open streams, which have to be closed on shutdown. */
+	private final Set<ForwardedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
+
+	private volatile boolean drained;
+
+	private volatile boolean closed;
+
+	/**
+	 * Creates an instance for one gRPC server.
+	 * @param options the options
+	 * @param autopilot knows the members
+	 * @param memory returns the budget for the large responses of a call
+	 * @param added the interceptors of the application
+	 * @param authenticator its authenticator, {@code null} for none
+	 */
+	public Forwarder(KvServerOptions options, Autopilot autopilot, Supplier<MemoryBudget> memory,
+			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator) {
+		this.autopilot = autopilot;
+		this.memory = memory;
+		this.auth = new RemoteAuth((call) -> call.getAttributes().get(KvPort.COMMON_NAME),
+				(call, headers) -> (authenticator != null) ? authenticator.user(call, headers) : null, this::identify);
+		this.hasAuthenticator = authenticator != null;
+		this.slowCalls = new SlowCallLogger(options.requestLog().slowCall());
+		this.chain = interceptor(added);
+	}
+
+	private CompletableFuture<String> identify(ReportedCaller caller) {
+		return new RoutedCalls(this.autopilot.routes())
+			.send(MemberRouter.ANY,
+					new MemberCall<>(ReportedCaller.IDENTIFY, Empty.getDefaultInstance(), caller::headers,
+							LOOKUP_TIMEOUT))
+			.thenApply(StringValue::getValue);
+	}
+
+	private CompletableFuture<LeaseKeys> leaseKeys(LeaseKeysRequest request) {
+		return new RoutedCalls(this.autopilot.routes()).send(MemberRouter.ANY,
+				new MemberCall<>(LeaseLookup.METHOD, request, Metadata::new, LOOKUP_TIMEOUT));
+	}
+
+	/**
+	 * Returns the interceptors that precede {@link #forward}, as one.
+	 * @param added those of the application among them
+	 */
+	ServerInterceptor interceptor(List<ServerInterceptor> added) {
+		List<ServerInterceptor> interceptors = new ArrayList<>();
+		if (!added.isEmpty() || this.hasAuthenticator) {
+			interceptors.add(this.auth.first());
+			interceptors.add(new LeaseLookup(this::leaseKeys));
+			interceptors.addAll(this.threads.around(added));
+			interceptors.add(new ClosedCallInterceptor());
+		}
+		interceptors.add(this.slowCalls);
+		return new CompositeInterceptor(interceptors);
+	}
+
+	/**
+	 * Returns the interceptors of an engine, after one that forwards what the engine
+	 * cannot serve. Member-specific calls, such as Status, are not forwarded.
+	 * @param added the interceptors of the application
+	 * @param ofEngine the interceptors of the engine
+	 */
+	List<ServerInterceptor> before(List<ServerInterceptor> added, List<ServerInterceptor> ofEngine) {
+		return Stream.concat(Stream.of(diverting(added)), ofEngine.stream()).toList();
+	}
+
+	private ServerInterceptor diverting(List<ServerInterceptor> added) {
+		ServerInterceptor before = interceptor(added);
+		return new ServerInterceptor() {
+
+			@Override
+			public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+					ServerCallHandler<Q, A> next) {
+				return divert(before, call, headers, next);
+			}
+
+		};
+	}
+
+	private <Q, A> ServerCall.Listener<Q> divert(ServerInterceptor before, ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		String method = call.getMethodDescriptor().getFullMethodName();
+		if (method.equals(OF_LEADER) && isLedByOther()) {
+			// The routes prefer the leader.
+			return start(before, call, headers);
+		}
+		return (this.autopilot.forwards() && !method.startsWith("grpc.") && !OF_MEMBER.contains(method)
+				&& !method.startsWith(MaintenanceGrpc.SERVICE_NAME)) ? start(before, call, headers)
+						: next.startCall(call, headers);
+	}
+
+	private boolean isLedByOther() {
+		long leaderId = this.autopilot.status().leaderId();
+		return leaderId != 0 && this.autopilot.routes().find(leaderId) != null;
+	}
+
+	/** Passes a call through the interceptors to a member. */
+	<Q, A> ServerCall.Listener<Q> start(ServerCall<Q, A> call, Metadata headers) {
+		return start(this.chain, call, headers);
+	}
+
+	private <Q, A> ServerCall.Listener<Q> start(ServerInterceptor before, ServerCall<Q, A> call, Metadata headers) {
+		return this.closed ? FailureInterceptor.reject(call) : before.interceptCall(call, headers, this::forward);
+	}
+
+	/** Passes a call to a member, after the interceptors. */
+	<Q, A> ServerCall.Listener<Q> forward(ServerCall<Q, A> call, Metadata headers) {
+		MemberRouter routes = this.autopilot.routes();
+		boolean wantsLeader = "true".equals(headers.get(LeaderInterceptor.HAS_LEADER));
+		if (wantsLeader && routes.find(MemberRouter.ANY) == null) {
+			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
+		}
+		ReportedCaller caller = this.auth.report(call, headers);
+		RevocationCondition condition = RevocationCondition.current();
+		ForwardedCall<Q, A> forwarded = new ForwardedCall<>(call, () -> {
+			Metadata sent = caller.headers();
+			condition.addTo(sent);
+			sent.put(LeaderInterceptor.HAS_LEADER, Boolean.toString(wantsLeader));
+			if (ResponseParts.areTakenBy(call)) {
+				sent.put(ResponseParts.WRAPPED, "true");
+			}
+			return sent;
+		}, routes, this.memory.get(), this.streams::remove);
+		if (!KvPort.isShortLived(call.getMethodDescriptor())) {
+			this.streams.add(forwarded);
+			if (this.drained) {
+				forwarded.stop();
+			}
+		}
+		forwarded.start();
+		return forwarded;
+	}
+
+	/** Whether the cluster requires a login, as far as known. */
+	boolean requiresLogin() {
+		return this.auth.isEnabled();
+	}
+
+	/** Ends all streams, and all later ones when they begin. */
+	void endStreams() {
+		this.drained = true;
+		this.streams.forEach(ForwardedCall::stop);
+	}
+
+	/** Accepts streams again. */
+	void resume() {
+		this.drained = false;
+	}
+
+	/** Ends all streams, and rejects later calls. */
+	@Override
+	public void close() {
+		this.closed = true;
+		endStreams();
+		this.threads.close();
+	}
+
+}

@@ -1,0 +1,70 @@
+package dev.kvserver.raft.internal.forwarding;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.grpc.ServerInterceptor;
+
+import dev.kvserver.raft.internal.autopilot.Autopilot;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.serving.EngineBackend;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvClusterStatus;
+
+/** The engine of a replica behind the client port. It forwards what it cannot serve. */
+public final class MemberBackend extends EngineBackend {
+
+	private final KvServerOptions options;
+
+	private final Autopilot autopilot;
+
+	private final List<ServerInterceptor> added;
+
+	private final Forwarder forwarder;
+
+	public MemberBackend(KvServerOptions options, Engine engine, Autopilot autopilot, KvServerExtensions added,
+			Supplier<List<String>> clientUrls) {
+		super(options, engine, added, clientUrls);
+		this.options = options;
+		this.autopilot = autopilot;
+		this.added = added.interceptors();
+		this.forwarder = new Forwarder(options, autopilot, engine::memory, this.added, added.authenticator());
+	}
+
+	@Override
+	protected KvClusterStatus cluster() {
+		return this.autopilot.status();
+	}
+
+	@Override
+	public List<ServerInterceptor> interceptors(List<ServerInterceptor> more) {
+		return this.forwarder.before(Stream.concat(this.added.stream(), more.stream()).toList(),
+				super.interceptors(more));
+	}
+
+	@Override
+	public List<HttpRoute> routes(BooleanSupplier starting) {
+		List<HttpRoute> routes = super.routes(starting);
+		if (this.options.endpoints().health()) {
+			routes.add(ReplicaBackend.toleranceRoute(this.autopilot));
+		}
+		return routes;
+	}
+
+	@Override
+	public void endStreams() {
+		super.endStreams();
+		this.forwarder.endStreams();
+	}
+
+	@Override
+	public void close() {
+		super.close();
+		this.forwarder.close();
+	}
+
+}

@@ -1,0 +1,270 @@
+package dev.kvserver.raft.internal.forwarding;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import org.slf4j.Logger;
+
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.etcdserverpb.StatusRequest;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
+import dev.kvserver.raft.internal.autopilot.Autopilot;
+import dev.kvserver.raft.internal.autopilot.MemberRouter;
+import dev.kvserver.raft.internal.autopilot.MemberRouter.Route;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.engine.Workers;
+import dev.kvserver.server.internal.engine.serving.EngineHealth;
+import dev.kvserver.server.internal.engine.serving.MemberCall;
+import dev.kvserver.server.internal.engine.serving.PortBackend;
+import dev.kvserver.server.internal.engine.serving.Services;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.support.metrics.FormatMetrics;
+import dev.kvserver.server.internal.support.metrics.HealthMetrics;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import dev.kvserver.server.internal.support.metrics.MetricRegistry;
+import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
+import dev.kvserver.server.internal.support.metrics.ServerMetrics;
+import dev.kvserver.server.internal.transport.http.HealthCheck;
+import dev.kvserver.server.internal.transport.http.HealthRoute;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.internal.transport.http.MetricsRoute;
+import dev.kvserver.server.internal.transport.http.ProbeRoutes;
+import dev.kvserver.server.internal.transport.http.ProfileRoutes;
+import dev.kvserver.server.internal.transport.http.VersionRoute.Versions;
+import dev.kvserver.server.options.HttpEndpoints;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MetricsLevel;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.Role;
+
+/**
+ * A replica that has no engine behind the client port, for now or for good. It forwards
+ * the calls of etcd's services.
+ */
+public final class ReplicaBackend implements PortBackend {
+
+	private static final Logger logger = LimitedLogger.withoutLimits(ReplicaBackend.class);
+
+	private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(5);
+
+	private final KvServerOptions options;
+
+	private final Autopilot autopilot;
+
+	private final CallMetrics calls;
+
+	private final MemoryBudget memory;
+
+	private final Workers workers;
+
+	private final Forwarder forwarder;
+
+	private final List<ServerInterceptor> added;
+
+	public ReplicaBackend(KvServerOptions options, Autopilot autopilot, KvServerExtensions added) {
+		this.options = options;
+		this.autopilot = autopilot;
+		this.memory = autopilot.responses();
+		this.workers = new Workers(MemoryPlan.of(options), this.memory);
+		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
+		this.added = added.interceptors();
+		this.forwarder = new Forwarder(options, autopilot, autopilot::responses, added.interceptors(),
+				added.authenticator());
+	}
+
+	@Override
+	public List<ServerServiceDefinition> services() {
+		return Services.descriptors(this.options).stream().map(this::forwarding).toList();
+	}
+
+	private ServerServiceDefinition forwarding(ServiceDescriptor service) {
+		ServerServiceDefinition.Builder builder = ServerServiceDefinition.builder(service);
+		service.getMethods().forEach((method) -> add(builder, method));
+		return builder.build();
+	}
+
+	private <Q, A> void add(ServerServiceDefinition.Builder builder, MethodDescriptor<Q, A> method) {
+		builder.addMethod(method, this.forwarder::forward);
+	}
+
+	@Override
+	public ServerServiceDefinition inspect() {
+		return forwarding(InspectGrpc.getServiceDescriptor());
+	}
+
+	@Override
+	public List<ServerInterceptor> interceptors(List<ServerInterceptor> more) {
+		return List.of(this.forwarder.interceptor(Stream.concat(this.added.stream(), more.stream()).toList()));
+	}
+
+	@Override
+	public List<HttpRoute> routes(BooleanSupplier starting) {
+		HttpEndpoints wanted = this.options.endpoints();
+		HealthMetrics checks = new HealthMetrics();
+		List<HttpRoute> routes = new ArrayList<>();
+		if (wanted.version()) {
+			routes.add(HttpRoute.get("/version", (query) -> versions().thenApply(Versions::reply)));
+		}
+		if (wanted.health()) {
+			HealthCheck health = new Health(starting);
+			routes.addAll(ProbeRoutes.of(health, checks));
+			routes.add(HealthRoute.of(health, checks));
+			routes.add(toleranceRoute(this.autopilot));
+		}
+		if (wanted.metrics()) {
+			MetricRegistry registry = new MetricRegistry();
+			ScrapeMetrics scrapes = ScrapeMetrics.create();
+			ServerMetrics.register(registry, this.calls, checks, scrapes);
+			this.autopilot.register(registry);
+			FormatMetrics.register(registry, this.autopilot::formats);
+			routes.add(MetricsRoute.of(registry, scrapes, wanted.openMetrics(), this.workers.scrapes()));
+		}
+		if (wanted.pprof()) {
+			routes.addAll(ProfileRoutes.of(this.workers.readers()));
+		}
+		return routes;
+	}
+
+	/** Not a part of {@code /readyz}, or one failed member would make all unready. */
+	static HttpRoute toleranceRoute(Autopilot autopilot) {
+		return HttpRoute.get("/readyz/fault_tolerance", (query) -> {
+			KvClusterStatus status = autopilot.status();
+			if (status.complete() && status.failuresTolerated() > 0) {
+				return CompletableFuture.completedFuture(KvHttpResponse.error(200, "ok"));
+			}
+			// A single voter is an explicit choice, so it has no warning.
+			String reason = status.warnings().isEmpty()
+					? "The cluster has fewer than three voters, and stops when a voter does"
+					: String.join(". ", status.warnings());
+			return CompletableFuture.completedFuture(KvHttpResponse.error(503, "[-]fault_tolerance failed: " + reason));
+		});
+	}
+
+	/**
+	 * Clients choose their API by the version of the cluster, which only members know.
+	 */
+	private CompletionStage<Versions> versions() {
+		Versions unknown = new Versions(this.options.version(), "not_decided", "unknown");
+		Route route = this.autopilot.routes().find(MemberRouter.ANY);
+		if (route == null) {
+			return CompletableFuture.completedFuture(unknown);
+		}
+		return new MemberCall<>(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), Metadata::new,
+				VERSION_TIMEOUT)
+			.send(route.link().channel())
+			.thenApply(
+					(status) -> new Versions(unknown.server(), status.getStorageVersion(), status.getStorageVersion()))
+			.exceptionally((failure) -> unknown);
+	}
+
+	@Override
+	public CallMetrics calls() {
+		return this.calls;
+	}
+
+	@Override
+	public MemoryBudget memory() {
+		return this.memory;
+	}
+
+	@Override
+	public Workers workers() {
+		return this.workers;
+	}
+
+	@Override
+	public boolean requiresLogin() {
+		return this.forwarder.requiresLogin();
+	}
+
+	@Override
+	public boolean isStalled() {
+		return this.autopilot.status().leaderId() == 0;
+	}
+
+	@Override
+	public void fail(Throwable failure) {
+		logger.error("The client port has failed", failure);
+	}
+
+	@Override
+	public void begin(Runnable onDown) {
+		// There is no engine that could fail.
+	}
+
+	@Override
+	public void advertise() {
+		// Only members have client URLs.
+	}
+
+	@Override
+	public void endStreams() {
+		this.forwarder.endStreams();
+	}
+
+	@Override
+	public void close() {
+		this.forwarder.close();
+		this.workers.close();
+	}
+
+	/** A replica is live by itself, and ready if it can read through a member. */
+	private final class Health implements HealthCheck {
+
+		private final BooleanSupplier starting;
+
+		Health(BooleanSupplier starting) {
+			this.starting = starting;
+		}
+
+		@Override
+		public List<AlarmType> alarms() {
+			return List.of();
+		}
+
+		@Override
+		public boolean hasLeader() {
+			return !isStalled();
+		}
+
+		/** Reports a future voter as a learner, so that a rolling update waits for it. */
+		@Override
+		public boolean isLearner() {
+			return ReplicaBackend.this.autopilot.status().role() != Role.CLIENT;
+		}
+
+		@Override
+		public boolean isStarting() {
+			return this.starting.getAsBoolean();
+		}
+
+		@Override
+		public CompletionStage<String> readError(boolean serializable) {
+			if (serializable || !hasLeader()) {
+				return CompletableFuture.completedFuture(
+						serializable ? "" : String.join(". ", ReplicaBackend.this.autopilot.status().warnings()));
+			}
+			return ReplicaBackend.this.autopilot.store()
+				.range(EngineHealth.LINEARIZABLE)
+				.handle((response, failure) -> (failure == null) ? ""
+						: Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+		}
+
+	}
+
+}

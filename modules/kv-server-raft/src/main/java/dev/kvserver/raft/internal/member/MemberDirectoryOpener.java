@@ -1,0 +1,156 @@
+package dev.kvserver.raft.internal.member;
+
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Snapshot;
+import org.slf4j.Logger;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
+import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
+import dev.kvserver.server.internal.engine.startup.ReceivedState;
+import dev.kvserver.server.internal.replication.apply.RestoredMembers;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.log.Log;
+import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
+import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
+import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
+import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.DataFile;
+import dev.kvserver.server.internal.store.storage.DirectoryState;
+import dev.kvserver.server.internal.store.storage.HistoryFile;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
+import dev.kvserver.server.internal.store.storage.ProgressFiles;
+import dev.kvserver.server.internal.store.storage.SavedDatabase;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.RestoreOptions;
+
+/** Opens the data directory of a member of a cluster, or creates it from a snapshot. */
+final class MemberDirectoryOpener extends DirectoryOpener {
+
+	private static final Logger logger = LimitedLogger.withoutLimits(MemberDirectoryOpener.class);
+
+	private final ConsensusProvider consensus;
+
+	private final PeerOptions peers;
+
+	private final DirectoryState found;
+
+	private final MemberStart decision;
+
+	MemberDirectoryOpener(DirectoryOpener.Context context, ConsensusProvider consensus, PeerOptions peers,
+			boolean force) {
+		super(context);
+		this.consensus = consensus;
+		this.peers = peers;
+		this.found = context.found();
+		this.decision = MemberStart.of(this.found, this.disk.exists(this.files.layout().path(DataFile.META)),
+				peers.existing(), force);
+	}
+
+	@Override
+	protected MemberIdentity identity() {
+		if (this.decision == MemberStart.NEW || this.decision == MemberStart.WAITING) {
+			return ClusterBootstrap.identify(this.options, this.peers);
+		}
+		if (this.decision == MemberStart.GROW) {
+			ClusterBootstrap.requireNoCluster(this.options, this.peers);
+		}
+		return super.identity();
+	}
+
+	@Override
+	protected void prepare(DataDirectory directory, MemberIdentity computed) {
+		if (this.decision == MemberStart.WAITING) {
+			directory.identify(computed);
+		}
+		installNewer(this.consensus.snapshot(directory.snapshotDirectory()), directory);
+	}
+
+	/**
+	 * Replaces the database by a newer snapshot. The saved index belongs to the old one.
+	 */
+	private void installNewer(ConsensusProvider.@Nullable Snapshot snapshot, DataDirectory directory) {
+		if (snapshot == null) {
+			return;
+		}
+		long applied;
+		try (Storage present = openStorage(directory)) {
+			applied = AppliedIndex.read(present);
+		}
+		if (applied >= snapshot.index()) {
+			return;
+		}
+		logger.info("Importing the received state, which reaches to entry {}", snapshot.index());
+		if (new ReceivedState(snapshot.files(), snapshot.index()).verifyOrDelete(this.disk)) {
+			this.disk.delete(directory.indexFile());
+			new SavedDatabase(this.disk, directory.databaseDirectory()).install(snapshot.files());
+			logger.info("Imported the received state. Loading it");
+		}
+	}
+
+	@Override
+	protected MemberIdentity identity(DatabaseImport restored, RestoreOptions source) {
+		return cluster(restored, source).identity();
+	}
+
+	@Override
+	protected void importInto(DataDirectory directory, Storage storage, DatabaseImport restored,
+			RestoreOptions source) {
+		long origin = restored.into(storage, this.peers.autopilot() != null);
+		RestoredMembers.store(storage, cluster(restored, source), this.options.version());
+		directory.progress(false).create(MemberProgress.ofRestored(origin));
+	}
+
+	/**
+	 * Returns the cluster that etcdutl has prepared, or else that of the options. The
+	 * member that has fetched a backup begins alone, and the autopilot adds the others.
+	 */
+	private RestoredCluster cluster(DatabaseImport restored, RestoreOptions source) {
+		if (!restored.unsaved().isEmpty()) {
+			throw new RestoreException(
+					"Cannot restore into a member of a cluster: etcd's log has writes that are missing in its "
+							+ "database. Restore a snapshot of etcd, or restore into a single server and add the "
+							+ "other members",
+					null);
+		}
+		ClusterOptions configured = this.options.cluster();
+		RestoredCluster prepared = restored.cluster();
+		MemberIdentity self = ConfiguredCluster.identity(configured);
+		List<Member> members = ConfiguredCluster.members(configured)
+			.stream()
+			.filter((member) -> source.backup() == null || member.getID() == self.memberId())
+			.toList();
+		return (prepared != null) ? prepared : new RestoredCluster(self, members);
+	}
+
+	/** Only a single server that becomes a member has a log of its own. */
+	@Override
+	protected @Nullable Log openLog(DataDirectory directory, Storage storage, boolean withoutLog) {
+		if (!directory.isFresh() && !this.found.isOfMember()) {
+			return super.openLog(directory, storage, withoutLog);
+		}
+		// Marks the data as that of a member of a cluster.
+		this.disk.createDirectories(this.files.layout().consensus());
+		return null;
+	}
+
+	@Override
+	protected ProgressFiles openProgress(DataDirectory directory) {
+		return this.closer.add(directory.progress(this.consensus.snapshot(directory.snapshotDirectory()) != null));
+	}
+
+	/** Only the autopilot needs the file. */
+	@Override
+	protected @Nullable HistoryFile openHistory() {
+		return (this.peers.autopilot() == null) ? super.openHistory() : this.closer
+			.add(new HistoryFile(this.disk, this.files.layout().path(DataFile.HISTORY), this.options.clock()));
+	}
+
+}

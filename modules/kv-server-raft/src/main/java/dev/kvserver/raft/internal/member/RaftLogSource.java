@@ -1,0 +1,112 @@
+package dev.kvserver.raft.internal.member;
+
+import java.util.Set;
+
+import org.slf4j.Logger;
+
+import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
+import dev.kvserver.server.internal.engine.membership.MemberTasks;
+import dev.kvserver.server.internal.engine.startup.ConsensusOpener;
+import dev.kvserver.server.internal.engine.startup.DataStart;
+import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
+import dev.kvserver.server.internal.engine.startup.LogSource;
+import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.engine.startup.OwnLog;
+import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.store.storage.DataFile;
+import dev.kvserver.server.internal.store.storage.DataLayout;
+import dev.kvserver.server.internal.store.storage.MemberData;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
+import dev.kvserver.server.options.PeerOptions;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The log of a member of a cluster, which Raft replicates.
+ *
+ * @param provider opens Raft
+ * @param peers the options of the cluster, with the members to start from
+ */
+public record RaftLogSource(ConsensusProvider provider, PeerOptions peers) implements LogSource {
+
+	private static final Logger logger = LimitedLogger.withoutLimits(RaftLogSource.class);
+
+	@Override
+	public DirectoryOpener directory(DirectoryOpener.Context context) {
+		return new MemberDirectoryOpener(context, this.provider, this.peers, isForced(context.start()));
+	}
+
+	/** The option stays set, so a marker file prevents forcing a new cluster twice. */
+	private boolean isForced(DataStart start) {
+		return start.forced() || this.peers.forceNewCluster();
+	}
+
+	/** Ignores the other members if a new cluster is forced. */
+	@Override
+	public Membership members(KvServerOptions options, OpenedData data) {
+		Membership members = (data.log() != null) ? OwnLog.INSTANCE.members(options, data)
+				: Membership.loadOfCluster(data.storage(), data.memberId(),
+						ConfiguredCluster.members(options.cluster().withPeers(this.peers)), options.version());
+		members.requireMember();
+		members.requireOwnUrls(options.cluster().peerUrls());
+		if (isForced(data.start())) {
+			force(members, requireNonNull(data.files()));
+			return members;
+		}
+		requireNonNull(data.files()).endForce();
+		if (this.peers.autopilot() == null && !this.peers.existing() && this.peers.initialMembers().size() > 1
+				&& members.members().size() == 1) {
+			logger.warn("The data directory belongs to a cluster of one member, so this one continues alone, and "
+					+ "'kv.cluster.members' (etcd: --initial-cluster) is ignored. To keep the data, run "
+					+ "'etcdctl member add' for the others. For a new cluster, delete the data directory");
+		}
+		return members;
+	}
+
+	/** Forces only once while the option is set, or members added since would be lost. */
+	private static void force(Membership members, MemberData files) {
+		Set<Long> others = members.others();
+		Set<Long> before = files.forcedWithout();
+		if (before == null) {
+			files.beginForce(others);
+		}
+		else {
+			others.removeIf((id) -> !before.contains(id) || members.member(id) == null);
+			if (others.isEmpty()) {
+				logger.warn("A new cluster was already forced. Remove the option, which is ignored from now on");
+				return;
+			}
+		}
+		members.abandon(others);
+	}
+
+	@Override
+	public Consensus open(ConsensusOpener opener) {
+		StateMachine state = opener.stateMachine();
+		KvServerOptions options = opener.options();
+		OpenedData data = opener.data();
+		DataLayout layout = requireNonNull(data.files()).layout();
+		return this.provider.open(new ClusterMember(data.identity(), options.version(), data.format(),
+				this.peers.withForceNewCluster(opener.membership().isForced()), options.cluster().port().tls(),
+				layout.consensus(), layout.path(DataFile.SNAPSHOT), requireNonNull(data.progress()), opener.disk(),
+				opener.limits(), MemoryPlan.of(options).bytes(MemoryShare.REPLICATION), options.clock()), state);
+	}
+
+	@Override
+	public MemberTasks tasks(MemberTasks.Context context) {
+		return new RaftTasks(context, context.consensus(), this.peers);
+	}
+
+	@Override
+	public SpaceAuthority spaceAuthority() {
+		return (this.peers.autopilot() != null) ? SpaceAuthority.LEADER : SpaceAuthority.EACH_MEMBER;
+	}
+
+}

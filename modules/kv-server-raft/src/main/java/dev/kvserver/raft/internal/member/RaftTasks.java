@@ -1,0 +1,174 @@
+package dev.kvserver.raft.internal.member;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.HashKVResponse;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.internal.engine.membership.MemberTasks;
+import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.AgentRunner;
+import dev.kvserver.server.internal.support.loop.CompositeAgent;
+import dev.kvserver.server.options.PeerOptions;
+
+/** The work of a member of a Raft cluster, beyond that of a single server. */
+public final class RaftTasks implements MemberTasks {
+
+	private final MemberTasks.Context context;
+
+	private final Consensus consensus;
+
+	private final PeerOptions peers;
+
+	private final Membership membership;
+
+	private final Clock clock;
+
+	private final HashComparison hashes;
+
+	private final MemberEntries entries;
+
+	private final Agent agent;
+
+	RaftTasks(MemberTasks.Context context, Consensus consensus, PeerOptions peers) {
+		ReplicatedState state = context.state();
+		this.context = context;
+		this.consensus = consensus;
+		this.peers = peers;
+		this.membership = state.membership();
+		this.clock = context.options().clock();
+		this.hashes = new HashComparison(state.store(), state.alarms(), consensus.proposer(), context.jobs());
+		this.entries = new MemberEntries(context.options(), this.membership, context.term(), consensus.proposer());
+		this.agent = new CompositeAgent(this.entries, new ClockCheck(consensus, this.clock));
+		this.membership.onChange(consensus::membersChanged);
+	}
+
+	@Override
+	public void start() {
+		if (CorruptionCheck.isEnabled(this.peers)) {
+			AgentRunner check = this.context.scheduler()
+				.blocking("kv-corrupt-check", new CorruptionCheck(this.peers, this.consensus,
+						this.context.state().store(), this.membership.memberId(), this.clock));
+			this.consensus.leadership().onChange(check::wakeUp);
+			check.start();
+		}
+	}
+
+	@Override
+	public void advertise(List<String> clientUrls) {
+		this.entries.advertise(clientUrls);
+	}
+
+	@Override
+	public int doWork() throws Exception {
+		return this.agent.doWork();
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.agent.idleNanos();
+	}
+
+	@Override
+	public void handle(LeaderCall call, Message request, Completion response) {
+		switch (call) {
+			case COMPARE_HASH -> this.hashes.compare((HashKVResponse) request, response);
+			case MAY_CHANGE_MEMBERS -> {
+				checkVotes((InternalRaftRequest) request);
+				response.done(call.emptyResponse());
+			}
+			case AWAIT_VOTERS -> this.consensus.awaitVoters(response);
+			case MAY_START -> {
+				if (this.membership.hasRun(((Member) request).getID())) {
+					throw EtcdError.MEMBER_EXIST.exception();
+				}
+				response.done(call.emptyResponse());
+			}
+			case TIME -> {
+				Instant now = this.clock.now();
+				response.done(Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano()).build());
+			}
+			default -> throw new IllegalArgumentException("not a call about members: " + call);
+		}
+	}
+
+	/** New members that are still receiving the log cannot replace a removed one yet. */
+	private void checkVotes(InternalRaftRequest change) {
+		long removed = change.getMemberRemove().getID();
+		Set<Long> votes = this.consensus.voters();
+		if (!change.hasMemberRemove() || !this.peers.strictReconfigCheck() || !votes.contains(removed)) {
+			return;
+		}
+		List<Long> left = this.membership.members()
+			.stream()
+			.filter((member) -> !member.getIsLearner() && member.getID() != removed)
+			.map(Member::getID)
+			.toList();
+		long voting = left.stream()
+			.filter((id) -> votes.contains(id)
+					&& (id == this.membership.memberId() || this.consensus.peer(id).active()))
+			.count();
+		if (2 * voting <= left.size()) {
+			throw EtcdError.UNHEALTHY.exception();
+		}
+	}
+
+	/** Names the members that are not connected, with the reasons. */
+	@Override
+	public String missingLeader() {
+		String unconnected = String.join(", ", unconnected(this.consensus, this.membership, this.membership.members()));
+		boolean first = this.consensus.leadership().term() == 0;
+		return "The cluster has no leader. " + (first ? newCluster() : "A majority of the members must be running")
+				+ (unconnected.isEmpty() ? "" : ". Waiting for " + unconnected);
+	}
+
+	private String newCluster() {
+		return this.peers.startWithMajority()
+				? "A new cluster forms when a majority of its initial members is running. If it has formed without "
+						+ "this member, its first start needs a leader: start the other members"
+				: "A new cluster forms when all of its initial members are running";
+	}
+
+	/**
+	 * Returns the voters that are not connected, with the reasons, if the others are too
+	 * few to elect a leader; otherwise an empty text. Any thread.
+	 */
+	public static String missingMajority(Consensus consensus, Membership membership) {
+		// An added member has no name until it has run, and does not enlarge the
+		// majority.
+		List<Member> voters = membership.members()
+			.stream()
+			.filter((member) -> !member.getIsLearner() && !member.getName().isEmpty())
+			.toList();
+		List<String> missing = unconnected(consensus, membership, voters);
+		return (!missing.isEmpty() && 2 * missing.size() >= voters.size()) ? "waiting for " + String.join(", ", missing)
+				: "";
+	}
+
+	private static List<String> unconnected(Consensus consensus, Membership membership, Collection<Member> members) {
+		return members.stream()
+			.filter((member) -> member.getID() != membership.memberId())
+			.filter((member) -> !consensus.failure(member.getID()).isEmpty())
+			.map((member) -> describe(member, consensus.failure(member.getID())))
+			.toList();
+	}
+
+	private static String describe(Member member, String failure) {
+		String name = member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
+		return "%s at %s (%s)".formatted(name, String.join(", ", member.getPeerURLsList()), failure);
+	}
+
+}

@@ -1,0 +1,12 @@
+/**
+ * Connects an engine to Raft: opens the data directory of a member, forms or joins a
+ * cluster, and does the periodic work of a member.
+ * <p>
+ * Start reading at {@code RaftLogSource}, then {@code MemberStart} and {@code RaftTasks}.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.raft.internal.member;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,161 @@
+package dev.kvserver.raft.internal.port;
+
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+
+import com.google.common.primitives.Longs;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
+import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The port for other members. It opens before the engine and stays open while a failed
+ * engine is replaced, so that connections between members are kept. Until {@link #serve}
+ * is called, requests are rejected as temporarily unavailable. Thread-safe.
+ */
+public final class PeerPort implements AutoCloseable {
+
+	/** A message between members can contain many requests. */
+	private static final int MESSAGE_BYTES_MAX = 16 << 20;
+
+	/**
+	 * Limits the rate of entries: to 160 MB per second if a round trip takes 100 ms.
+	 */
+	private static final int WINDOW_BYTES_MAX = 16 << 20;
+
+	private static final int WINDOW_BYTES_MIN = 64 << 10;
+
+	/** The number of streams that can buffer a full window before one is evicted. */
+	private static final int WINDOWS = 6;
+
+	/** Members that lack processor time need long for their first TLS handshakes. */
+	private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(1);
+
+	/**
+	 * Pings detect dead replicas, whose forwarded calls would otherwise hold memory and
+	 * queue slots.
+	 */
+	private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
+
+	private final HttpRoutes routes = HttpRoutes.withoutBrowsers();
+
+	private final KvPort port;
+
+	private PeerPort(PortOptions options, MemoryPlan plan) {
+		this.port = KvPort.forPeers(adjust(options, plan), this.routes, plan);
+		this.port.expectMore();
+	}
+
+	/** Replaces the limits and times that are meant for clients. */
+	static PortOptions adjust(PortOptions options, MemoryPlan plan) {
+		int bytesMax = Math.max(options.limits().maxRequestBytes(), MESSAGE_BYTES_MAX);
+		long window = Longs.constrainToRange(plan.bytes(MemoryShare.PEER_OPEN) / WINDOWS, WINDOW_BYTES_MIN,
+				WINDOW_BYTES_MAX);
+		PortLimits limits = options.limits().withMaxRequestBytes(bytesMax).withWindowBytes((int) window);
+		return new PortOptions(options.listenAddresses(), options.http(), options.httpAccess(), options.tls(), limits,
+				options.keepalive().withInterval(PING_INTERVAL).withTimeout(HANDSHAKE_TIMEOUT), options.sockets(),
+				Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)), options.httpIdleTimeout(),
+				options.reflection());
+	}
+
+	/**
+	 * Opens the port. Blocks until it accepts connections.
+	 * @param options the addresses, which may be none, and the limits
+	 * @param plan the memory of the server
+	 * @return the port
+	 * @throws dev.kvserver.server.failure.PortException if it cannot listen; the message
+	 * names the address and the reason
+	 * @throws dev.kvserver.server.failure.TlsException if keys or certificates cannot be
+	 * used
+	 */
+	public static PeerPort open(PortOptions options, MemoryPlan plan) {
+		PeerPort opened = new PeerPort(options, plan);
+		if (!options.listenAddresses().isEmpty()) {
+			opened.port.start();
+		}
+		return opened;
+	}
+
+	/**
+	 * Starts to serve requests. Must be called once.
+	 * @param member returns the member for each request, or {@code null} while there is
+	 * none
+	 * @param services the gRPC services for other members, which remain the same when the
+	 * engine is replaced
+	 */
+	public void serve(Supplier<@Nullable PeerMember> member, List<ServerServiceDefinition> services) {
+		PeerEndpoints endpoints = new PeerEndpoints(member);
+		this.routes.complete(endpoints.routes(), endpoints.trees());
+		this.port.complete(KvPort.intercept(services, List.<ServerInterceptor>of(PeerPort::noteAcceptance)));
+	}
+
+	/** Marks a caller as authenticated when a service accepts it by sending headers. */
+	private static <Q, A> ServerCall.Listener<Q> noteAcceptance(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		MemoryAccount account = CallMemoryTracker.CURRENT.get().account();
+		return next.startCall(new SimpleForwardingServerCall<>(call) {
+
+			@Override
+			public void sendHeaders(Metadata accepted) {
+				account.logIn();
+				super.sendHeaders(accepted);
+			}
+
+		}, headers);
+	}
+
+	/**
+	 * The addresses that the port listens on.
+	 * @return the addresses in the order of the options, with the actual port numbers
+	 * @throws IllegalStateException if it does not listen
+	 */
+	public List<SocketAddress> addresses() {
+		return this.port.addresses();
+	}
+
+	/**
+	 * Loads keys and certificates again. New connections use them.
+	 * @throws dev.kvserver.server.failure.TlsException if they cannot be used; the port
+	 * then keeps the previous ones
+	 */
+	public void reloadTls() {
+		this.port.reloadTls();
+	}
+
+	/**
+	 * Replaces the TLS options by equal ones, from which keys and certificates are
+	 * reloaded.
+	 * @param same the options
+	 */
+	public void replaceTls(@Nullable TlsOptions same) {
+		this.port.replaceTls(same);
+	}
+
+	/** Returns the memory that is in use. Does not block. */
+	public KvPort.Usage usage() {
+		return this.port.usage();
+	}
+
+	/** Closes the port and its connections. Has no effect if it is closed. */
+	@Override
+	public void close() {
+		this.port.close();
+	}
+
+}

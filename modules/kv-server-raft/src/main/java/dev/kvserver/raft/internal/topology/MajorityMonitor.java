@@ -1,0 +1,112 @@
+package dev.kvserver.raft.internal.topology;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import com.google.protobuf.Message;
+
+import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.internal.replication.apply.TxnReader;
+import dev.kvserver.server.internal.support.loop.Agent;
+
+/**
+ * Decides that the majority is lost, and then fails the calls of the application. That
+ * takes evidence and time: there is no leader, and too many voters have been unreachable
+ * for two election timeouts. So an election among connected members can take any time.
+ * The agent has to be woken up when the leader changes. Thread-safe, except for the
+ * methods of the agent.
+ */
+final class MajorityMonitor implements Agent {
+
+	private static final Duration INTERVAL = Duration.ofMillis(100);
+
+	/** Lost connections are restored once a second, whatever the election timeout is. */
+	private static final Duration GRACE_MIN = Duration.ofSeconds(2);
+
+	/** Added until the first leader is seen, since the others may still be starting. */
+	private static final Duration START_GRACE = Duration.ofSeconds(10);
+
+	private final BooleanSupplier hasLeader;
+
+	private final Supplier<String> evidence;
+
+	private final long graceNanos;
+
+	/** The calls in progress, and whether they can write. */
+	private final Map<CompletableFuture<?>, Boolean> calls = new ConcurrentHashMap<>();
+
+	private volatile boolean lost;
+
+	private boolean hadLeader;
+
+	private long checkedNanos = System.nanoTime();
+
+	/** For how long the majority has been missing without interruption. */
+	private long missingNanos;
+
+	/**
+	 * Creates the monitor.
+	 * @param hasLeader whether there is a leader
+	 * @param evidence returns who is missing for a majority; empty if there may be one
+	 * @param electionTimeout the election timeout of the cluster
+	 */
+	MajorityMonitor(BooleanSupplier hasLeader, Supplier<String> evidence, Duration electionTimeout) {
+		this.hasLeader = hasLeader;
+		this.evidence = evidence;
+		this.graceNanos = Math.max(GRACE_MIN.toNanos(), 2 * electionTimeout.toNanos());
+	}
+
+	/** Sends a call unless the majority is lost, and fails it if that happens later. */
+	@SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
+	<T> CompletableFuture<T> call(KvStore store, Message request, Function<KvStore, CompletableFuture<T>> send) {
+		if (isSerializable(request)) {
+			return send.apply(store);
+		}
+		// Checked again, so that the first call after the return of a member is served.
+		String evidence = this.lost ? this.evidence.get() : "";
+		if (!evidence.isEmpty()) {
+			return CompletableFuture.failedFuture(new KvNoMajorityException(evidence, false));
+		}
+		CompletableFuture<T> call = send.apply(store);
+		this.calls.put(call, !(request instanceof RangeRequest || request instanceof LeaseTimeToLiveRequest));
+		Futures.onDone(call, (response, failure) -> this.calls.remove(call));
+		return call;
+	}
+
+	private static boolean isSerializable(Message request) {
+		return (request instanceof RangeRequest range && range.getSerializable())
+				|| (request instanceof TxnRequest txn && TxnReader.isSerializable(txn));
+	}
+
+	@Override
+	public int doWork() {
+		long nowNanos = System.nanoTime();
+		// A pause of this process or thread says nothing about the other members.
+		long observedNanos = Math.min(nowNanos - this.checkedNanos, 2 * INTERVAL.toNanos());
+		this.checkedNanos = nowNanos;
+		this.hadLeader |= this.hasLeader.getAsBoolean();
+		String evidence = this.evidence.get();
+		this.missingNanos = evidence.isEmpty() ? 0 : this.missingNanos + observedNanos;
+		this.lost = this.missingNanos >= this.graceNanos + (this.hadLeader ? 0 : START_GRACE.toNanos());
+		if (this.lost) {
+			this.calls.forEach((call, write) -> call.completeExceptionally(new KvNoMajorityException(evidence, write)));
+		}
+		return 0;
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.hasLeader.getAsBoolean() ? Long.MAX_VALUE : INTERVAL.toNanos();
+	}
+
+}

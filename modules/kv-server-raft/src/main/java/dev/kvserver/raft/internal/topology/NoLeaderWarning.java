@@ -1,0 +1,66 @@
+package dev.kvserver.raft.internal.topology;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+
+/**
+ * Logs why a member of a cluster has no leader, at increasing intervals while this is the
+ * case. That is normal while the other members start, and during an election.
+ */
+final class NoLeaderWarning implements Agent {
+
+	private static final Logger logger = LimitedLogger.withoutLimits(NoLeaderWarning.class);
+
+	private static final long INTERVAL_MIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private static final long INTERVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+	private final Supplier<@Nullable Engine> engine;
+
+	private boolean missing;
+
+	private long intervalNanos;
+
+	private long dueNanos;
+
+	/**
+	 * Creates the agent, which has to be woken up when the leader changes.
+	 * @param engine returns the current engine, {@code null} if there is none
+	 */
+	NoLeaderWarning(Supplier<@Nullable Engine> engine) {
+		this.engine = engine;
+	}
+
+	@Override
+	public int doWork() {
+		Engine current = this.engine.get();
+		this.missing = current != null && current.isUp() && !current.consensus().leadership().hasLeader();
+		long nowNanos = System.nanoTime();
+		if (!this.missing || current == null) {
+			this.intervalNanos = 0;
+		}
+		else if (this.intervalNanos == 0) {
+			this.intervalNanos = INTERVAL_MIN_NANOS;
+			this.dueNanos = nowNanos + INTERVAL_MIN_NANOS;
+		}
+		else if (nowNanos - this.dueNanos >= 0) {
+			logger.warn(current.waitingReason());
+			this.intervalNanos = Math.min(INTERVAL_MAX_NANOS, 2 * this.intervalNanos);
+			this.dueNanos = nowNanos + this.intervalNanos;
+		}
+		return 0;
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.missing ? Math.max(1, this.dueNanos - System.nanoTime()) : Long.MAX_VALUE;
+	}
+
+}

@@ -1,0 +1,17 @@
+/**
+ * The ways to run with a peer port: a single server that can grow, a member of a cluster
+ * that clients change, and a replica with the autopilot.
+ * <p>
+ * Start reading at {@code RaftTopologyProvider} and {@code PeerTopology}.
+ * <p>
+ * {@code MajorityMonitor} decides that the majority is lost, from the connections of the
+ * member or the polls of the autopilot. It only fails the calls of
+ * {@code KvServer.store()}, so the ports behave like etcd's. A client of external servers
+ * only has their responses ({@code OutageDetector}).
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.raft.internal.topology;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,138 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.Place;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ClusterViewTests {
+
+	/** Members that DNS records list have numbers instead of their names. */
+	@Test
+	void voterIsRecognizedByItsUrlOrItsName() {
+		ReplicaState self = ReplicaState.newBuilder()
+			.setPlace(place("a", "a"))
+			.addVoters(place("a", "a"))
+			.addVoters(place("0", "b"))
+			.build();
+		ClusterView view = new ClusterView(List.of(self), Map.of(), true);
+		assertThat(view.isVoter(place("b", "b"))).isTrue();
+		assertThat(view.isVoter(place("a", "moved"))).isTrue();
+		assertThat(view.isVoter(place("c", "c"))).isFalse();
+	}
+
+	@Test
+	void oldMembersGiveWayToAForcedClusterAndNotTheReverse() {
+		ReplicaState forced = member(1, 1, 1).addRemovedIds(2).addRemovedIds(3).build();
+		ReplicaState oldLeader = member(2, 2, 1, 2, 3).build();
+		ReplicaState oldFollower = member(3, 2, 1, 2, 3).build();
+		assertThat(isSuperseded(oldLeader, forced, oldFollower)).isTrue();
+		assertThat(isSuperseded(oldFollower, forced, oldLeader)).isTrue();
+		assertThat(isSuperseded(forced, oldLeader, oldFollower)).isFalse();
+	}
+
+	/** Their leader has joined while the forced member was down. */
+	@Test
+	void forcedClusterDoesNotGiveWayToALeaderThatItHasNeverKnown() {
+		ReplicaState forced = member(1, 1, 1).addRemovedIds(2).addRemovedIds(3).build();
+		assertThat(isSuperseded(forced, member(4, 4, 1, 2, 4).build())).isFalse();
+	}
+
+	/** It has returned with a copy of its volume from the time when it was alone. */
+	@Test
+	void memberThatLeadsItselfWithOutdatedDataGivesWayAndNotTheCluster() {
+		ReplicaState outdated = member(1, 1, 1).build();
+		ReplicaState leader = member(2, 2, 1, 2, 3).build();
+		ReplicaState follower = member(3, 2, 1, 2, 3).build();
+		assertThat(isSuperseded(outdated, leader, follower)).isTrue();
+		assertThat(isSuperseded(leader, outdated, follower)).isFalse();
+		assertThat(isSuperseded(follower, outdated, leader)).isFalse();
+	}
+
+	@Test
+	void memberWithoutALeaderGivesWayIfItIsNotListed() {
+		ReplicaState self = member(3, 0, 1, 2, 3).build();
+		assertThat(isSuperseded(self, member(1, 1, 1, 2).build())).isTrue();
+		assertThat(isSuperseded(self, member(1, 1, 1, 2, 3).build())).isFalse();
+	}
+
+	@Test
+	void forcingIsNotAdvisedDuringAnElectionOrForSilentMembers() {
+		ReplicaState first = member(1, 0, 1, 2, 3).setLastRead(true).setLastIndex(9).addVoters(place("a", "a")).build();
+		ReplicaState second = member(2, 0, 1, 2, 3).setLastRead(true).setLastIndex(8).build();
+		assertThat(warnings(first)).contains("no majority", "has the newest data").doesNotContain("force-new-cluster");
+		assertThat(warnings(first, second)).isEqualTo("The cluster is electing a leader");
+	}
+
+	@Test
+	void forcingIsNotAdvisedDuringARestore() {
+		ReplicaState empty = ReplicaState.newBuilder()
+			.setPlace(place("b", "b"))
+			.addVoters(place("a", "a"))
+			.addVoters(place("b", "b"))
+			.setVacant(true)
+			.setLastRead(true)
+			.build();
+		ReplicaState.Builder opening = empty.toBuilder().setPlace(place("a", "a")).setVacant(false).setHasData(true);
+		assertThat(warnings(empty, opening.build())).contains("a is opening its data").doesNotContain("force");
+		assertThat(warnings(empty, opening.setLastIndex(9).build())).contains("force-new-cluster=a");
+	}
+
+	@Test
+	void twoVotersAreOnlyReportedIfTheyAreMeantToStay() {
+		assertThat(warnings(leaderOf(2, 2))).contains("has two voters");
+		assertThat(List.of(leaderOf(2, 3), leaderOf(2, 1), leaderOf(1, 1), leaderOf(3, 3)))
+			.noneMatch((leader) -> warnings(leader).contains("has two voters"));
+	}
+
+	@Test
+	void settingsAreComparedAmongTheVotersThatReportThem() {
+		ReplicaState first = leaderOf(3, 3).toBuilder().putSettings("x", "private").putSettings("y", "1").build();
+		ReplicaState.Builder other = leaderOf(3, 3).toBuilder().setMemberId(2).putSettings("x", "2");
+		assertThat(warnings(first, other.setPlace(place("m2", "m2")).build())).containsOnlyOnce("differ in")
+			.contains("[m1] and [m2] differ in x")
+			.doesNotContain("private");
+		assertThat(warnings(first, other.setPlace(place("client", "client")).build())).doesNotContain("differ in");
+	}
+
+	private static ReplicaState leaderOf(int members, int size) {
+		ReplicaState.Builder state = member(1, 1).setPlace(place("m1", "m1"));
+		IntStream.rangeClosed(1, members)
+			.forEach((id) -> state.addMembers(Member.newBuilder().setID(id).setName("m" + id)));
+		IntStream.rangeClosed(1, size).forEach((id) -> state.addVoters(place("m" + id, "m" + id)));
+		return state.build();
+	}
+
+	private static String warnings(ReplicaState... replicas) {
+		ClusterReport report = new ClusterReport(new ClusterView(List.of(replicas), Map.of(), true));
+		return String.join(". ", report.status(report.clusterWarnings(List.of())).warnings());
+	}
+
+	private static boolean isSuperseded(ReplicaState... replicas) {
+		return new ClusterView(List.of(replicas), Map.of(), true).isSuperseded();
+	}
+
+	private static ReplicaState.Builder member(long id, long leader, long... members) {
+		ReplicaState.Builder state = ReplicaState.newBuilder()
+			.setHasData(true)
+			.setRunning(true)
+			.setClusterId(7)
+			.setMemberId(id)
+			.setLeaderId(leader);
+		for (long member : members) {
+			state.addMembers(Member.newBuilder().setID(member));
+		}
+		return state;
+	}
+
+	private static Place place(String name, String host) {
+		return Place.newBuilder().setName(name).addPeerUrls("http://" + host + ":2380").build();
+	}
+
+}

@@ -1,0 +1,266 @@
+package dev.kvserver.raft.internal.autopilot;
+
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
+import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.store.storage.DataFile;
+import dev.kvserver.server.internal.store.storage.HistoryFile;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.SimulatedMemberFiles;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The open member of a {@link SimulatedReplica}. Raft is reduced to this: a majority
+ * elects a member whose log is not behind, and commits at once. Like the real one, a
+ * member stops if it was removed, or if a leader would overwrite its log.
+ */
+final class ModelMember {
+
+	final SimulatedReplica replica;
+
+	final MemberIdentity identity;
+
+	final HistoryFile file;
+
+	private final ClusterSimulation world;
+
+	private final StartParameters startParameters;
+
+	@Nullable ModelMember leader;
+
+	/** Whether it has had a leader, and has passed the admission. */
+	boolean serving;
+
+	/** Why it has not passed. */
+	ClusterWarning heldBack = ClusterWarning.warning("");
+
+	/** Whether it has written to the backup location. */
+	boolean archiving;
+
+	ModelMember(ClusterSimulation world, SimulatedReplica replica, MemberIdentity identity,
+			StartParameters startParameters) {
+		this.world = world;
+		this.replica = replica;
+		this.identity = identity;
+		this.startParameters = startParameters;
+		this.file = new HistoryFile(replica.disk, SimulatedReplica.LAYOUT.path(DataFile.HISTORY), world);
+	}
+
+	long id() {
+		return this.identity.memberId();
+	}
+
+	ModelEntry last() {
+		return requireNonNull(this.replica.log);
+	}
+
+	boolean leads() {
+		return equals(this.leader) && equals(this.replica.member);
+	}
+
+	/** Returns the members of its cluster that accept its connections, and itself. */
+	private List<ModelMember> peers() {
+		List<ModelMember> peers = new ArrayList<>();
+		for (SimulatedReplica other : this.world.replicas) {
+			ModelMember peer = other.member;
+			if (peer != null && this.replica.reaches(other) && other.secret == this.replica.secret
+					&& peer.identity.clusterId() == this.identity.clusterId()) {
+				peers.add(peer);
+			}
+		}
+		return peers;
+	}
+
+	private boolean hasLeader() {
+		return this.leader != null && this.leader.leads() && this.replica.reaches(this.leader.replica)
+				&& this.leader.last().member(id()) != null;
+	}
+
+	void step() {
+		if (leads()) {
+			replicate();
+		}
+		else if (!hasLeader()) {
+			this.leader = null;
+			campaign();
+		}
+		if (hasLeader() && equals(this.replica.member)) {
+			ModelMember current = requireNonNull(this.leader);
+			Member listed = requireNonNull(current.last().member(id()));
+			if (!MembershipPlanner.hasRun(listed)) {
+				current.commit((entry) -> entry.with(listed.toBuilder().setName(this.replica.name).build()));
+			}
+			if (!this.serving && current.replicate() && equals(this.replica.member)) {
+				admit(current);
+			}
+		}
+	}
+
+	private void campaign() {
+		List<ModelMember> peers = peers();
+		if (this.replica.log == null) {
+			List<Member> initial = ConfiguredCluster.members(this.replica.options().cluster());
+			if (this.startParameters.existing() != null
+					|| peers.stream().filter((each) -> each.replica.log == null).count() < initial.size()) {
+				return;
+			}
+			apply(ModelEntry.first(this.world.random.nextLong(), EpochHistory.BLANK, 1, BigInteger.ZERO,
+					initial.stream().map((each) -> each.toBuilder().clearName().build()).toList()));
+		}
+		if (this.startParameters.force() && !this.serving) {
+			apply(last().inTerm(++this.replica.term, this.world.random.nextLong(), true)
+				.without((id) -> id != id())
+				.with(this.replica.asMember(id())));
+			this.leader = this;
+			return;
+		}
+		if (peers.stream().anyMatch((each) -> each.replica.log != null && each.last().removed().contains(id()))) {
+			this.replica.fail(MembershipException.ofRemoved());
+			return;
+		}
+		peers.removeIf(
+				(each) -> each.hasLeader()
+						|| (each.replica.log != null
+								? each.last().logId() != last().logId() || last().isBehind(each.last())
+										|| this.file.history().hasForkedFrom(each.file.history())
+								: hasLostItsLog(each)));
+		Member self = last().member(id());
+		if (self != null && !self.getIsLearner() && last().isMajority(peers)) {
+			this.replica.term = 1 + peers.stream().mapToLong((each) -> each.replica.term).max().orElseThrow();
+			this.leader = this;
+			commit((entry) -> entry.inTerm(this.replica.term, this.world.random.nextLong(), false));
+		}
+	}
+
+	private boolean hasLostItsLog(ModelMember peer) {
+		Member listed = last().member(peer.id());
+		return peer.replica.log == null && listed != null && MembershipPlanner.hasRun(listed);
+	}
+
+	/** Returns whether this member still leads a majority. */
+	private boolean replicate() {
+		if (!leads()) {
+			return false;
+		}
+		List<ModelMember> followers = new ArrayList<>();
+		for (ModelMember peer : peers()) {
+			if (last().member(peer.id()) != null) {
+				peer.replica.run(() -> {
+					if (accepts(peer)) {
+						peer.leader = this;
+						peer.apply(last());
+						followers.add(peer);
+					}
+				});
+			}
+		}
+		if (last().member(id()) == null || !last().isMajority(followers)) {
+			this.leader = null;
+		}
+		return leads();
+	}
+
+	private boolean accepts(ModelMember peer) {
+		ModelEntry theirs = peer.replica.log;
+		if (theirs != null && (theirs.removed().contains(id()) || (!equals(peer.leader) && peer.hasLeader()
+				&& (theirs.logId() != last().logId() || peer.replica.term >= this.replica.term)))) {
+			return false;
+		}
+		if (theirs != null && theirs.logId() == last().logId() && peer.replica.term > this.replica.term) {
+			this.replica.term = peer.replica.term;
+		}
+		boolean fits = (theirs != null) ? theirs.logId() == last().logId() && last().follows(theirs)
+				: !hasLostItsLog(peer);
+		if (!fits) {
+			peer.replica.fail(MembershipException.ofOtherHistory("the leader has another log"));
+		}
+		return fits;
+	}
+
+	/** Returns whether the entry was acknowledged. */
+	boolean commit(UnaryOperator<ModelEntry> change) {
+		if (!replicate()) {
+			return false;
+		}
+		this.replica.log = change.apply(last());
+		return replicate();
+	}
+
+	void apply(ModelEntry entry) {
+		boolean first = this.replica.log == null;
+		this.replica.log = entry;
+		if (first) {
+			SimulatedMemberFiles.promise(this.replica.disk, SimulatedReplica.LAYOUT, this.identity);
+		}
+		this.replica.term = Math.max(this.replica.term, entry.term());
+		this.file.write(entry.position());
+		this.replica.applied = entry.writes();
+	}
+
+	/** Does what the check at the start of an engine does. */
+	private void admit(ModelMember current) {
+		BackupLocationReader location = this.replica.location();
+		location.refresh();
+		StartAdmission admission = this.startParameters.admitted() ? new StartAdmission.Granted()
+				: StartAdmission.of(last().history(), this.startParameters.force(),
+						this.replica.options().store().discardedBranches(), location.view());
+		this.heldBack = (admission instanceof StartAdmission.Refused refused)
+				? new ClusterWarning(Level.ERROR, refused.message()) : ClusterWarning.warning("");
+		this.serving = (admission instanceof StartAdmission.Recovery recovery)
+				? current.recover(recovery, this.startParameters.force()) : admission instanceof StartAdmission.Granted;
+		if (this.serving && !this.startParameters.admitted()) {
+			this.world.rules.onAdmission(this, this.startParameters.force());
+		}
+	}
+
+	boolean recover(StartAdmission.Recovery recovery, boolean forced) {
+		return commit((entry) -> entry
+			.recover(recovery.request(entry.history(), forced, this.world.random.nextLong(), this.world.now())));
+	}
+
+	/** Does what the autopilot of a leader does. */
+	void lead(ClusterView view) {
+		MembershipPlanner plan = new MembershipPlanner(view,
+				(id) -> peers().stream().anyMatch((each) -> each.id() == id));
+		plan.lostWrites().ifPresent((lost) -> recover(MembershipPlanner.recovery(lost), false));
+		plan.next().ifPresent((step) -> commit((entry) -> switch (step.action()) {
+			case ADD -> entry.with(step.member()
+				.toBuilder()
+				.clearName()
+				.setID(this.world.random.nextLong())
+				.setIsLearner(true)
+				.build());
+			case PROMOTE -> entry.with(step.member().toBuilder().setIsLearner(false).build());
+			case REMOVE -> entry.without((id) -> id == step.member().getID());
+			case UPDATE, DISARM -> throw new AssertionError(step);
+		}));
+	}
+
+	void describe(ReplicaState.Builder state) {
+		state.setRunning(true).setClusterId(this.identity.clusterId()).setMemberId(id()).setTerm(this.replica.term);
+		if (this.replica.log != null) {
+			boolean led = this.serving && hasLeader();
+			state.setHasData(true)
+				.setHistory(this.file.history().epochs())
+				.setCurrent(led)
+				.setLeaderId(led ? requireNonNull(this.leader).id() : 0)
+				.setAppliedIndex(last().index())
+				.addAllMembers(last().members())
+				.addAllRemovedIds(last().removed());
+		}
+	}
+
+}
