@@ -31,7 +31,7 @@ import dev.kvserver.server.internal.engine.serving.MemoryUse;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.CurrentKvStore;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.engine.supervision.TopologyProvider;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
@@ -176,7 +176,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return {@code true} if the module {@code kv-server-raft} is on the class path
 	 */
 	public static boolean supportsClusters() {
-		return ConsensusProvider.find().isPresent();
+		return TopologyProvider.find().isPresent();
 	}
 
 	/**

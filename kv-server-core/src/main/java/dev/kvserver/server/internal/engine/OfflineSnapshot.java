@@ -20,7 +20,7 @@ import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.consensus.MemberLogReader;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
@@ -138,7 +138,7 @@ public final class OfflineSnapshot {
 			own.replay(stored.appliedIndex(), apply::apply);
 		}
 		else {
-			ConsensusProvider.find()
+			MemberLogReader.find()
 				.orElseThrow(MissingLibraryException::ofCluster)
 				.replay(requireNonNull(data.files()).layout().consensus(), requireNonNull(data.progress()).read(),
 						stored.appliedIndex(), stored.appliedTerm(), apply::apply);

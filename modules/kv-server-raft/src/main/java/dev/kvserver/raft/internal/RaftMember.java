@@ -21,6 +21,7 @@ import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.log.RaftLog;
+import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerRequests;
@@ -28,8 +29,6 @@ import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.raft.internal.snapshot.SnapshotStore;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.replication.consensus.ClusterMember;
-import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
@@ -51,7 +50,7 @@ import dev.kvserver.server.options.PeerOptions;
  * A member of a cluster. It connects SOFAJRaft with the transport and the state machine
  * of the server.
  */
-final class RaftMember implements Consensus {
+final class RaftMember implements RaftConsensus {
 
 	/**
 	 * As in etcd, the timeout is five seconds for the disk and the network, and two

@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.peer.GrpcReplicaLink;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerService;
+import dev.kvserver.raft.internal.peer.ReplicaLink;
 import dev.kvserver.raft.internal.snapshot.ReceivedSnapshot;
-import dev.kvserver.server.internal.replication.consensus.ClusterMember;
+import dev.kvserver.raft.internal.snapshot.SavedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
-import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.internal.replication.consensus.MemberLogReader;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.CommitSink;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Provides consensus with Raft. It creates one member after the other for the same
  * server.
  */
-public final class RaftProvider implements ConsensusProvider {
+public final class RaftProvider implements MemberLogReader {
 
 	static {
 		// Each thread would keep buffers of up to 4 MB. The names are relocated,
@@ -51,12 +52,18 @@ public final class RaftProvider implements ConsensusProvider {
 	/** The member of these metrics, which changes when it is replaced. */
 	private volatile long memberId;
 
-	@Override
+	/**
+	 * Returns the gRPC services for other members. The peer port is open before the first
+	 * {@link #open} and while a failed engine is replaced; calls fail meanwhile.
+	 */
 	public List<ServerServiceDefinition> services() {
 		return List.of(new PeerService(() -> this.current, this.blocking).definition());
 	}
 
-	@Override
+	/**
+	 * Returns the maximum size of a request that members can send to each other.
+	 * @return the size in bytes
+	 */
 	public int requestBytesMax() {
 		return JRaftOptions.REQUEST_BYTES_MAX;
 	}
@@ -68,8 +75,14 @@ public final class RaftProvider implements ConsensusProvider {
 		return Files.exists(vote) ? VoteFile.open(vote).getTerm() == 0 : !Files.exists(MemberFiles.log(directory));
 	}
 
-	@Override
-	public @Nullable Snapshot snapshot(Path directory) {
+	/**
+	 * Returns the newest complete snapshot. Called before the database is opened, which
+	 * is replaced if the snapshot is newer. Blocks on the disk.
+	 * @param directory the directory of {@link ClusterMember#snapshots()}, which may not
+	 * exist
+	 * @return the snapshot, {@code null} if there is none
+	 */
+	public @Nullable SavedState snapshot(Path directory) {
 		return ReceivedSnapshot.find(directory);
 	}
 
@@ -81,13 +94,28 @@ public final class RaftProvider implements ConsensusProvider {
 		}
 	}
 
-	@Override
+	/**
+	 * Creates a connection to another replica. Blocks to load the credentials.
+	 * @param url its peer URL, whose scheme says whether to use TLS
+	 * @param address the resolved address of that URL
+	 * @param tls the options of the peer port, {@code null} for none
+	 * @param timeout the time for a call of its store
+	 * @return the link, which connects with the first call
+	 */
 	public ReplicaLink link(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout) {
 		return new GrpcReplicaLink(url, address, tls, timeout);
 	}
 
-	@Override
-	public Consensus open(ClusterMember member, StateMachine state) {
+	/**
+	 * Opens this member. It takes part in the cluster after {@link Consensus#start()}.
+	 * Blocks on the disk.
+	 * @param member the configuration of the member
+	 * @param state the state to which entries are applied
+	 * @return the consensus, which has to be closed before the state
+	 * @throws IllegalArgumentException if an option is invalid, naming the option
+	 * @throws dev.kvserver.server.failure.StorageException if the data cannot be used
+	 */
+	public RaftConsensus open(ClusterMember member, StateMachine state) {
 		MemberFiles.prepare(member, state);
 		ClusterMetrics counted = this.metrics;
 		if (counted == null || this.memberId != member.identity().memberId()) {

@@ -18,11 +18,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.ToyState.Applied;
+import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.peer.DroppedEntries;
+import dev.kvserver.raft.internal.snapshot.SavedState;
 import dev.kvserver.server.HangingDisk;
-import dev.kvserver.server.internal.replication.consensus.ClusterMember;
-import dev.kvserver.server.internal.replication.consensus.Consensus;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snapshot;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
@@ -86,7 +85,7 @@ final class ToyMember implements AutoCloseable {
 
 	private volatile @Nullable ToyState state;
 
-	private volatile @Nullable Consensus consensus;
+	private volatile @Nullable RaftConsensus consensus;
 
 	ToyMember(MemberIdentity identity, Path directory, ToyCluster cluster) {
 		this.identity = identity;
@@ -156,7 +155,7 @@ final class ToyMember implements AutoCloseable {
 	void start(UnaryOperator<PeerOptions.Builder> custom) {
 		Path files = this.directory.resolve("raft");
 		Path snapshots = this.directory.resolve("snapshot");
-		Snapshot snapshot = this.provider.snapshot(snapshots);
+		SavedState snapshot = this.provider.snapshot(snapshots);
 		if (snapshot != null) {
 			ToyState.replace(this.directory, snapshot.files());
 		}
@@ -169,7 +168,7 @@ final class ToyMember implements AutoCloseable {
 			.build();
 		ToyState opened = new ToyState(this.directory, this::members, this.cluster::isKnown);
 		this.state = opened;
-		Consensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0",
+		RaftConsensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0",
 				new FormatLevel(new MemoryStorage(), new Build("toy", 1, 1, 2), this.directoryLevel::set), options,
 				null, files, snapshots,
 				new ProgressFiles(List.of(this.directory.resolve("progress")), this.identity, List.of(), () -> {
@@ -187,7 +186,7 @@ final class ToyMember implements AutoCloseable {
 	}
 
 	/** The consensus; null if it is stopped. */
-	@Nullable Consensus current() {
+	@Nullable RaftConsensus current() {
 		return this.consensus;
 	}
 
@@ -195,7 +194,7 @@ final class ToyMember implements AutoCloseable {
 		return this.consensus != null;
 	}
 
-	Consensus consensus() {
+	RaftConsensus consensus() {
 		return requireNonNull(this.consensus);
 	}
 
@@ -244,7 +243,7 @@ final class ToyMember implements AutoCloseable {
 	}
 
 	void stop() {
-		Consensus open = this.consensus;
+		RaftConsensus open = this.consensus;
 		this.consensus = null;
 		if (open != null) {
 			open.close();

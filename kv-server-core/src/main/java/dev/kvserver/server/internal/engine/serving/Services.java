@@ -103,7 +103,9 @@ public final class Services {
 	/** Returns the services with all permissions, including their interceptors. */
 	static List<ServerServiceDefinition> forEmbedder(KvServerOptions options, Engine engine,
 			Supplier<List<String>> clientUrls) {
-		return KvPort.intercept(withoutPort(options, engine, clientUrls).bind(), List.of(ofEmbedder(engine)));
+		Services services = withoutPort(options, engine, clientUrls);
+		services.add(services.inspect(() -> null));
+		return KvPort.intercept(services.bind(), List.of(ofEmbedder(engine)));
 	}
 
 	/** Adds a service to those of etcd, before {@link #bind()}. */

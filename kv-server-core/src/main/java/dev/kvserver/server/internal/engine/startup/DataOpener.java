@@ -11,7 +11,7 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.consensus.MemberLogReader;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
@@ -51,7 +51,7 @@ public final class DataOpener implements AutoCloseable {
 	/** Returns access to the files of a data directory without opening the store. */
 	public static MemberData files(Disk disk, DataLayout layout) {
 		return new MemberData(disk, layout,
-				(directory) -> ConsensusProvider.find().map((found) -> found.isWaiting(directory)).orElse(false));
+				(directory) -> MemberLogReader.find().map((found) -> found.isWaiting(directory)).orElse(false));
 	}
 
 	/** Returns {@code null} for data in memory. */

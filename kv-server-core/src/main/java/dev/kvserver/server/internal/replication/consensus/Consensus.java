@@ -1,7 +1,5 @@
 package dev.kvserver.server.internal.replication.consensus;
 
-import java.util.Set;
-
 import com.google.protobuf.Message;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -85,34 +83,6 @@ public interface Consensus extends AutoCloseable {
 	 * @return the build, {@code null} while the member is not connected
 	 */
 	@Nullable Build build(long memberId);
-
-	/**
-	 * Returns the members whose votes count now, as seen by the leader. A new member can
-	 * be missing until it has the log.
-	 * @return their ids; empty for a single server
-	 */
-	Set<Long> voters();
-
-	/**
-	 * Returns why this member is not connected to another one.
-	 * @param memberId the id of the other member
-	 * @return the last failure; empty if they are connected
-	 */
-	String failure(long memberId);
-
-	/**
-	 * Notifies the consensus that {@link StateMachine#members()} has changed. Each
-	 * majority of its voting members can elect a leader at any time.
-	 */
-	void membersChanged();
-
-	/**
-	 * Waits until the votes that count are those of {@link StateMachine#members()},
-	 * except for members that would make the majority larger and do not have the log yet.
-	 * Only called while this member is the leader.
-	 * @param response completed with {@code Empty}, or with {@code LEADER_CHANGED}
-	 */
-	void awaitVoters(Completion response);
 
 	/**
 	 * Disconnects this member from all others, to simulate a failure of the network in

@@ -33,7 +33,7 @@ public enum LeaderCall {
 	 */
 	MAY_CHANGE_MEMBERS(InternalRaftRequest.getDefaultInstance(), EmptyResponse.getDefaultInstance()),
 	/**
-	 * Responds when a change of members is complete, see {@link Consensus#awaitVoters}.
+	 * Responds when the votes that count are those of the listed members.
 	 */
 	AWAIT_VOTERS(Empty.getDefaultInstance(), Empty.getDefaultInstance()),
 

@@ -2,7 +2,7 @@ package dev.kvserver.server.internal.replication.consensus;
 
 /**
  * Thrown when the leader has sent a snapshot because this member was too far behind. The
- * state is replaced when the engine is reopened, see {@link ConsensusProvider#snapshot}.
+ * state is replaced when the engine is reopened.
  */
 public final class NewerSnapshotException extends RuntimeException {
 

@@ -1,8 +1,5 @@
 package dev.kvserver.server.internal.replication.consensus;
 
-import java.util.Set;
-
-import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
@@ -134,26 +131,6 @@ public final class StandaloneConsensus implements Consensus {
 	@Override
 	public @Nullable Build build(long memberId) {
 		return null;
-	}
-
-	@Override
-	public Set<Long> voters() {
-		return Set.of();
-	}
-
-	@Override
-	public void awaitVoters(Completion response) {
-		response.done(Empty.getDefaultInstance());
-	}
-
-	@Override
-	public String failure(long memberId) {
-		return "";
-	}
-
-	@Override
-	public void membersChanged() {
-		// A single server lists added members, but does not replicate to them.
 	}
 
 	@Override

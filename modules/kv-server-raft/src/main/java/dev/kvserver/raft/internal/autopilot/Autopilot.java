@@ -23,10 +23,10 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -105,7 +105,7 @@ public final class Autopilot implements AutoCloseable {
 	private volatile boolean targetHasSpace;
 
 	/** Blocks on the disk. */
-	public Autopilot(Server server, DataOpener opener, ConsensusProvider provider) {
+	public Autopilot(Server server, DataOpener opener, RaftProvider provider) {
 		PeerOptions peers = requireNonNull(server.options().cluster().peers());
 		// Slightly longer than the request timeout of a member.
 		Duration timeout = peers.electionTimeout().multipliedBy(2).plusSeconds(6);

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.common.base.Throwables;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.raft.internal.peer.ReplicaLink;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.internal.replication.consensus.ReplicaHeader;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -44,7 +44,7 @@ final class ReplicaCalls implements ServerInterceptor {
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		if (!headers.containsKey(ReplicaLink.OF_REPLICA)) {
+		if (!headers.containsKey(ReplicaHeader.KEY)) {
 			return Statuses.refuse(call, NO_REPLICA);
 		}
 		CallMemoryTracker.CURRENT.get().account().logIn();

@@ -23,7 +23,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.raft.internal.autopilot.MemberRouter;
 import dev.kvserver.raft.internal.autopilot.MemberRouter.Route;
-import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.raft.internal.peer.ReplicaLink;
 import dev.kvserver.server.internal.service.guard.MethodEffects;
 import dev.kvserver.server.internal.service.interceptor.LeaderInterceptor;
 import dev.kvserver.server.internal.service.rpc.CallMemory;

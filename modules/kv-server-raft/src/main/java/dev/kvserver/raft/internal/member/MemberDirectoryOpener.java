@@ -3,16 +3,16 @@ package dev.kvserver.raft.internal.member;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Snapshot;
 import org.slf4j.Logger;
 
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.RaftProvider;
+import dev.kvserver.raft.internal.snapshot.SavedState;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
 import dev.kvserver.server.internal.engine.startup.ReceivedState;
 import dev.kvserver.server.internal.replication.apply.RestoredMembers;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
@@ -36,7 +36,7 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 
 	private static final Logger logger = LimitedLogger.withoutLimits(MemberDirectoryOpener.class);
 
-	private final ConsensusProvider consensus;
+	private final RaftProvider consensus;
 
 	private final PeerOptions peers;
 
@@ -44,8 +44,7 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 
 	private final MemberStart decision;
 
-	MemberDirectoryOpener(DirectoryOpener.Context context, ConsensusProvider consensus, PeerOptions peers,
-			boolean force) {
+	MemberDirectoryOpener(DirectoryOpener.Context context, RaftProvider consensus, PeerOptions peers, boolean force) {
 		super(context);
 		this.consensus = consensus;
 		this.peers = peers;
@@ -76,7 +75,7 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 	/**
 	 * Replaces the database by a newer snapshot. The saved index belongs to the old one.
 	 */
-	private void installNewer(ConsensusProvider.@Nullable Snapshot snapshot, DataDirectory directory) {
+	private void installNewer(@Nullable SavedState snapshot, DataDirectory directory) {
 		if (snapshot == null) {
 			return;
 		}

@@ -4,6 +4,9 @@ import java.util.Set;
 
 import org.slf4j.Logger;
 
+import dev.kvserver.raft.internal.RaftConsensus;
+import dev.kvserver.raft.internal.RaftProvider;
+import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.ConsensusOpener;
@@ -13,9 +16,7 @@ import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.apply.Membership;
-import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
@@ -34,7 +35,7 @@ import static java.util.Objects.requireNonNull;
  * @param provider opens Raft
  * @param peers the options of the cluster, with the members to start from
  */
-public record RaftLogSource(ConsensusProvider provider, PeerOptions peers) implements LogSource {
+public record RaftLogSource(RaftProvider provider, PeerOptions peers) implements LogSource {
 
 	private static final Logger logger = LimitedLogger.withoutLimits(RaftLogSource.class);
 
@@ -101,7 +102,7 @@ public record RaftLogSource(ConsensusProvider provider, PeerOptions peers) imple
 
 	@Override
 	public MemberTasks tasks(MemberTasks.Context context) {
-		return new RaftTasks(context, context.consensus(), this.peers);
+		return new RaftTasks(context, (RaftConsensus) context.consensus(), this.peers);
 	}
 
 	@Override

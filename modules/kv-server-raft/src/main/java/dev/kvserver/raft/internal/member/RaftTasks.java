@@ -13,10 +13,10 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.HashKVResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
-import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -29,7 +29,7 @@ public final class RaftTasks implements MemberTasks {
 
 	private final MemberTasks.Context context;
 
-	private final Consensus consensus;
+	private final RaftConsensus consensus;
 
 	private final PeerOptions peers;
 
@@ -43,7 +43,7 @@ public final class RaftTasks implements MemberTasks {
 
 	private final Agent agent;
 
-	RaftTasks(MemberTasks.Context context, Consensus consensus, PeerOptions peers) {
+	RaftTasks(MemberTasks.Context context, RaftConsensus consensus, PeerOptions peers) {
 		ReplicatedState state = context.state();
 		this.context = context;
 		this.consensus = consensus;
@@ -146,7 +146,7 @@ public final class RaftTasks implements MemberTasks {
 	 * Returns the voters that are not connected, with the reasons, if the others are too
 	 * few to elect a leader; otherwise an empty text. Any thread.
 	 */
-	public static String missingMajority(Consensus consensus, Membership membership) {
+	public static String missingMajority(RaftConsensus consensus, Membership membership) {
 		// An added member has no name until it has run, and does not enlarge the
 		// majority.
 		List<Member> voters = membership.members()
@@ -158,7 +158,8 @@ public final class RaftTasks implements MemberTasks {
 				: "";
 	}
 
-	private static List<String> unconnected(Consensus consensus, Membership membership, Collection<Member> members) {
+	private static List<String> unconnected(RaftConsensus consensus, Membership membership,
+			Collection<Member> members) {
 		return members.stream()
 			.filter((member) -> member.getID() != membership.memberId())
 			.filter((member) -> !consensus.failure(member.getID()).isEmpty())

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.internal.replication.consensus.ReplicaHeader;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -41,7 +41,7 @@ public final class GrpcReplicaLink implements ReplicaLink {
 	public GrpcReplicaLink(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout) {
 		URI uri = URI.create(url);
 		Metadata headers = new Metadata();
-		headers.put(OF_REPLICA, "true");
+		headers.put(ReplicaHeader.KEY, "true");
 		this.store = GrpcKvStore.on(NettyChannelBuilder.forAddress(address, credentials(uri, tls))
 			.overrideAuthority(uri.getRawAuthority())
 			.maxInboundMessageSize(Integer.MAX_VALUE)

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;

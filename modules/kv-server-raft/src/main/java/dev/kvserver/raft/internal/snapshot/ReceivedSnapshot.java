@@ -5,7 +5,6 @@ import java.nio.file.Path;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snapshot;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +35,10 @@ public final class ReceivedSnapshot {
 	 * @param directory the directory of the {@link SnapshotStore}; may be absent
 	 * @return the state, {@code null} if there is none
 	 */
-	public static @Nullable Snapshot find(Path directory) {
+	public static @Nullable SavedState find(Path directory) {
 		Path complete = directory.resolve(COMPLETE);
 		SnapshotMeta received = Files.isDirectory(complete) ? SnapshotMark.read(directory.resolve(MARK)) : null;
-		return (received != null) ? new Snapshot(complete, received.getLastIncludedIndex()) : null;
+		return (received != null) ? new SavedState(complete, received.getLastIncludedIndex()) : null;
 	}
 
 	/**

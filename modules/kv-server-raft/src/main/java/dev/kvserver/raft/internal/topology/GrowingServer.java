@@ -3,12 +3,12 @@ package dev.kvserver.raft.internal.topology;
 import org.slf4j.Logger;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.member.RaftLogSource;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.KvServerOptions;
@@ -30,7 +30,7 @@ final class GrowingServer extends PeerTopology {
 
 	private volatile boolean grown;
 
-	GrowingServer(CurrentEngine server, ConsensusProvider raft) {
+	GrowingServer(CurrentEngine server, RaftProvider raft) {
 		super(server, raft);
 		KvServerOptions options = server.options();
 		boolean wanted = options.cluster().growth() != null;

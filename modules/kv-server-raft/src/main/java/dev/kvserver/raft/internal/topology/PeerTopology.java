@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.RaftConsensus;
+import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.member.RaftTasks;
 import dev.kvserver.raft.internal.port.PeerMember;
 import dev.kvserver.raft.internal.port.PeerPort;
@@ -21,7 +23,6 @@ import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.Topology;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -38,13 +39,13 @@ abstract class PeerTopology implements Topology {
 
 	final CurrentEngine server;
 
-	final ConsensusProvider raft;
+	final RaftProvider raft;
 
 	private final PeerPort port;
 
 	private final MajorityMonitor majority;
 
-	PeerTopology(CurrentEngine server, ConsensusProvider raft) {
+	PeerTopology(CurrentEngine server, RaftProvider raft) {
 		KvServerOptions options = server.options();
 		PeerOptions growth = options.cluster().growth();
 		this.server = server;
@@ -94,8 +95,9 @@ abstract class PeerTopology implements Topology {
 	/** Returns who is missing for a majority; empty if there may be one. */
 	String missingMajority() {
 		Engine engine = this.server.get();
-		return (engine != null && engine.isUp() && !engine.consensus().leadership().hasLeader())
-				? RaftTasks.missingMajority(engine.consensus(), engine.membership()) : "";
+		return (engine != null && engine.isUp() && engine.consensus() instanceof RaftConsensus consensus
+				&& !consensus.leadership().hasLeader()) ? RaftTasks.missingMajority(consensus, engine.membership())
+						: "";
 	}
 
 	@Override

@@ -1,10 +1,9 @@
 package dev.kvserver.raft.internal.topology;
 
-import dev.kvserver.server.failure.MissingLibraryException;
+import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.Topology;
 import dev.kvserver.server.internal.engine.supervision.TopologyProvider;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.options.PeerOptions;
 
 /** Chooses among the ways to run with a peer port. */
@@ -12,7 +11,7 @@ public final class RaftTopologyProvider implements TopologyProvider {
 
 	@Override
 	public Topology create(CurrentEngine server) {
-		ConsensusProvider raft = ConsensusProvider.find().orElseThrow(MissingLibraryException::ofCluster);
+		RaftProvider raft = new RaftProvider();
 		PeerOptions peers = server.options().cluster().peers();
 		if (peers == null) {
 			return new GrowingServer(server, raft);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.autopilot.Autopilot;
 import dev.kvserver.raft.internal.autopilot.StartParameters;
 import dev.kvserver.raft.internal.forwarding.Forwarder;
@@ -32,7 +33,6 @@ import dev.kvserver.server.internal.engine.serving.PortBackend;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -59,7 +59,7 @@ final class Replica extends PeerTopology {
 	/** The leader that the autopilot has last seen. */
 	private long polledLeaderId;
 
-	Replica(CurrentEngine server, ConsensusProvider raft) {
+	Replica(CurrentEngine server, RaftProvider raft) {
 		super(server, raft);
 		try {
 			this.autopilot = new Autopilot(new AutopilotServer(), server.opener(), raft);

@@ -1,16 +1,16 @@
 package dev.kvserver.raft.internal.topology;
 
+import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.member.RaftLogSource;
 import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
-import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 
 import static java.util.Objects.requireNonNull;
 
 /** A member of a cluster whose members only clients change, as in etcd. */
 final class StaticMember extends PeerTopology {
 
-	StaticMember(CurrentEngine server, ConsensusProvider raft) {
+	StaticMember(CurrentEngine server, RaftProvider raft) {
 		super(server, raft);
 	}
 

@@ -13,7 +13,6 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogLimits;

@@ -17,10 +17,9 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
-import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.internal.replication.consensus.ReplicaHeader;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
-import dev.kvserver.server.internal.support.proto.UnknownFields;
 import dev.kvserver.server.internal.service.watch.PartSink;
 import dev.kvserver.server.internal.service.watch.ResponseBatch;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
@@ -28,6 +27,7 @@ import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.WatchLoop;
 import dev.kvserver.server.internal.service.watch.WatchSink;
 import dev.kvserver.server.internal.service.watch.WatchStream;
+import dev.kvserver.server.internal.support.proto.UnknownFields;
 
 /**
  * One Watch call. The callbacks of gRPC only signal the watch loop. Its thread sends
@@ -73,10 +73,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 		this.service = service;
 		call.setOnReadyThreshold(READY_BYTES);
 		this.takesMany = Boolean.TRUE.equals(call.getAttributes().get(EncodedMessages.TAKEN));
-		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED) && headers.containsKey(ReplicaLink.OF_REPLICA);
+		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED) && headers.containsKey(ReplicaHeader.KEY);
 		// Another replica must not get a message that its heap cannot hold.
-		this.takesParts = headers.containsKey(ReplicaLink.OF_REPLICA) ? this.wrapsParts
-				: ResponseParts.areTakenBy(call);
+		this.takesParts = headers.containsKey(ReplicaHeader.KEY) ? this.wrapsParts : ResponseParts.areTakenBy(call);
 		this.stream = loop.open(this, authorizer);
 		call.request(1);
 	}

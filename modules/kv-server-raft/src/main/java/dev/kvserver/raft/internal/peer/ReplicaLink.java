@@ -1,20 +1,13 @@
-package dev.kvserver.server.internal.replication.consensus;
+package dev.kvserver.raft.internal.peer;
 
 import dev.kvserver.api.KvStore;
 import io.grpc.Channel;
-import io.grpc.Metadata;
 
 /**
  * A connection to the peer port of another replica, with the credentials of a member.
  * Calls fail at once if it cannot be opened. Thread-safe.
  */
 public interface ReplicaLink extends AutoCloseable {
-
-	/**
-	 * In the metadata of each call. It keeps etcd's clients from getting all permissions
-	 * by using an unprotected peer port by mistake.
-	 */
-	Metadata.Key<String> OF_REPLICA = Metadata.Key.of("kv-replica", Metadata.ASCII_STRING_MARSHALLER);
 
 	/** How many bytes of responses a call receives before they are asked for. */
 	int WINDOW_BYTES = 128 << 10;

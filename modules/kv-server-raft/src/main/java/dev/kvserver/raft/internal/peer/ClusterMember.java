@@ -1,8 +1,9 @@
-package dev.kvserver.server.internal.replication.consensus;
+package dev.kvserver.raft.internal.peer;
 
 import java.nio.file.Path;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
