@@ -120,6 +120,11 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-console</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>

@@ -32,8 +32,6 @@ import dev.kvserver.server.internal.service.cluster.ClusterService;
 import dev.kvserver.server.internal.service.coordination.ElectionService;
 import dev.kvserver.server.internal.service.coordination.LockService;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
-import dev.kvserver.server.internal.service.inspect.InspectService;
-import dev.kvserver.server.internal.service.inspect.LimitedReads;
 import dev.kvserver.server.internal.service.interceptor.CatchUpInterceptor;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
 import dev.kvserver.server.internal.service.kv.KvService;
@@ -158,11 +156,7 @@ public final class Services {
 	 * @param cluster returns the state of all servers, {@code null} if it is not known
 	 */
 	public ServerServiceDefinition inspect(Supplier<@Nullable KvClusterStatus> cluster) {
-		LimitedReads reads = new LimitedReads(this.engine.auth().authorizer(), this.engine.workers().inspection(),
-				this.engine.memory());
-		return new InspectService(reads, this.engine.store(), this.engine.lessor(), this.engine.revisionTimes(),
-				this.engine.clock(), new MemberInspection(this.options, this.engine, this.clientUrls, cluster, reads))
-			.bindService();
+		return InspectProvider.find().create(this.options, this.engine, this.clientUrls, cluster).bindService();
 	}
 
 	/** Returns the interceptors in the order in which a call passes them. */

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.engine.serving;
+package dev.kvserver.console.internal;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +54,7 @@ import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.Loopback;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.OwnLog;

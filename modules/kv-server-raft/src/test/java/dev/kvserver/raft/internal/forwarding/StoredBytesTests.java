@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.engine.serving;
+package dev.kvserver.raft.internal.forwarding;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +45,7 @@ import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.server.Loopback;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.OwnLog;
@@ -175,7 +176,7 @@ class StoredBytesTests {
 
 	private final MemoryBudget memory = this.engine.memory();
 
-	private final List<ServerServiceDefinition> services = Services.forEmbedder(this.options, this.engine, List::of);
+	private final List<ServerServiceDefinition> services = services();
 
 	private final KvPort port = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(), () -> false, null),
 			this.services, new CallMetrics(false), Http2Memory.ofClients(MemoryPlan.of(this.options), this.memory),
@@ -184,6 +185,13 @@ class StoredBytesTests {
 	private final ManagedChannel channel = connect();
 
 	private int learners;
+
+	/** The peer port has all methods of the client port and of the console, and more. */
+	private List<ServerServiceDefinition> services() {
+		AttachedServices all = ReplicaServices.of(this.options, List::of, () -> null);
+		all.attach(this.engine);
+		return all.definitions();
+	}
 
 	private static void large(String service, String methods, Function<StoredBytesTests, Message> request) {
 		Stream.of(methods.split(" ")).forEach((method) -> LARGE.put(service + "/" + method, request));

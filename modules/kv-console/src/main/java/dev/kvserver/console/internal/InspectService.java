@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.service.inspect;
+package dev.kvserver.console.internal;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -43,7 +43,7 @@ import dev.kvserver.server.internal.store.mvcc.VisibleKeys;
  * {@code inspectpb.Inspect}. It checks a request on the calling thread, and reads the
  * latest view on another one.
  */
-public final class InspectService extends InspectGrpc.InspectImplBase {
+final class InspectService extends InspectGrpc.InspectImplBase {
 
 	private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -68,7 +68,7 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 	 * @param clock limits the duration of a search, and says what has expired
 	 * @param member implements Overview, Load and BackUp, which need the whole engine
 	 */
-	public InspectService(LimitedReads reads, MvccStore store, Lessor lessor, RevisionTimes times, Clock clock,
+	InspectService(LimitedReads reads, MvccStore store, Lessor lessor, RevisionTimes times, Clock clock,
 			InspectGrpc.AsyncService member) {
 		this.reads = reads;
 		this.store = store;

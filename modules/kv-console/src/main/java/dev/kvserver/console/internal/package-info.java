@@ -12,12 +12,12 @@
  * {@code RestoreRule} decides what returns, for an undo ({@code UndoReader}) and for the
  * backups ({@code PrefixRestore}).
  * <p>
- * {@code Inspect.BackUp} is the only method that does more than read. The
- * {@code Forwarder} passes it to the leader.
+ * {@code Inspect.BackUp} is the only method that does more than read. It is in the core
+ * ({@code BackUpService}), and a replica passes it to the leader.
  * <p>
  * Internal: may change in every release.
  */
 @NullMarked
-package dev.kvserver.server.internal.service.inspect;
+package dev.kvserver.console.internal;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.service.inspect;
+package dev.kvserver.console.internal;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,8 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.service.inspect.InspectedServer.bytes;
-import static dev.kvserver.server.internal.service.inspect.InspectedServer.outcome;
+import static dev.kvserver.console.internal.InspectedServer.bytes;
+import static dev.kvserver.console.internal.InspectedServer.outcome;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.engine.serving;
+package dev.kvserver.console.internal;
 
 import java.util.Comparator;
 import java.util.List;
@@ -8,17 +8,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.inspectpb.Activity;
-import dev.kvserver.proto.inspectpb.BackUpRequest;
-import dev.kvserver.proto.inspectpb.BackupState;
-import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.LoadRequest;
 import dev.kvserver.proto.inspectpb.LoadResponse;
@@ -28,15 +22,11 @@ import dev.kvserver.proto.inspectpb.Resources;
 import dev.kvserver.proto.inspectpb.SlowRequest;
 import dev.kvserver.proto.inspectpb.Viewer;
 import dev.kvserver.proto.inspectpb.WatcherState;
-import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.StatusReader;
-import dev.kvserver.server.internal.replication.consensus.Leadership;
-import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.engine.serving.BackUpService;
 import dev.kvserver.server.internal.service.auth.CallerRanges;
-import dev.kvserver.server.internal.service.inspect.LimitedReads;
 import dev.kvserver.server.internal.service.kv.TrafficReport;
-import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.store.auth.DeclarationMetadata;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
@@ -45,7 +35,6 @@ import dev.kvserver.server.internal.support.metrics.OperationMetrics;
 import dev.kvserver.server.internal.support.metrics.SlowRequests;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 
@@ -54,7 +43,7 @@ import dev.kvserver.server.report.KvServerStatus;
  * page repeats Overview once a second. It has its own thread, so that it does not wait
  * behind searches, and cannot keep the metrics from being scraped.
  */
-final class MemberInspection implements InspectGrpc.AsyncService {
+final class MemberInspection extends BackUpService {
 
 	private static final int BUSY_MAX = 50;
 
@@ -77,6 +66,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 
 	MemberInspection(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
 			Supplier<@Nullable KvClusterStatus> cluster, LimitedReads reads) {
+		super(engine);
 		this.options = options;
 		this.engine = engine;
 		this.clientUrls = clientUrls;
@@ -94,48 +84,6 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 	@Override
 	public void load(LoadRequest request, StreamObserver<LoadResponse> observer) {
 		this.reads.respond(observer, (caller) -> load(request));
-	}
-
-	/**
-	 * The interceptor has checked that the caller has the role root. The barrier waits
-	 * for the writes that other members have acknowledged.
-	 */
-	@Override
-	public void backUp(BackUpRequest request, StreamObserver<BackupState> observer) {
-		KvBackup.Running backups = this.engine.backups();
-		if (backups == null) {
-			fail(observer, Status.FAILED_PRECONDITION,
-					"there is no location for backups. Set 'kv.backup.location' (etcd: --backup-location)");
-			return;
-		}
-		this.engine.barrier()
-			.await(ReadBarrier.Reader.of(() -> backUpAsLeader(backups, observer),
-					(failure) -> observer.onError(Statuses.of(failure))));
-	}
-
-	@SuppressWarnings("FutureReturnValueIgnored") // both results are handled
-	private void backUpAsLeader(KvBackup.Running backups, StreamObserver<BackupState> observer) {
-		Leadership leadership = this.engine.consensus().leadership();
-		if (!leadership.isLeading()) {
-			Member leader = this.engine.membership().member(leadership.leaderId());
-			fail(observer, Status.FAILED_PRECONDITION,
-					"only the leader makes backups" + ((leader != null) ? ". Ask " + leader.getName() : ""));
-			return;
-		}
-		backups.backUp().whenComplete((status, failure) -> {
-			if (failure != null) {
-				fail(observer, Status.UNAVAILABLE,
-						"the backup has failed. " + Throwables.getRootCause(failure).getMessage());
-			}
-			else {
-				observer.onNext(backup(status));
-				observer.onCompleted();
-			}
-		});
-	}
-
-	private static void fail(StreamObserver<?> observer, Status status, String reason) {
-		observer.onError(status.withDescription("kvserver: " + reason).asRuntimeException());
 	}
 
 	private OverviewResponse overview(CallerRanges caller) {
@@ -160,7 +108,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 			response.addAllDeclaredUsers(declared.protectedUsers()).addAllDeclaredRoles(declared.protectedRoles());
 			response.setResources(resources(status)).setActivity(activity(status));
 			Optional.ofNullable(this.engine.backupStatus())
-				.map(MemberInspection::backup)
+				.map((backups) -> backup(backups))
 				.ifPresent(response::setBackup);
 		}
 		return response.build();
@@ -238,17 +186,6 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 		Optional.ofNullable(traffic.latency(false)).ifPresent(activity::setReads);
 		Optional.ofNullable(traffic.latency(true)).ifPresent(activity::setWrites);
 		return activity.build();
-	}
-
-	private static BackupState backup(KvBackupStatus status) {
-		return BackupState.newBuilder()
-			.setLocation(status.location())
-			.setArchivedRevision(status.archivedRevision())
-			.setUnarchivedMillis(status.unarchived().toMillis())
-			.setSnapshotMillis((status.lastSnapshot() != null) ? status.lastSnapshot().toEpochMilli() : 0)
-			.setVerifiedMillis((status.lastVerified() != null) ? status.lastVerified().toEpochMilli() : 0)
-			.addAllProblems(status.problems())
-			.build();
 	}
 
 	/** Waits for the watch thread. */

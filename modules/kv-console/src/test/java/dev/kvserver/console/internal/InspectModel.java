@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.service.inspect;
+package dev.kvserver.console.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import dev.kvserver.proto.inspectpb.Transaction;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-import static dev.kvserver.server.internal.service.inspect.InspectedServer.bytes;
+import static dev.kvserver.console.internal.InspectedServer.bytes;
 import static java.util.Objects.requireNonNull;
 
 /**

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.service.inspect;
+package dev.kvserver.console.internal;
 
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.service.inspect;
+package dev.kvserver.console.internal;
 
 import dev.kvserver.proto.inspectpb.ChildrenRequest;
 import dev.kvserver.proto.inspectpb.DifferenceRequest;

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.service.inspect;
+package dev.kvserver.console.internal;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.service.inspect.InspectedServer.bytes;
+import static dev.kvserver.console.internal.InspectedServer.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares Inspect with {@link InspectModel} while random requests change the store. */

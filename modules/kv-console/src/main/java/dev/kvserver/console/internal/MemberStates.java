@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.engine.serving;
+package dev.kvserver.console.internal;
 
 import java.util.List;
 

@@ -1,0 +1,26 @@
+package dev.kvserver.console.internal;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+import io.grpc.BindableService;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.serving.InspectProvider;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvClusterStatus;
+
+/** Provides the service Inspect, by which the console reads a server. */
+public final class ConsoleInspectProvider implements InspectProvider {
+
+	@Override
+	public BindableService create(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
+			Supplier<@Nullable KvClusterStatus> cluster) {
+		LimitedReads reads = new LimitedReads(engine.auth().authorizer(), engine.workers().inspection(),
+				engine.memory());
+		return new InspectService(reads, engine.store(), engine.lessor(), engine.revisionTimes(), engine.clock(),
+				new MemberInspection(options, engine, clientUrls, cluster, reads));
+	}
+
+}
