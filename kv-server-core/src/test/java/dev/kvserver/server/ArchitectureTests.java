@@ -3,7 +3,7 @@ package dev.kvserver.server;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -79,16 +79,21 @@ class ArchitectureTests {
 	/** Both are in kv-server-raft. The core only has their options. */
 	@Test
 	void neitherTheAutopilotNorForwardingIsNamed() {
-		Pattern names = Pattern.compile("(?i).*(autopilot|forward(er|ed|s)).*");
-		Stream<JavaClass> code = CLASSES.stream().filter((type) -> !type.getPackageName().equals(ROOT + ".options"));
-		assertThat(code).isNotEmpty().allSatisfy((type) -> {
-			Stream<String> declared = Stream.concat(Stream.of(type.getName()),
-					type.getMembers().stream().map(JavaMember::getName));
-			Stream<String> used = type.getAccessesFromSelf()
-				.stream()
-				.map((access) -> access.getTargetOwner().getName() + "." + access.getName());
-			assertThat(Stream.concat(declared, used)).as(type.getName()).noneMatch(names.asMatchPredicate());
-		});
+		List<String> names = CLASSES.stream()
+			.filter((type) -> !type.getPackageName().equals(ROOT + ".options"))
+			.flatMap(ArchitectureTests::namesIn)
+			.toList();
+		assertThat(names).isNotEmpty()
+			.filteredOn((name) -> name.matches("(?i).*(autopilot|forward(er|ed|s)).*"))
+			.isEmpty();
+	}
+
+	/** The names that a class declares or uses. */
+	private static Stream<String> namesIn(JavaClass type) {
+		return Stream
+			.of(Stream.of(type.getName()), type.getMembers().stream().map(JavaMember::getFullName),
+					type.getAccessesFromSelf().stream().map((access) -> access.getTarget().getFullName()))
+			.flatMap(Function.identity());
 	}
 
 	@Test

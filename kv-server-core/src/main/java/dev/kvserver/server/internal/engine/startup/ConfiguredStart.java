@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.engine.startup;
 
 import dev.kvserver.server.internal.store.storage.DirectoryState;
-import dev.kvserver.server.options.StoreOptions;
 
 /** How a server begins that has only its options and its own files to go by. */
 public enum ConfiguredStart {
@@ -20,16 +19,17 @@ public enum ConfiguredStart {
 
 	/**
 	 * Decides the start. A pure function.
-	 * @param store the options
+	 * @param hasBackups whether there is a location for backups
+	 * @param restores whether a server without data starts with its newest backup
 	 * @param found what the data directory contains; empty for data in memory
 	 * @param hasLog whether there is a log, which can have writes that the store lacks
 	 */
-	public static ConfiguredStart of(StoreOptions store, DirectoryState.Kind found, boolean hasLog) {
+	public static ConfiguredStart of(boolean hasBackups, boolean restores, DirectoryState.Kind found, boolean hasLog) {
 		boolean empty = found == DirectoryState.Kind.RESTORING || (found == DirectoryState.Kind.EMPTY && !hasLog);
-		if (!empty || store.backup() == null) {
+		if (!empty || !hasBackups) {
 			return OPEN;
 		}
-		return store.restoresBackup() ? RESTORE_BACKUP : BEGIN_EMPTY;
+		return restores ? RESTORE_BACKUP : BEGIN_EMPTY;
 	}
 
 }

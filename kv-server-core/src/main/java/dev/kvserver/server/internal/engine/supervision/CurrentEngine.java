@@ -122,7 +122,7 @@ public final class CurrentEngine implements AutoCloseable {
 	public void openAsConfigured() {
 		KvServerOptions first = options();
 		MemberData files = this.opener.files(first);
-		ConfiguredStart start = ConfiguredStart.of(first.store(),
+		ConfiguredStart start = ConfiguredStart.of(first.store().backup() != null, first.store().restoresBackup(),
 				((files != null) ? files.read() : DirectoryState.NONE).kind(), files != null && files.hasOwnLog());
 		boolean restoring = start == ConfiguredStart.RESTORE_BACKUP;
 		if (restoring) {
