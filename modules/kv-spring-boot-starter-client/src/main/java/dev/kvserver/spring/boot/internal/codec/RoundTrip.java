@@ -166,12 +166,13 @@ final class RoundTrip {
 	}
 
 	/** A {@code Date} equals a {@code Timestamp} that has more digits. */
-	private static boolean isEqual(Object written, Object read) {
+	private static boolean losesDigits(Object written, Object read) {
 		// The first test keeps other values from needing the module java.sql.
-		if (written instanceof Date && written instanceof Timestamp time && !(read instanceof Timestamp)
-				&& time.getNanos() % 1_000_000 != 0) {
-			return false;
-		}
+		return written instanceof Date && written instanceof Timestamp time && time.getNanos() % 1_000_000 != 0
+				&& !time.equals(read);
+	}
+
+	private static boolean isEqual(Object written, Object read) {
 		return Objects.deepEquals(read, written) || isSameInAnotherForm(written, read);
 	}
 
@@ -240,8 +241,9 @@ final class RoundTrip {
 				return lostUnless(tree.equals((leaf, other) -> isSameLeaf(leaf, other) ? 0 : 1, copy));
 			}
 			if (written instanceof Map.Entry<?, ?> entry && read instanceof Map.Entry<?, ?> copy
-					&& BeanFields.isClosed(written.getClass())) {
-				return compareEntries(entry, copy, selection);
+					&& BeanFields.isClosed(read.getClass())) {
+				Difference found = compareEntries(entry, copy, selection);
+				return (found != null) ? found : compareAdditions(written, read, selection);
 			}
 			return compareObjects(written, read, selection);
 		}
@@ -249,6 +251,10 @@ final class RoundTrip {
 		private @Nullable Difference compareObjects(Object written, Object read, Predicate<Set<String>> selection) {
 			Class<?> type = written.getClass();
 			BeanFields fields = RoundTrip.this.fields;
+			if (losesDigits(written, read)) {
+				return new Difference(null, "only the milliseconds of a java.sql.Timestamp. Declare it as an Instant "
+						+ "or a LocalDateTime");
+			}
 			if (!fields.isBean(type) && isEqual(written, read)) {
 				return compareAdditions(written, read, selection);
 			}
@@ -274,7 +280,8 @@ final class RoundTrip {
 				return null;
 			}
 			boolean all = inheritsContent(type) || RoundTrip.this.fields.isBean(type);
-			if (!all && type != read.getClass() && (written instanceof Collection || written instanceof Map)) {
+			boolean container = written instanceof Collection || written instanceof Map || written instanceof Map.Entry;
+			if (!all && type != read.getClass() && container) {
 				// It is one of many implementations of the declared interface.
 				return null;
 			}

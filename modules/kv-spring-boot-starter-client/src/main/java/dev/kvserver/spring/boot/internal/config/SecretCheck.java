@@ -11,6 +11,10 @@ import java.util.function.BooleanSupplier;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
@@ -29,16 +33,13 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -74,7 +75,7 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 	/** A failed check can have read many values, so the pause grows with its time. */
 	private static final int PAUSE_PER_FAILURE = 10;
 
-	private final ApplicationContext application;
+	private final ConfigurableApplicationContext application;
 
 	private final boolean enabled;
 
@@ -92,7 +93,7 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 	 * @param mayHaveValues whether an earlier start can have encrypted values with the
 	 * primary client. If not, an application without encrypted views sends no request
 	 */
-	public SecretCheck(ApplicationContext application, boolean enabled, BooleanSupplier mayHaveValues) {
+	public SecretCheck(ConfigurableApplicationContext application, boolean enabled, BooleanSupplier mayHaveValues) {
 		this.application = application;
 		this.enabled = enabled;
 		this.mayHaveValues = mayHaveValues;
@@ -117,8 +118,13 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 		Map<KvClient, Check> byClient = new LinkedHashMap<>();
 		this.application.getBeanProvider(KvClient.class)
 			.ifUnique((primary) -> byClient.put(primary, new Check(primary, name, this.mayHaveValues)));
-		this.application.getBeansOfType(KvClient.class, false, true)
-			.forEach((bean, client) -> byClient.putIfAbsent(client, new Check(client, name + "." + bean, () -> false)));
+		for (String bean : this.application.getBeanNamesForType(KvClient.class, false, true)) {
+			// A lazy client has no views yet, and may be unusable in this profile.
+			if (this.application.getBeanFactory().containsSingleton(bean)
+					&& this.application.getBean(bean) instanceof KvClient client) {
+				byClient.putIfAbsent(client, new Check(client, name + "." + bean, () -> false));
+			}
+		}
 		return List.copyOf(byClient.values());
 	}
 

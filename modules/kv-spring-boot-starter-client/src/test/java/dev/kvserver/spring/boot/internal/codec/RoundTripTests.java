@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.internal.codec;
 import java.lang.reflect.Type;
 import java.sql.Timestamp;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.Period;
 import java.time.YearMonth;
@@ -26,12 +27,13 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
-import dev.kvserver.client.value.KvCodec;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializer;
+
+import dev.kvserver.client.value.KvCodec;
 
 import org.springframework.core.ResolvableType;
 import org.springframework.util.LinkedCaseInsensitiveMap;
@@ -100,6 +102,22 @@ class RoundTripTests {
 		assertRefused(type(Map.Entry.class, String.class, Sku.class), Map.entry("a", new Sku("a", "label")), "'label'");
 		assertRefused(Date.class, Timestamp.from(Instant.ofEpochSecond(1, 1)), "java.sql.Timestamp");
 		assertStored(Date.class, new Timestamp(1));
+	}
+
+	@Test
+	void entryOfLibraryIsComparedByItsContent() {
+		assertStored(type(Map.Entry.class, String.class, String.class), new Pair<>("a", "b"));
+		assertRefused(type(Map.Entry.class, String.class, Sku.class), new Pair<>("a", new Sku("a", "label")),
+				"'label'");
+	}
+
+	@Test
+	void timestampWithMicrosecondsHasARemedyThatWorks() {
+		Instant time = Instant.ofEpochSecond(1, 1_000);
+		assertRefused(Date.class, Timestamp.from(time), "milliseconds", "Instant");
+		assertRefused(Timestamp.class, Timestamp.from(time), "milliseconds", "Instant");
+		assertStored(Instant.class, time);
+		assertStored(LocalDateTime.class, Timestamp.from(time).toLocalDateTime());
 	}
 
 	@Test
@@ -200,6 +218,15 @@ class RoundTripTests {
 		@Override
 		public int size() {
 			return this.items.size();
+		}
+
+	}
+
+	record Pair<K, V>(K getKey, V getValue) implements Map.Entry<K, V> {
+
+		@Override
+		public V setValue(V value) {
+			throw new UnsupportedOperationException();
 		}
 
 	}

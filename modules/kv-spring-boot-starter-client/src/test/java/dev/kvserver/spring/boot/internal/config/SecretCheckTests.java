@@ -197,6 +197,17 @@ class SecretCheckTests {
 	}
 
 	@Test
+	void lazyClientIsNotCreated() {
+		assertStarts(this.application
+			.withBean("first", KvClient.class,
+					() -> KvClient.builder(this.server.server().store()).secrets(() -> List.of(NEW)).build(),
+					(bean) -> bean.setPrimary(true))
+			.withBean("lazy", KvClient.class, () -> {
+				throw new IllegalStateException("This profile has no second store");
+			}, (bean) -> bean.setLazyInit(true)));
+	}
+
+	@Test
 	void instancesThatStartTogetherWithDifferentSecretsDoNotLockEachOtherOut() {
 		ApplicationContextRunner old = this.application.withPropertyValues("kv.encryption.secret=" + OLD);
 		old.run((first) -> {
