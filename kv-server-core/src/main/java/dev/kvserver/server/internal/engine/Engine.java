@@ -15,6 +15,7 @@ import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedWatches;
 import dev.kvserver.server.internal.engine.embedded.GatedKvStore;
+import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
@@ -30,7 +31,6 @@ import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.auth.Authorizer;
-import dev.kvserver.server.internal.service.interceptor.LeaderInterceptor;
 import dev.kvserver.server.internal.service.kv.KvRequests;
 import dev.kvserver.server.internal.service.lease.LeaseTimes;
 import dev.kvserver.server.internal.service.maintenance.MaintenanceComponents;
@@ -248,7 +248,7 @@ public final class Engine implements AutoCloseable {
 	/** Returns why this engine does not serve although it is up, or an empty string. */
 	public String waitingReason() {
 		if (!consensus().leadership().hasLeader()) {
-			return this.replication.tasks().missingLeader();
+			return tasks().missingLeader();
 		}
 		String held = heldBack();
 		return gate().isOpen() ? "" : held.isEmpty() ? StartGate.CATCHING_UP : held;
@@ -334,9 +334,8 @@ public final class Engine implements AutoCloseable {
 		return consensus().proposer();
 	}
 
-	/** Returns the interceptor of a member of a cluster. */
-	public LeaderInterceptor leaderInterceptor() {
-		return this.replication.leaderInterceptor();
+	public MemberTasks tasks() {
+		return this.replication.tasks();
 	}
 
 	/** Called before services for clients are created. Can block on the disk. */

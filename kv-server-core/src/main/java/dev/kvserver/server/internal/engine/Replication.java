@@ -6,11 +6,10 @@ import java.util.function.LongSupplier;
 import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.internal.engine.membership.FormatMonitor;
 import dev.kvserver.server.internal.engine.membership.LeaderAgent;
 import dev.kvserver.server.internal.engine.membership.LeaderTerm;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
-import dev.kvserver.server.internal.engine.startup.ConsensusOpener;
+import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
@@ -28,9 +27,7 @@ import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.cluster.LeaderCalls;
-import dev.kvserver.server.internal.service.interceptor.LeaderInterceptor;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
-import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
@@ -55,8 +52,6 @@ final class Replication {
 
 	private final ApplyLoop apply;
 
-	private final ConsensusOpener opener;
-
 	private final Consensus consensus;
 
 	private final ReadBarrier barrier;
@@ -76,8 +71,6 @@ final class Replication {
 	private final MemberTasks tasks;
 
 	private final LeaderCalls leaderCalls;
-
-	private final LeaderInterceptor leaderInterceptor;
 
 	private final LeaderAgent leaderAgent;
 
@@ -105,9 +98,9 @@ final class Replication {
 		HeapQuota heap = resources.heap();
 		// Writes that were admitted together can exceed the limit a little.
 		this.apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
-		this.opener = new ConsensusOpener(options, data, state, this.apply, source.disk(), this::handle,
+		ConsensusParts parts = new ConsensusParts(options, data, state, this.apply, source.disk(), this::handle,
 				resources.scheduler(), (cause) -> resources.failure().report("kv-consensus", cause));
-		this.consensus = resources.closer().add(log.open(this.opener));
+		this.consensus = resources.closer().add(log.open(parts));
 		this.barrier = new ReadBarrier(this.consensus::readIndex);
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
 		this.declaredRunner = this.consensus.leadership().isStandalone() ? null
@@ -121,17 +114,8 @@ final class Replication {
 				resources.workers().maintenance()));
 		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), state.membership(),
 				cluster.strictReconfigCheck(), cluster.maxLearners(), this.tasks, options.clock());
-		this.leaderInterceptor = new LeaderInterceptor(this.consensus.leadership(), state.membership(), options.clock(),
-				cluster.electionTimeout().toNanos());
-		this.leaderAgent = new LeaderAgent(options, this.consensus, state, term, agents(term));
+		this.leaderAgent = new LeaderAgent(options, this.consensus, state, term, this.tasks);
 		this.leaderRunner = resources.scheduler().shared(this.leaderAgent);
-	}
-
-	/** Returns the work that a shared log adds to that of the leader agent. */
-	private Agent agents(LeaderTerm term) {
-		return this.consensus.leadership().isStandalone() ? this.tasks
-				: new CompositeAgent(this.tasks, new CompositeAgent(this.leaderInterceptor,
-						new FormatMonitor(this.state, this.consensus, term, this.options.clock())));
 	}
 
 	/** Breaks the circular dependency between the consensus and its call handler. */
@@ -160,7 +144,8 @@ final class Replication {
 			this.declared.onWork(this.declaredRunner::wakeUp);
 			this.declaredRunner.start();
 		}
-		this.opener.start(this.consensus);
+		this.tasks.start();
+		this.consensus.start();
 		// Closed before everything that receives entries and events.
 		this.resources.closer().add(this.consensus);
 		if (this.consensus.leadership().isStandalone()) {
@@ -173,7 +158,6 @@ final class Replication {
 		if (this.declaredRunner == null) {
 			this.declared.complete();
 		}
-		this.tasks.start();
 		startCompactor(times);
 		if (spaceRunner != null) {
 			this.gate.awaitWithoutTimeout(ReadBarrier.Reader.of(space.alarm()::adopt, (stopped) -> {
@@ -249,10 +233,6 @@ final class Replication {
 	void closeGates() {
 		this.gate.close();
 		this.embeddedGate.close();
-	}
-
-	LeaderInterceptor leaderInterceptor() {
-		return this.leaderInterceptor;
 	}
 
 	ApplyMetrics applyMetrics() {

@@ -32,7 +32,6 @@ import dev.kvserver.server.internal.service.cluster.ClusterService;
 import dev.kvserver.server.internal.service.coordination.ElectionService;
 import dev.kvserver.server.internal.service.coordination.LockService;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
-import dev.kvserver.server.internal.service.interceptor.CatchUpInterceptor;
 import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
 import dev.kvserver.server.internal.service.kv.KvService;
 import dev.kvserver.server.internal.service.kv.RangeStreams;
@@ -114,7 +113,7 @@ public final class Services {
 	/** Returns the interceptors of calls that have all permissions. */
 	public static CompositeInterceptor ofEmbedder(Engine engine) {
 		return new CompositeInterceptor(List.of(new FailureInterceptor(engine.failure()::isBroken),
-				engine.leaderInterceptor().forStreams(), AuthInterceptor.ofEmbedder()));
+				new CompositeInterceptor(engine.tasks().embedderInterceptors()), AuthInterceptor.ofEmbedder()));
 	}
 
 	/** Returns the descriptors of the services in {@link #bind()}. */
@@ -174,21 +173,15 @@ public final class Services {
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(engine.metrics().slowCalls());
-		interceptors.addAll(ofMember(engine));
-		if (authenticator != null && !engine.consensus().leadership().isStandalone()) {
+		interceptors.add(new FailureInterceptor(engine.failure()::isBroken));
+		List<ServerInterceptor> delaying = engine.tasks().interceptors(engine.gate(), engine.barrier());
+		interceptors.addAll(delaying);
+		if (authenticator != null && !delaying.isEmpty()) {
 			// A call that has waited continues on a thread of the server.
 			interceptors.addAll(engine.workers().extensions().around(List.of()));
 		}
 		interceptors.add(auth);
 		return interceptors;
-	}
-
-	/** The interceptors that reject or delay the calls that a member cannot serve now. */
-	public static List<ServerInterceptor> ofMember(Engine engine) {
-		ServerInterceptor failure = new FailureInterceptor(engine.failure()::isBroken);
-		return engine.consensus().leadership().isStandalone() ? List.of(failure)
-				: List.of(failure, engine.leaderInterceptor(), new CatchUpInterceptor(engine.gate(),
-						engine.auth().store(), engine.barrier(), () -> engine.store().view().appliedIndex()));
 	}
 
 	private KvService kv() {

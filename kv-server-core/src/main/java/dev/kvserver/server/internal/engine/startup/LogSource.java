@@ -19,7 +19,7 @@ public interface LogSource {
 	Membership members(KvServerOptions options, OpenedData data);
 
 	/** Opens the consensus, which applies no new entries before it is started. */
-	Consensus open(ConsensusOpener opener);
+	Consensus open(ConsensusParts parts);
 
 	/** Returns the work that this log adds to that of every server. */
 	MemberTasks tasks(MemberTasks.Context context);

@@ -2,12 +2,7 @@ package dev.kvserver.server.internal.service.auth;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
@@ -23,7 +18,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,13 +37,7 @@ import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
-import dev.kvserver.server.extension.KvHttpRequest;
-import dev.kvserver.server.extension.KvHttpResponse;
-import dev.kvserver.server.internal.replication.consensus.Leadership;
-import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
-import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.service.interceptor.CatchUpInterceptor;
 import dev.kvserver.server.internal.service.rpc.LocalServer;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
@@ -58,13 +46,10 @@ import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
-import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How new tokens and methods without a rule are handled. */
+/** How methods without a rule are handled. */
 class AuthInterceptorTests {
 
 	private static final MethodDescriptor<RangeRequest, RangeResponse> NEW_METHOD = KVGrpc.getRangeMethod()
@@ -73,15 +58,11 @@ class AuthInterceptorTests {
 		.setSchemaDescriptor(null)
 		.build();
 
-	private static final long APPLIED = 100;
-
 	private final AuthStore auth = new AuthStore(new SimpleTokens(300, 1_000), false);
 
 	private final WriteBatch batch = new MemoryStorage().newBatch();
 
 	private final Authorizer authorizer = new Authorizer(this.auth);
-
-	private Consumer<ReadBarrier.Reader> readIndex = ReadBarrier.Reader::ready;
 
 	@BeforeEach
 	void addRoot() {
@@ -90,47 +71,6 @@ class AuthInterceptorTests {
 		this.auth.grantRole("root", "root", this.batch);
 		this.auth.enable(this.batch);
 		this.auth.publish();
-	}
-
-	/**
-	 * For example, one from another member, with a log entry that was not applied here
-	 * yet.
-	 */
-	@Test
-	void aCallWaitsUntilItsTokenIsApplied() throws Exception {
-		this.readIndex = (reader) -> ForkJoinPool.commonPool().execute(() -> {
-			this.auth.login("root", "abcdefghijklmnop", APPLIED + 1);
-			reader.ready();
-		});
-		assertThat(read("x", "token", "abcdefghijklmnop." + (APPLIED + 1))).isEmpty();
-		assertThat(read("x", "token", "ponmlkjihgfedcba." + (APPLIED + 1))).isEqualTo("etcdserver: invalid auth token");
-	}
-
-	/** There, one event of the call causes the next one on the same thread. */
-	@Test
-	void aCallOfTheGatewayThatHasWaitedGetsAllItsEvents() {
-		List<ReadBarrier.Reader> waiting = new ArrayList<>();
-		AtomicBoolean closed = new AtomicBoolean();
-		ServerServiceDefinition service = ServerServiceDefinition.builder("etcdserverpb.KV")
-			.addMethod(KVGrpc.getRangeMethod(), ServerCalls.asyncUnaryCall((request, observer) -> {
-				((ServerCallStreamObserver<RangeResponse>) observer).setOnCloseHandler(() -> closed.set(true));
-				observer.onNext(RangeResponse.getDefaultInstance());
-				observer.onCompleted();
-			}))
-			.build();
-		CatchUpInterceptor tokens = new CatchUpInterceptor(
-				new StartGate(new Leadership(1, 1), ReadBarrier.Reader::ready), this.auth,
-				new ReadBarrier(waiting::add), () -> APPLIED);
-		CompletionStage<KvHttpResponse> reply = new GatewayRoutes(List.of(service), List.of(tokens), 100,
-				new GatewayJobs(Runnable::run, new MemoryBudget(100), 1 << 30, 1 << 20))
-			.find("POST", "/v3/kv/range")
-			.handler()
-			.handle(new KvHttpRequest("POST", "/v3/kv/range", Map.of(),
-					Map.of("authorization", List.of("abcdefghijklmnop." + (APPLIED + 1))), ByteString.EMPTY));
-		assertThat(reply).isNotDone();
-		waiting.get(0).ready();
-		assertThat(reply).isCompletedWithValueMatching((each) -> each.status() == 200);
-		assertThat(closed).isTrue();
 	}
 
 	/** For example, a member of the previous version has let a client disable it. */
@@ -175,10 +115,6 @@ class AuthInterceptorTests {
 		assertThat(MethodRule.of("/etcdserverpb.KV/Range")).isEqualTo(MethodRule.NONE);
 	}
 
-	private String read(String key, String... headers) throws Exception {
-		return call(KVGrpc.getRangeMethod(), key, headers);
-	}
-
 	private String call(MethodDescriptor<RangeRequest, RangeResponse> method, String key, String... headers)
 			throws Exception {
 		return call(this.auth, method, key, headers);
@@ -187,9 +123,7 @@ class AuthInterceptorTests {
 	private String call(AuthStore store, MethodDescriptor<RangeRequest, RangeResponse> method, String key,
 			String... headers) throws Exception {
 		AuthInterceptor interceptor = new AuthInterceptor(store, (call) -> null);
-		StartGate gate = new StartGate(new Leadership(1, 1), ReadBarrier.Reader::ready);
-		CatchUpInterceptor tokens = new CatchUpInterceptor(gate, store, new ReadBarrier(this.readIndex), () -> APPLIED);
-		BindableService service = () -> ServerInterceptors.intercept(service(method), interceptor, tokens);
+		BindableService service = () -> ServerInterceptors.intercept(service(method), interceptor);
 		Metadata metadata = new Metadata();
 		for (int i = 0; i < headers.length; i += 2) {
 			metadata.put(Metadata.Key.of(headers[i], Metadata.ASCII_STRING_MARSHALLER), headers[i + 1]);

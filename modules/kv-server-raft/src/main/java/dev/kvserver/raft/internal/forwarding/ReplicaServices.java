@@ -10,6 +10,7 @@ import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.CompositeInterceptor;
+import dev.kvserver.server.internal.engine.serving.FailureInterceptor;
 import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
@@ -42,7 +43,8 @@ public final class ReplicaServices {
 
 	private static CompositeInterceptor ofForwarded(Engine engine) {
 		return new CompositeInterceptor(List.of(new ResponseSizeInterceptor(), RevocationCondition::provide,
-				new CompositeInterceptor(Services.ofMember(engine)),
+				new FailureInterceptor(engine.failure()::isBroken),
+				new CompositeInterceptor(engine.tasks().interceptors(engine.gate(), engine.barrier())),
 				ReportedCaller.interceptor(engine.auth().store())));
 	}
 

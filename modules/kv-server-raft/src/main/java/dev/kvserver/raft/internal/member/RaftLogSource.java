@@ -2,6 +2,8 @@ package dev.kvserver.raft.internal.member;
 
 import java.util.Set;
 
+import org.apache.commons.logging.Log;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import dev.kvserver.raft.internal.RaftConsensus;
@@ -9,18 +11,19 @@ import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
-import dev.kvserver.server.internal.engine.startup.ConsensusOpener;
+import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
 import dev.kvserver.server.internal.engine.startup.LogSource;
+import dev.kvserver.server.internal.engine.startup.MemberStateMachine;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
-import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.MemberData;
+import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
@@ -30,14 +33,25 @@ import dev.kvserver.server.options.PeerOptions;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The log of a member of a cluster, which Raft replicates.
- *
- * @param provider opens Raft
- * @param peers the options of the cluster, with the members to start from
+ * The log of a member of a cluster, which Raft replicates. Each engine has its own
+ * instance.
  */
-public record RaftLogSource(RaftProvider provider, PeerOptions peers) implements LogSource {
+public final class RaftLogSource implements LogSource {
 
 	private static final Logger logger = LimitedLogger.withoutLimits(RaftLogSource.class);
+
+	private final RaftProvider provider;
+
+	private final PeerOptions peers;
+
+	/** Removes compacted revisions; none before the consensus is opened. */
+	private @Nullable AgentRunner remover;
+
+	/** The options have the members to start from. */
+	public RaftLogSource(RaftProvider provider, PeerOptions peers) {
+		this.provider = provider;
+		this.peers = peers;
+	}
 
 	@Override
 	public DirectoryOpener directory(DirectoryOpener.Context context) {
@@ -88,21 +102,32 @@ public record RaftLogSource(RaftProvider provider, PeerOptions peers) implements
 		members.abandon(others);
 	}
 
+	/** A single server that becomes the first member replays its own log first. */
 	@Override
-	public Consensus open(ConsensusOpener opener) {
-		StateMachine state = opener.stateMachine();
-		KvServerOptions options = opener.options();
-		OpenedData data = opener.data();
+	public Consensus open(ConsensusParts parts) {
+		KvServerOptions options = parts.options();
+		OpenedData data = parts.data();
+		Log own = data.log();
+		if (own != null) {
+			own.replay(parts.appliedIndex(), parts.apply()::apply);
+			data.storage().flush();
+		}
+		MemberStateMachine state = new MemberStateMachine(parts.state(), data.storage(), data::acknowledged,
+				parts.apply(), parts.leaderCalls(), parts.onFailure());
+		state.verifyAfterDamage();
+		this.remover = parts.scheduler().blocking("kv-compaction", state);
+		parts.apply().onCompacting(this.remover::wakeUp);
 		DataLayout layout = requireNonNull(data.files()).layout();
 		return this.provider.open(new ClusterMember(data.identity(), options.version(), data.format(),
-				this.peers.withForceNewCluster(opener.membership().isForced()), options.cluster().port().tls(),
-				layout.consensus(), layout.path(DataFile.SNAPSHOT), requireNonNull(data.progress()), opener.disk(),
-				opener.limits(), MemoryPlan.of(options).bytes(MemoryShare.REPLICATION), options.clock()), state);
+				this.peers.withForceNewCluster(parts.state().membership().isForced()), options.cluster().port().tls(),
+				layout.consensus(), layout.path(DataFile.SNAPSHOT), requireNonNull(data.progress()),
+				parts.disk().disk(), parts.limits(), MemoryPlan.of(options).bytes(MemoryShare.REPLICATION),
+				options.clock()), state);
 	}
 
 	@Override
 	public MemberTasks tasks(MemberTasks.Context context) {
-		return new RaftTasks(context, (RaftConsensus) context.consensus(), this.peers);
+		return new RaftTasks(context, (RaftConsensus) context.consensus(), this.peers, requireNonNull(this.remover));
 	}
 
 	@Override

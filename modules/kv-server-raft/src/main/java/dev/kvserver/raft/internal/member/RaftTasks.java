@@ -7,6 +7,7 @@ import java.util.Set;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import io.grpc.ServerInterceptor;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
@@ -14,11 +15,16 @@ import dev.kvserver.proto.etcdserverpb.HashKVResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.RaftConsensus;
+import dev.kvserver.server.internal.engine.membership.FormatMonitor;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.interceptor.CatchUpInterceptor;
+import dev.kvserver.server.internal.service.interceptor.LeaderInterceptor;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
@@ -33,6 +39,9 @@ public final class RaftTasks implements MemberTasks {
 
 	private final PeerOptions peers;
 
+	/** Removes compacted revisions between the batches of entries. */
+	private final AgentRunner remover;
+
 	private final Membership membership;
 
 	private final Clock clock;
@@ -41,23 +50,31 @@ public final class RaftTasks implements MemberTasks {
 
 	private final MemberEntries entries;
 
+	private final LeaderInterceptor leader;
+
 	private final Agent agent;
 
-	RaftTasks(MemberTasks.Context context, RaftConsensus consensus, PeerOptions peers) {
+	RaftTasks(MemberTasks.Context context, RaftConsensus consensus, PeerOptions peers, AgentRunner remover) {
 		ReplicatedState state = context.state();
 		this.context = context;
 		this.consensus = consensus;
 		this.peers = peers;
+		this.remover = remover;
 		this.membership = state.membership();
 		this.clock = context.options().clock();
 		this.hashes = new HashComparison(state.store(), state.alarms(), consensus.proposer(), context.jobs());
 		this.entries = new MemberEntries(context.options(), this.membership, context.term(), consensus.proposer());
-		this.agent = new CompositeAgent(this.entries, new ClockCheck(consensus, this.clock));
+		this.leader = new LeaderInterceptor(consensus.leadership(), this.membership, this.clock,
+				peers.electionTimeout().toNanos());
+		this.agent = new CompositeAgent(new CompositeAgent(this.entries, this.leader),
+				new CompositeAgent(new ClockCheck(consensus, this.clock),
+						new FormatMonitor(state, consensus, context.term(), this.clock)));
 		this.membership.onChange(consensus::membersChanged);
 	}
 
 	@Override
 	public void start() {
+		this.remover.start();
 		if (CorruptionCheck.isEnabled(this.peers)) {
 			AgentRunner check = this.context.scheduler()
 				.blocking("kv-corrupt-check", new CorruptionCheck(this.peers, this.consensus,
@@ -70,6 +87,18 @@ public final class RaftTasks implements MemberTasks {
 	@Override
 	public void advertise(List<String> clientUrls) {
 		this.entries.advertise(clientUrls);
+	}
+
+	@Override
+	public List<ServerInterceptor> interceptors(StartGate gate, ReadBarrier barrier) {
+		ReplicatedState state = this.context.state();
+		return List.of(this.leader,
+				new CatchUpInterceptor(gate, state.auth(), barrier, () -> state.store().view().appliedIndex()));
+	}
+
+	@Override
+	public List<ServerInterceptor> embedderInterceptors() {
+		return List.of(this.leader.forStreams());
 	}
 
 	@Override
