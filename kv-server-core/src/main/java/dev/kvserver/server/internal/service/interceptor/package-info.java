@@ -1,7 +1,7 @@
 /**
  * Interceptors that delay, limit and log calls, or pass them to other threads.
  * <p>
- * Start reading at {@code LeaderInterceptor} and {@code RateLimit}.
+ * Start reading at {@code ExtensionThreads} and {@code RateLimit}.
  * <p>
  * Internal: may change in every release.
  */

@@ -11,7 +11,6 @@ import dev.kvserver.raft.internal.snapshot.SavedState;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
-import dev.kvserver.server.internal.engine.startup.ReceivedState;
 import dev.kvserver.server.internal.replication.apply.RestoredMembers;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;

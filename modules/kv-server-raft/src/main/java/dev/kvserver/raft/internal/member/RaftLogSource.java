@@ -2,7 +2,6 @@ package dev.kvserver.raft.internal.member;
 
 import java.util.Set;
 
-import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -15,11 +14,11 @@ import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
 import dev.kvserver.server.internal.engine.startup.LogSource;
-import dev.kvserver.server.internal.engine.startup.MemberStateMachine;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.MemberData;

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.service.interceptor;
+package dev.kvserver.raft.internal.member;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,6 @@ import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.auth.AuthInterceptor;
 import dev.kvserver.server.internal.service.auth.Authorizer;
-import dev.kvserver.server.internal.service.interceptor.CatchUpInterceptor;
 import dev.kvserver.server.internal.service.rpc.LocalServer;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.store.auth.AuthStore;

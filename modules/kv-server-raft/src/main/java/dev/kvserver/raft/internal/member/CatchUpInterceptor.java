@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.service.interceptor;
+package dev.kvserver.raft.internal.member;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,10 +1,9 @@
-package dev.kvserver.server.internal.engine.startup;
+package dev.kvserver.raft.internal.member;
 
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
 
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.StorageException;
@@ -15,6 +14,7 @@ import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.StoredEpochs;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
 /**
  * The files of another member's store, which must not replace the own store unless they
@@ -25,7 +25,7 @@ import dev.kvserver.server.internal.store.storage.StoredEpochs;
  */
 public record ReceivedState(Path files, long index) {
 
-	private static final Logger logger = LoggerFactory.getLogger(ReceivedState.class);
+	private static final Logger logger = LimitedLogger.withoutLimits(ReceivedState.class);
 
 	/**
 	 * Throws a {@link StorageException} unless the files are intact and recent enough.

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.engine.startup;
+package dev.kvserver.raft.internal.member;
 
 import java.nio.file.Path;
 import java.util.Collection;
@@ -22,7 +22,6 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
-import dev.kvserver.server.internal.service.cluster.ProposalChecks;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Agent;
 

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.service.cluster;
+package dev.kvserver.raft.internal.member;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 

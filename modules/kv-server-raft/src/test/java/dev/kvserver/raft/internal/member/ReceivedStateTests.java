@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.engine.startup;
+package dev.kvserver.raft.internal.member;
 
 import java.io.IOException;
 import java.nio.file.Files;
