@@ -20,7 +20,5 @@ kv:
     peer-urls: http://${POD_NAME}:2380
     members: a=http://a.example.com:2380,b=http://b.example.com:2380
 ---
-spring.config.activate.on-profile: disabled
-kv.server.enabled: false
-# Each test would wait for a connection.
-kv.config.watch: false
+spring.config.activate.on-profile: external
+kv.server.mode: external

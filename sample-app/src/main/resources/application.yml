@@ -45,7 +45,7 @@ sample:
 # keeps its data in memory. docs/reference/properties.md lists all properties.
 kv:
   server:
-    # mode: standalone                # if there is only one instance. With 'auto', those on a machine share a server
+    # mode: standalone                # if there is only one instance; 'external' uses another server
     # version: 3.7.0                  # etcd version that is reported to clients
     listen:
       addresses: localhost:2379       # '*:2379' allows access from other machines. Port 0 selects a free port

@@ -6,4 +6,4 @@ server.port: -1 # a web application, for Spring Session, that does not listen
 logging.threshold.console: off # the output is for the driver
 ---
 spring.config.activate.on-profile: redis | hazelcast
-kv.server.enabled: false
+kv.server.mode: external

@@ -25,7 +25,7 @@ class InstanceController {
 
 	private final IdentityGrpc.IdentityBlockingStub anyInstance;
 
-	/** Empty if the application uses the server of another instance. */
+	/** Empty if the application uses an external server. */
 	private final ObjectProvider<KvServer> server;
 
 	private volatile String clusterLeader = "";

@@ -75,8 +75,8 @@ class ClientStarterTests {
 	@ValueSource(strings = { "kv.server.store.data-dir", "kv.cluster.members" })
 	void settingOfTheServerFailsUnlessTheServerIsTurnedOff(String name, CapturedOutput output) {
 		assertThatException().isThrownBy(() -> start(ENDPOINTS, name + "=a"));
-		assertThat(output).containsSubsequence(name, "Action:", FULL_STARTER, "'kv.server.enabled=false'");
-		start(ENDPOINTS, name + "=a", "kv.server.enabled=false");
+		assertThat(output).containsSubsequence(name, "Action:", FULL_STARTER, "'kv.server.mode=external'");
+		start(ENDPOINTS, name + "=a", "kv.server.mode=external");
 	}
 
 	@Test

@@ -49,7 +49,7 @@ enum SetUp {
 				String address = HOST + ":" + processes.freePort();
 				processes.application("kv", "kv.server.listen.addresses=" + address, SECRET, dataDirectory(processes))
 					.ask("leads");
-				yield List.of(processes.application("kv", "kv.server.enabled=false", SECRET,
+				yield List.of(processes.application("kv", "kv.server.mode=external", SECRET,
 						"kv.client.endpoints=http://" + address));
 			}
 			case REDIS, REDIS_SYNCED -> List.of(processes.application("redis",

@@ -69,6 +69,19 @@ class TidyTests {
 			.doesNotHaveDuplicates();
 	}
 
+	/** The other files set the property for tests, or list its name. */
+	@Test
+	void onlyServerModeReadsTheMode() throws IOException {
+		Pattern named = Pattern
+			.compile("[\"{]kv\\.server\\.(mode|enabled)[\":}]|ServerMode\\.PROPERTY|(name|value) = \"mode\"");
+		Pattern read = Pattern.compile("(Property|bind\\w*)\\((name = )?ServerMode\\.PROPERTY");
+		assertThat(SourceFile.ofRepository())
+			.filteredOn((file) -> file.path().contains("/src/main/java/") && named.matcher(file.text()).find())
+			.noneMatch((file) -> read.matcher(file.text()).find())
+			.extracting((file) -> file.path().substring(file.path().lastIndexOf('/') + 1))
+			.containsOnly("ServerMode.java", "KnownProperties.java", "IsolationDefaults.java", "TestKvProperties.java");
+	}
+
 	/** Checkstyle's FileLength would also count comments and imports. */
 	@Test
 	void noFileHasMoreThan500LinesOfCode() throws IOException {

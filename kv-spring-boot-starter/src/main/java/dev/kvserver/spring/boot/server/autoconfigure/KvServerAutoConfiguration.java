@@ -12,7 +12,6 @@ import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.server.KvKeepalivePolicy;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
-import dev.kvserver.spring.boot.server.internal.automode.StandbyServer;
 import dev.kvserver.spring.boot.server.internal.embedded.DefaultBootstrapServer;
 import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import dev.kvserver.spring.boot.server.internal.embedded.InProcessRedirect;
@@ -22,7 +21,6 @@ import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ClusterLeaderPublisher;
 import dev.kvserver.spring.boot.server.internal.lifecycle.KvLivenessReporter;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
-import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
@@ -38,6 +36,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -67,21 +66,17 @@ public final class KvServerAutoConfiguration {
 	KvServerOptions kvServerOptions(KvServerProperties properties, KvClusterProperties cluster,
 			KvBackupProperties backup, Clock clock, ApplicationContext context, ObjectProvider<SslBundles> bundles,
 			ObjectProvider<KvKeepalivePolicy> keepalive, ObjectProvider<KvServerOptionsCustomizer> customizers) {
-		String name = context.getEnvironment().getProperty("spring.application.name", "");
-		KvServerOptions.Builder builder = ServerOptionsMapper.builder(properties, cluster,
-				name.isEmpty() ? "default" : name, bundles.getIfAvailable(), keepalive.getIfAvailable());
-		builder.clock(clock);
-		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
-		KvServerOptions options = builder.build();
-		PeerSecurity.requireProtection(options, options.auth().requiresAuth());
-		// Backups are added last, since a customizer may replace the store options.
-		return ServerOptionsMapper.checkMemory(BackupOptionsMapper.addTo(options, backup, context.getClassLoader()));
+		return ServerOptionsMapper.options(properties, cluster, backup, Binder.get(context.getEnvironment()),
+				bundles.getIfAvailable(), keepalive.getIfAvailable(), (builder) -> {
+					builder.clock(clock);
+					customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
+				}, context.getClassLoader());
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	KvServerFactory kvServerFactory(ObjectProvider<DefaultBootstrapServer> bootstrap) {
-		return new DefaultBootstrapServer.Factory(bootstrap.getIfAvailable());
+	KvServerFactory kvServerFactory() {
+		return ManagedServer.DEFAULT_FACTORY;
 	}
 
 	@Bean(destroyMethod = "close")
@@ -91,10 +86,10 @@ public final class KvServerAutoConfiguration {
 		if (DefaultEmbeddedServer.isPrivate(options)) {
 			check.ifAvailable(SharedStoreCheck::beforePrivateServerOpens);
 		}
-		// Another factory opens the same directory.
-		DefaultBootstrapServer other = (factory instanceof DefaultBootstrapServer.Factory) ? null
-				: bootstrap.getIfAvailable();
-		return new ManagedServer(factory, (other != null) ? other.closeFor(options) : options);
+		DefaultBootstrapServer early = bootstrap.getIfAvailable();
+		ManagedServer open = (early != null) ? early.handOver(factory, options) : new ManagedServer(factory, options);
+		PeerSecurity.report(open.server());
+		return open;
 	}
 
 	@Bean(destroyMethod = "")
@@ -119,7 +114,7 @@ public final class KvServerAutoConfiguration {
 			ApplicationServices.checkDenied(context, properties.getInterceptors(), List.of());
 		}
 		InterceptorChain chain = new InterceptorChain(properties.getInterceptors(),
-				properties.getAuth().getPrincipals(), StandbyServer.application(context));
+				properties.getAuth().getPrincipals(), context);
 		chain.restrictions().forEach((restriction) -> PeerSecurity.requireProtection(options, restriction));
 		return chain;
 	}

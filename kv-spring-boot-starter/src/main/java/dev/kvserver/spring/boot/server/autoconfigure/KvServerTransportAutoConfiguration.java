@@ -6,7 +6,6 @@ import java.util.function.Supplier;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvHttpHandler;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.spring.boot.server.internal.automode.StandbyServer;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ConsoleSetup;
@@ -70,9 +69,9 @@ public final class KvServerTransportAutoConfiguration {
 	KvServerStartStopLifecycle kvServerStartStopLifecycle(KvServerProperties properties, KvServer server,
 			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, InterceptorChain chain,
 			KvConsoleProperties consoleProperties, V2Setup v2) {
-		ApplicationServices services = new ApplicationServices(StandbyServer.application(context),
-				properties.getGrpc().getServices(), properties.getInterceptors());
-		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, StandbyServer.application(context));
+		ApplicationServices services = new ApplicationServices(context, properties.getGrpc().getServices(),
+				properties.getInterceptors());
+		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context);
 		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),
 				chain.authenticator(), true, (console != null) ? console.webUi() : null, v2.apis());
 		Supplier<KvServerExtensions> all = () -> new KvServerExtensions(handlers.orderedStream().toList(),

@@ -92,8 +92,11 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static String actionWhenInUse() {
-		return "If another instance of this application uses the port, set 'kv.server.mode' to 'auto' to share its "
-				+ "server. With another port, each instance would have its own data, locks and leader. "
+		return "If another instance of this application uses the port, this one can use its server: "
+				+ "set 'kv.server.mode=external', and 'kv.client.endpoints' to the address above. "
+				+ "For sessions, shared caches and encrypted values, also give both instances the same "
+				+ "'kv.encryption.secret', such as the output of 'openssl rand -base64 32'. "
+				+ "With another port, each instance would have its own data, locks and leader. "
 				+ "If another program uses the port, stop it, or set " + ADDRESSES
 				+ " to another port. Port 0 selects a free one. "
 				+ "Tests with 'kv-spring-boot-starter-test' on their class path have a separate server.";

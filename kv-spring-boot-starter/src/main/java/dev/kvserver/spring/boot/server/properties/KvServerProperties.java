@@ -29,15 +29,6 @@ public class KvServerProperties implements KvPropertyGroup {
 	private static final String PREFIX = "kv.server";
 
 	/**
-	 * Server to use: 'standalone' starts one in this application; 'external' only creates
-	 * a client; 'auto' uses the server at 'kv.server.listen.addresses' if there is one,
-	 * and starts one otherwise. If not set, a server is started, and features that
-	 * instances must share are checked: without a cluster, they log a warning or, on a
-	 * cloud platform, fail the start.
-	 */
-	private @Nullable Mode mode;
-
-	/**
 	 * Name of the member (etcd: --name). Defaults to 'spring.application.name', or
 	 * 'default' if that is not set. 'kv.cluster.name' has precedence.
 	 */
@@ -112,14 +103,6 @@ public class KvServerProperties implements KvPropertyGroup {
 
 	@NestedConfigurationProperty
 	private final V2Properties v2 = new V2Properties();
-
-	public @Nullable Mode getMode() {
-		return this.mode;
-	}
-
-	public void setMode(@Nullable Mode mode) {
-		this.mode = mode;
-	}
 
 	public @Nullable String getName() {
 		return this.name;
@@ -278,20 +261,6 @@ public class KvServerProperties implements KvPropertyGroup {
 			.set("warnings.apply-duration", this.warnings.applyDuration, RequestLogOptions::withSlowApply)
 			.set("warnings.request-duration", this.warnings.requestDuration, RequestLogOptions::withSlowCall)
 			.get();
-	}
-
-	/** Which server the application uses. */
-	public enum Mode {
-
-		/** A server in this application. */
-		STANDALONE,
-		/** An external server. The application only has a client. */
-		EXTERNAL,
-		/**
-		 * An existing server at the configured address, or else one in this application.
-		 */
-		AUTO
-
 	}
 
 	/**

@@ -1,18 +1,15 @@
 package dev.kvserver.spring.boot.server.properties;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
-import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
  * Listen properties of the embedded server.
@@ -156,30 +153,6 @@ public class ListenProperties {
 		port.sockets(before.sockets().withReusePort(this.reusePort).withReuseAddress(this.reuseAddress));
 		if (!this.enabled && known.inProcessName() != null) {
 			port.listenAddresses(List.of());
-		}
-	}
-
-	/**
-	 * Returns the URL of the configured address on this machine, or {@code null} if it
-	 * has no fixed port.
-	 */
-	public @Nullable String localUrl(TlsProperties tls) {
-		if (!this.enabled || this.addresses.isEmpty()) {
-			return null;
-		}
-		String text = this.addresses.get(0);
-		try {
-			PortAddress listened = PortAddress.of(List.of(ListenUrl.parse(text, tls)), Serves.ALL).get(0);
-			if (!(listened.address() instanceof InetSocketAddress address) || address.getPort() == 0) {
-				return null;
-			}
-			String host = address.getAddress().isAnyLocalAddress() ? "localhost" : address.getHostString();
-			return ((tls.wanted() && listened.encryption() != Encryption.NONE) ? "https://" : "http://")
-					+ (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
-		}
-		catch (IllegalArgumentException ex) {
-			throw new InvalidConfigurationPropertyValueException("kv.server.listen.addresses[0]", text,
-					ex.getMessage() + ".");
 		}
 	}
 

@@ -56,7 +56,7 @@ final class ListenUrl {
 	 * @throws IllegalArgumentException if the address is invalid, or requires TLS, which
 	 * is not enabled
 	 */
-	static EtcdUrl parse(String text, TlsProperties tls) {
+	private static EtcdUrl parse(String text, TlsProperties tls) {
 		return parse(text, tls.wanted(), "'kv.server.tls.bundle' or 'kv.server.tls.auto'");
 	}
 

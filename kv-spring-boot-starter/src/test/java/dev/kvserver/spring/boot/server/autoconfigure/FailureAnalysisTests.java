@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -25,6 +27,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,7 +51,7 @@ class FailureAnalysisTests {
 			assertThat(output).contains("APPLICATION FAILED TO START")
 				.contains("127.0.0.1:" + taken.getLocalPort())
 				.contains("Address already in use")
-				.contains("set 'kv.server.mode' to 'auto'")
+				.contains("set 'kv.server.mode=external'")
 				.contains("or set 'kv.server.listen.addresses' to another port")
 				.doesNotContain("\tat ");
 		}
@@ -89,14 +96,44 @@ class FailureAnalysisTests {
 		assertThat(output).contains("Property: kv.server.grpc.transport").contains("auto").doesNotContain("\tat ");
 	}
 
-	@Test
-	void unknownModeIsReportedWithItsProperty(CapturedOutput output) {
-		assertThatItDoesNotStart("kv.server.mode=cluster");
-		assertThat(output).contains("APPLICATION FAILED TO START")
-			.contains("Property: kv.server.mode")
-			.contains("Value: \"cluster\"")
-			.contains("STANDALONE")
+	@ParameterizedTest
+	@ValueSource(strings = { "kv.server.listen.enabled=true", "kv.server.listen.enabled=false",
+			"spring.config.import=optional:kv:" })
+	void unknownModeIsReportedWithTheModes(String property, CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.mode=auto", property);
+		assertThat(output)
+			.containsSubsequence("APPLICATION FAILED TO START", "'kv.server.mode' is 'auto'", "Action:", "'embedded'",
+					"'standalone'", "'external'")
 			.doesNotContain("\tat ");
+	}
+
+	@Test
+	void attemptToDisableTheServerLeadsToTheMode(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.enabled=false");
+		assertThat(output).contains("APPLICATION FAILED TO START", "the nearest is 'kv.server.mode'");
+	}
+
+	@Test
+	@Tag("integration")
+	void secondInstanceCanFollowTheAdviceForThePortInUse(CapturedOutput output) {
+		String client = "spring.main.sources=" + WithClient.class.getName();
+		String secret = "kv.encryption.secret=" + "0123456789abcdef".repeat(3);
+		try (ConfigurableApplicationContext first = start(client, secret)) {
+			String address = "127.0.0.1:" + first.getBean(KvServer.class).port();
+			String listen = "kv.server.listen.addresses=" + address;
+			assertThatItDoesNotStart(client, listen);
+			assertThat(output).containsSubsequence("Description:", address, "Action:", "'kv.server.mode=external'",
+					"'kv.client.endpoints'", "'kv.encryption.secret'");
+			try (ConfigurableApplicationContext second = start(client, listen, "kv.server.mode=external",
+					"kv.client.endpoints=" + address, secret, "kv.client.request-timeout=1m")) {
+				encrypted(first).put("a", "private");
+				assertThat(encrypted(second).get("a")).isEqualTo("private");
+			}
+		}
+	}
+
+	private static KvValues<String> encrypted(ConfigurableApplicationContext context) {
+		return KvValues.of(context.getBean(KvClient.class), "cards/", KvCodec.text()).encrypted();
 	}
 
 	@Test
@@ -274,6 +311,11 @@ class FailureAnalysisTests {
 			.bannerMode(Banner.Mode.OFF)
 			.logStartupInfo(false)
 			.run(arguments.toArray(String[]::new));
+	}
+
+	@ImportAutoConfiguration(KvClientAutoConfiguration.class)
+	static class WithClient {
+
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -43,21 +43,13 @@ class KvServerAutoConfigurationTests {
 	}
 
 	@Test
-	void noBeanIsCreatedWhenDisabled() {
-		this.contextRunner.withPropertyValues("kv.server.enabled=false")
-			.run((context) -> assertThat(context).doesNotHaveBean(KvServer.class)
-				.doesNotHaveBean(KvStore.class)
-				.doesNotHaveBean(KvServerOptions.class)
-				.doesNotHaveBean(Clock.class));
-	}
-
-	@Test
 	void noBeanIsCreatedForAnExternalServer() {
 		this.contextRunner.withPropertyValues("kv.server.mode=external")
 			.run((context) -> assertThat(context).hasNotFailed()
 				.doesNotHaveBean(KvServer.class)
 				.doesNotHaveBean(KvStore.class)
-				.doesNotHaveBean(KvServerOptions.class));
+				.doesNotHaveBean(KvServerOptions.class)
+				.doesNotHaveBean(Clock.class));
 		this.contextRunner.withPropertyValues("kv.server.mode=standalone")
 			.run((context) -> assertThat(context).hasSingleBean(KvServer.class));
 	}

@@ -53,13 +53,13 @@ class KvServerTransportAutoConfigurationTests {
 
 	@Test
 	void nothingListensWhenDisabled() {
-		this.contextRunner.withPropertyValues("kv.server.enabled=false")
+		this.contextRunner.withPropertyValues("kv.server.mode=external")
 			.run((context) -> assertThat(context).doesNotHaveBean(SmartLifecycle.class));
 	}
 
 	@Test
 	void serverOfTheUserDoesNotListenWhenDisabled() {
-		this.contextRunner.withPropertyValues("kv.server.enabled=false")
+		this.contextRunner.withPropertyValues("kv.server.mode=external")
 			.withBean(KvServer.class, () -> KvServer.open(KvServerOptions.builder().build()))
 			.run((context) -> assertThat(context).hasSingleBean(KvServer.class).doesNotHaveBean(SmartLifecycle.class));
 	}

@@ -17,7 +17,6 @@ import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
-import dev.kvserver.spring.boot.internal.support.UserSecret;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
 import org.springframework.beans.factory.BeanFactory;
@@ -79,11 +78,7 @@ public final class KvClientAutoConfiguration {
 			builder = source.client(store);
 		}
 		else if (details.getEndpoints().isEmpty()) {
-			// With 'auto', another instance may need the same properties to connect to
-			// this one.
-			if (!"auto".equalsIgnoreCase(environment.getProperty("kv.server.mode"))) {
-				source.checkEmbedded();
-			}
+			source.checkEmbedded();
 			builder = source.client(store);
 			embedded.ifAvailable((server) -> builder.startAfter(server.majority()));
 		}
@@ -130,8 +125,7 @@ public final class KvClientAutoConfiguration {
 		}
 		else {
 			// The secret of an embedded server says nothing about other servers.
-			source = (details instanceof DefaultSecret own) ? own
-					: beans.getBeanProvider(UserSecret.class).getIfUnique();
+			source = (details instanceof DefaultSecret own) ? own : null;
 		}
 		return (source != null) ? source : () -> null;
 	}

@@ -20,7 +20,8 @@ public class KvClientProperties implements KvPropertyGroup {
 	/**
 	 * Servers to connect to, each as host:port, optionally with the prefix 'http://' or
 	 * 'https://'. When empty, the client calls the embedded server in process, or
-	 * 'localhost:2379' if that is turned off. Required with the client starter.
+	 * 'localhost:2379' if 'kv.server.mode' is 'external'. Required with the client
+	 * starter.
 	 */
 	private List<String> endpoints = new ArrayList<>();
 

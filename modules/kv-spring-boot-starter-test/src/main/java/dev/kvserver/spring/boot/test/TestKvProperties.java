@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
+import dev.kvserver.spring.boot.internal.support.ServerMode;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
@@ -53,7 +54,7 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 		if (!replace) {
 			IsolationDefaults.remove(environment.getPropertySources());
 			if (configuresOnlyAClient(environment)) {
-				DefaultPropertiesPropertySource.addOrMerge(Map.of("kv.server.mode", "external"),
+				DefaultPropertiesPropertySource.addOrMerge(Map.of(ServerMode.PROPERTY, "external"),
 						environment.getPropertySources());
 			}
 			return;
@@ -69,7 +70,7 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 		properties.put("kv.server.listen.enabled", transport != Transport.IN_PROCESS);
 		properties.put("kv.server.tls.enabled", "false");
 		properties.put("kv.cluster.tls.enabled", "false");
-		properties.put("kv.server.enabled", members == 1);
+		properties.put(ServerMode.PROPERTY, (members == 1) ? "standalone" : "external");
 		// One thread is enough for a test, and starts and stops faster than several.
 		properties.put("kv.server.grpc.event-loop-threads", "1");
 		environment.getPropertySources().addFirst(new MapPropertySource(NAME, properties));

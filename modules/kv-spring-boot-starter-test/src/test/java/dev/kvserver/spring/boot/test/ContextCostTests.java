@@ -208,7 +208,7 @@ class ContextCostTests {
 
 	}
 
-	@SpringBootTest(classes = Application.class, properties = "kv.server.enabled=false")
+	@SpringBootTest(classes = Application.class, properties = "kv.server.mode=external")
 	static class WithoutServer {
 
 	}

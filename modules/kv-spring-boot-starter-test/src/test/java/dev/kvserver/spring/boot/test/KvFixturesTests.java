@@ -39,7 +39,7 @@ class KvFixturesTests {
 	private static final ByteString VALUE = ByteString.copyFromUtf8("1");
 
 	@Nested
-	@SpringBootTest(classes = Application.class, properties = "kv.server.enabled=false")
+	@SpringBootTest(classes = Application.class, properties = "kv.server.mode=external")
 	@AutoConfigureTestKv
 	@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 	class Defaults {

@@ -21,7 +21,7 @@ import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
 import dev.kvserver.spring.boot.server.KvServerFactory;
-import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
+import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
@@ -53,7 +53,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	/** The backups of the properties that were known at the import. */
 	private final @Nullable KvBackup backup;
 
-	private final KvStore store;
+	private final ManagedServer managed;
 
 	/** What the directories contained before a snapshot was restored. */
 	private final Set<File> foreign;
@@ -78,9 +78,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		this.backup = backup;
 		this.options = options;
 		this.foreign = (options.store().restore() != null) ? files() : Set.of();
-		KvServer opened = KvServer.open(options);
-		this.server = opened;
-		this.store = opened.store();
+		this.managed = new ManagedServer(ManagedServer.DEFAULT_FACTORY, options);
+		this.server = this.managed.server();
 		this.fresh = fresh;
 		this.startTimeout = startTimeout;
 	}
@@ -103,15 +102,11 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		properties.getAuth().setUsers(Map.of());
 		properties.getAuth().setRoles(Map.of());
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
-		String name = binder.bind("spring.application.name", String.class).orElse("");
-		KvServerOptions options = withoutFormatRise(
-				ServerOptionsMapper.builder(properties, cluster, name.isEmpty() ? "default" : name, bundles, null),
-				Build.CURRENT);
+		KvServerOptions options = ServerOptionsMapper.options(properties, cluster,
+				binder.bindOrCreate("kv.backup", KvBackupProperties.class), binder, bundles, null,
+				(builder) -> withoutFormatRise(builder, Build.CURRENT), null);
 		PeerSecurity.requireProtection(options, users);
-		KvBackup backup = BackupOptionsMapper
-			.addTo(options, binder.bindOrCreate("kv.backup", KvBackupProperties.class), null)
-			.store()
-			.backup();
+		KvBackup backup = options.store().backup();
 		KvBackup deferred = (backup != null) ? new DeferredBackup(backup) : null;
 		boolean restores = options.store().restore() != null || (deferred != null && deferred.restoresIfEmpty());
 		Path data = options.store().dataDirectory();
@@ -144,7 +139,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 
 	@Override
 	public KvStore store() {
-		return this.store;
+		return this.managed.server().store();
 	}
 
 	@Override
@@ -189,14 +184,23 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		return Duration.ofNanos(System.nanoTime() - this.beginNanos);
 	}
 
-	/** Returns the server, or {@code null} if its options differ or it was closed. */
-	private synchronized @Nullable KvServer takeOver(KvServerOptions next) {
+	/**
+	 * Returns the server of the context. That is this one if the context would open it in
+	 * the same way. Otherwise, this one is closed first.
+	 */
+	public synchronized ManagedServer handOver(KvServerFactory factory, KvServerOptions next) {
 		requireSameBackups(next);
+		boolean kept = factory.equals(ManagedServer.DEFAULT_FACTORY) && takeOver(next);
+		return kept ? this.managed : new ManagedServer(factory, closeFor(next));
+	}
+
+	/** Gives the server to the context, unless its options differ or it was closed. */
+	private synchronized boolean takeOver(KvServerOptions next) {
 		KvServerOptions options = (this.options.store().backup() instanceof DeferredBackup deferred)
 				? next.withBackup(deferred) : next;
 		KvServer open = this.server;
 		if (open == null || !open.options().equals(options)) {
-			return null;
+			return false;
 		}
 		open.replaceOptions(options);
 		confirmBackups();
@@ -206,12 +210,11 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 					+ "'kv.server.store.restore-from' when the cluster has formed");
 		}
 		logLeader(open);
-		return open;
+		return true;
 	}
 
 	/** Closes the server, and returns the options for the next one with its data. */
-	public synchronized KvServerOptions closeFor(KvServerOptions next) {
-		requireSameBackups(next);
+	private synchronized KvServerOptions closeFor(KvServerOptions next) {
 		Path data = this.options.store().dataDirectory();
 		if (this.fresh && data != null && data.equals(next.store().dataDirectory())) {
 			// Only this server can record in the location which backup it has restored.
@@ -276,28 +279,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 			// the cluster has formed.
 			this.restored = open.options().store().restore() != null
 					&& (open.cluster() == null || (this.fresh && open.hasJoined()));
-			open.close();
+			this.managed.close();
 		}
-	}
-
-	/** Uses the server that is already open if possible. */
-	public static final class Factory implements KvServerFactory {
-
-		private final @Nullable DefaultBootstrapServer bootstrap;
-
-		public Factory(@Nullable DefaultBootstrapServer bootstrap) {
-			this.bootstrap = bootstrap;
-		}
-
-		@Override
-		public KvServer open(KvServerOptions options) {
-			if (this.bootstrap == null) {
-				return KvServer.open(options);
-			}
-			KvServer taken = this.bootstrap.takeOver(options);
-			return (taken != null) ? taken : KvServer.open(this.bootstrap.closeFor(options));
-		}
-
 	}
 
 }

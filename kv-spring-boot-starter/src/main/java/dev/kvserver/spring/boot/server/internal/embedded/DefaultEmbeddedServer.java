@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.server.internal.embedded;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -95,15 +94,8 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 	/** A member of a cluster has the file if it was a single server before. */
 	@Override
 	public List<Path> secretFiles() {
-		List<Path> files = new ArrayList<>();
-		if ("auto".equalsIgnoreCase(this.context.getEnvironment().getProperty("kv.server.mode"))) {
-			files.add(GeneratedSecrets.fileOfUser());
-		}
 		Path data = this.server.options().store().dataDirectory();
-		if (data != null) {
-			files.add(data.resolve("encryption-secret"));
-		}
-		return files;
+		return (data != null) ? List.of(data.resolve("encryption-secret")) : List.of();
 	}
 
 }

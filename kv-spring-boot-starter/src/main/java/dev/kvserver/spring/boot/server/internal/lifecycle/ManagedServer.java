@@ -3,10 +3,16 @@ package dev.kvserver.spring.boot.server.internal.lifecycle;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.server.KvServerFactory;
-import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
+import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 
-/** Opens the server with a factory, and closes it with the same factory. */
+/**
+ * Opens the server with a factory, and closes it with the same factory. Both the context
+ * and the import of configuration open it here.
+ */
 public final class ManagedServer implements AutoCloseable {
+
+	/** Opens the server unless the application has a factory of its own. */
+	public static final KvServerFactory DEFAULT_FACTORY = KvServer::open;
 
 	private final KvServerFactory factory;
 
@@ -15,8 +21,7 @@ public final class ManagedServer implements AutoCloseable {
 	public ManagedServer(KvServerFactory factory, KvServerOptions options) {
 		this.factory = factory;
 		ServerPreloading.await();
-		this.server = factory.open(options);
-		PeerSecurity.report(this.server);
+		this.server = factory.open(ServerOptionsMapper.checkMemory(options));
 	}
 
 	/** Returns the open server. */

@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.internal.support.ServerMode;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +28,8 @@ final class ServerPreloading implements ApplicationListener<ApplicationEnvironme
 	public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
 		Environment environment = event.getEnvironment();
 		if (NativeDetector.inNativeImage() || Runtime.getRuntime().availableProcessors() == 1
-				|| is(environment, "kv.server.enabled", "false") || is(environment, "kv.server.mode", "external")
-				|| is(environment, "kv.server.listen.enabled", "false")) {
+				|| !ServerMode.of(environment).hasServer()
+				|| "false".equalsIgnoreCase(environment.getProperty("kv.server.listen.enabled"))) {
 			return;
 		}
 		boolean durable = StringUtils.hasText(environment.getProperty("kv.server.store.data-dir"));
@@ -36,10 +37,6 @@ final class ServerPreloading implements ApplicationListener<ApplicationEnvironme
 		if (THREAD.compareAndSet(null, thread)) {
 			thread.start();
 		}
-	}
-
-	private static boolean is(Environment environment, String property, String value) {
-		return value.equalsIgnoreCase(environment.getProperty(property));
 	}
 
 	/** Ignores failures, since the server reports them when it starts. */

@@ -23,7 +23,7 @@ import org.springframework.util.StringUtils;
  * The replicas that should vote according to the properties, and those that should not:
  * from a list, DNS records, or the pods of a StatefulSet.
  */
-public final class InitialMembers {
+final class InitialMembers {
 
 	/** The pods of a Deployment end with five characters, which can all be digits. */
 	static final Pattern POD = Pattern.compile("(.+-)\\d{1,4}");
@@ -41,7 +41,7 @@ public final class InitialMembers {
 
 	private final @Nullable String service;
 
-	public InitialMembers(KvClusterProperties properties) {
+	InitialMembers(KvClusterProperties properties) {
 		this.properties = properties;
 		this.listed = properties.getMembers().stream().filter(StringUtils::hasText).toList();
 		this.domain = StringUtils.hasText(properties.getDiscoverySrv()) ? properties.getDiscoverySrv() : null;
@@ -61,7 +61,7 @@ public final class InitialMembers {
 	}
 
 	/** Whether there can be other replicas. DNS records are assumed to have some. */
-	public boolean hasOthers() {
+	boolean hasOthers() {
 		if (this.service != null) {
 			return size(PODS) > 1 || (this.properties.isAutopilot() && KvServer.supportsClusters());
 		}

@@ -96,7 +96,7 @@ public record PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier
 	 * Sets the data directory and the Service if they have no value. May block.
 	 * @return whether the Service was set
 	 */
-	public boolean locate(StoreProperties store, KvClusterProperties cluster) {
+	boolean locate(StoreProperties store, KvClusterProperties cluster) {
 		if (!this.kubernetes || store.excludesDataDir()) {
 			return false;
 		}

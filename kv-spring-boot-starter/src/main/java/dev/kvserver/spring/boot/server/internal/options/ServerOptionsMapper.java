@@ -15,9 +15,12 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.server.KvKeepalivePolicy;
+import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
+import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.StringUtils;
@@ -33,7 +36,25 @@ public final class ServerOptionsMapper {
 	}
 
 	/**
-	 * Creates the options.
+	 * Creates the complete options, for the context and for the import of configuration.
+	 * @param binder provides the name of the application
+	 * @param customizer is applied before the backups, since it may replace the options
+	 * of the store
+	 */
+	public static KvServerOptions options(KvServerProperties properties, KvClusterProperties cluster,
+			KvBackupProperties backup, Binder binder, @Nullable SslBundles bundles,
+			@Nullable KvKeepalivePolicy keepalive, KvServerOptionsCustomizer customizer, @Nullable ClassLoader loader) {
+		String name = binder.bind("spring.application.name", String.class).orElseGet(() -> "");
+		KvServerOptions.Builder builder = builder(properties, cluster, name.isEmpty() ? "default" : name, bundles,
+				keepalive);
+		customizer.customize(builder);
+		KvServerOptions options = builder.build();
+		PeerSecurity.requireProtection(options, options.auth().requiresAuth());
+		return BackupOptionsMapper.addTo(options, backup, loader);
+	}
+
+	/**
+	 * Creates the options without backups.
 	 * @param defaultName the name of the member if the properties have none
 	 * @param bundles the application's SSL bundles, {@code null} if it has none
 	 * @param keepalive used instead of the properties, {@code null} for the properties

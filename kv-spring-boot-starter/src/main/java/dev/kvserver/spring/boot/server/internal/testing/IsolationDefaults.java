@@ -16,6 +16,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import dev.kvserver.spring.boot.internal.support.ServerMode;
 
 import static java.util.Map.entry;
 
@@ -31,8 +32,6 @@ public final class IsolationDefaults {
 	/** With the value {@code none}, the application's configuration applies. */
 	public static final String REPLACE = "kv.test.replace";
 
-	private static final String ENABLED = "kv.server.enabled";
-
 	private static final String IN_PROCESS_NAME = "kv.server.in-process.name";
 
 	/** The data is in memory, and has no backups. */
@@ -43,7 +42,7 @@ public final class IsolationDefaults {
 	/** The server listens on a free port of the loopback interface. */
 	private static final Map<String, Object> SERVER = Map.of("kv.server.listen.addresses", "127.0.0.1:0",
 			"kv.server.listen.http-addresses", "", "kv.server.listen.metrics-addresses", "",
-			"kv.server.listen.advertise", "", ENABLED, "true", "kv.server.mode", "standalone");
+			"kv.server.listen.advertise", "", ServerMode.PROPERTY, "standalone");
 
 	/** The server is not a member of the application's cluster. */
 	private static final Map<String, Object> CLUSTER = Map.ofEntries(entry("kv.cluster.name", ""),
@@ -76,10 +75,9 @@ public final class IsolationDefaults {
 		return Map.copyOf(properties);
 	}
 
-	/** Whether the application uses neither its own server nor another one. */
-	private static boolean hasNoServer(Environment environment) {
-		Binder binder = Binder.get(environment);
-		return "false".equalsIgnoreCase(binder.bind(ENABLED, String.class).orElse("true"))
+	/** Whether the test turns the server off, and names no other one. */
+	private static boolean hasNoServer(Binder binder) {
+		return !ServerMode.of(binder).hasServer()
 				&& binder.bind("kv.client.endpoints", Bindable.listOf(String.class)).orElseGet(List::of).isEmpty();
 	}
 
@@ -100,9 +98,6 @@ public final class IsolationDefaults {
 		Map<String, Object> properties = new HashMap<>(PROPERTIES);
 		keepLogin(environment, properties);
 		replaceMissingSecrets(environment, properties);
-		if (hasNoServer(environment)) {
-			properties.remove(ENABLED);
-		}
 		// Must be unique in the JVM, which can have contexts of several tests.
 		Object name = (earlier != null) ? earlier.getProperty(IN_PROCESS_NAME) : null;
 		properties.put(IN_PROCESS_NAME, (name != null) ? name : "kv-" + UUID.randomUUID());
@@ -112,6 +107,11 @@ public final class IsolationDefaults {
 		isolation.putAll(CLUSTER);
 		sources.addBefore(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
 				new MapPropertySource(ISOLATION, isolation));
+		if (hasNoServer(Binder.get(environment))) {
+			// The import would wait for localhost:2379, or read a developer's server.
+			properties.put("kv.config.enabled", "false");
+			sources.replace(NAME, new MapPropertySource(NAME, properties));
+		}
 	}
 
 	/** The files may refer to variables that only a deployment has. */

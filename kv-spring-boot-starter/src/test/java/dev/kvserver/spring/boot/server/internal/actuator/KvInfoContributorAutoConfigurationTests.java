@@ -39,7 +39,7 @@ class KvInfoContributorAutoConfigurationTests {
 
 	@Test
 	void contributorNeedsAServer() {
-		this.contextRunner.withPropertyValues("kv.server.enabled=false")
+		this.contextRunner.withPropertyValues("kv.server.mode=external")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvInfoContributor.class));
 	}
 

@@ -173,7 +173,7 @@ class KvServerEndpointAutoConfigurationTests {
 
 	@Test
 	void endpointNeedsAServer() {
-		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.enabled=false")
+		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.mode=external")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvServerEndpoint.class));
 	}
 
@@ -197,7 +197,7 @@ class KvServerEndpointAutoConfigurationTests {
 					.returns("127.0.0.1:8080", ApplicationRegistration.Service::address);
 			});
 		this.contextRunner.withConfiguration(COORDINATION)
-			.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.enabled=false")
+			.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.mode=external")
 			.run((context) -> assertThat(
 					requireNonNull(context.getBean(KvClientEndpoint.class).kv().coordination()).locks())
 				.isEmpty());

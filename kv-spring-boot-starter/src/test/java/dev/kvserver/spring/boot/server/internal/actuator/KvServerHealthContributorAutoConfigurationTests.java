@@ -108,7 +108,7 @@ class KvServerHealthContributorAutoConfigurationTests {
 
 	@Test
 	void indicatorIsMissingWithoutAServer() {
-		this.contextRunner.withPropertyValues("kv.server.enabled=false")
+		this.contextRunner.withPropertyValues("kv.server.mode=external")
 			.run((context) -> assertThat(context).doesNotHaveBean("kvHealthContributor"));
 	}
 

@@ -90,7 +90,7 @@ class EmbeddedClientTests {
 
 	@Test
 	void localhostIsTheDefaultWithoutAnEmbeddedServer() {
-		this.contextRunner.withPropertyValues("kv.server.enabled=false").run((context) -> {
+		this.contextRunner.withPropertyValues("kv.server.mode=external").run((context) -> {
 			ClientContext client = ClientContext.of(context.getBean(KvClient.class).store());
 			assertThat(client.settings().store()).isInstanceOfSatisfying(GrpcKvStore.class,
 					(store) -> assertThat(store.channel().authority()).isEqualTo("localhost:2379"));
@@ -185,7 +185,7 @@ class EmbeddedClientTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "kv.server.enabled=true", "kv.server.mode=auto",
+	@ValueSource(strings = { "kv.server.mode=", "kv.server.mode=embedded",
 			"kv.cluster.members=default=http://localhost:2380" })
 	void privateServerIsRefusedOnAPlatformBeforeDataIsWritten(String property, @TempDir Path data) {
 		deploy(this.contextRunner.withConfiguration(AutoConfigurations.of(KvCoordinationAutoConfiguration.class))

@@ -167,8 +167,8 @@ class EmbeddedImportTests {
 	void configurationIsImportedFromAnExistingServer() {
 		try (RemoteServer other = new RemoteServer()) {
 			other.server().store().put("config/orders/a", ByteString.copyFromUtf8("1"), Duration.ofSeconds(30));
-			try (ConfigurableApplicationContext context = ImportingApplication.run(IMPORT, "kv.server.mode=auto",
-					"kv.server.listen.addresses=127.0.0.1:" + other.server().port())) {
+			try (ConfigurableApplicationContext context = ImportingApplication.run(IMPORT, "kv.server.mode=external",
+					"kv.client.endpoints=127.0.0.1:" + other.server().port())) {
 				assertThat(context.getEnvironment().getProperty("a")).isEqualTo("1");
 			}
 		}

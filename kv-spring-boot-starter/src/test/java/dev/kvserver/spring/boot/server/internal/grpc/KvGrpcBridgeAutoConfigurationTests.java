@@ -126,7 +126,7 @@ class KvGrpcBridgeAutoConfigurationTests {
 
 	@Test
 	void servicesNeedAServer() {
-		this.contextRunner.withPropertyValues(EXPOSE, "kv.server.enabled=false")
+		this.contextRunner.withPropertyValues(EXPOSE, "kv.server.mode=external")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvGrpcServices.class));
 	}
 

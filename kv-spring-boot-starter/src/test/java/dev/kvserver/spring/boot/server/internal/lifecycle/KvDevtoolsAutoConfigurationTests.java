@@ -158,7 +158,7 @@ class KvDevtoolsAutoConfigurationTests {
 		this.contextRunner.withClassLoader(new FilteredClassLoader(Restarter.class))
 			.run((context) -> assertThat(context).doesNotHaveBean(RestartServerFactory.class)
 				.hasSingleBean(KvServer.class));
-		this.contextRunner.withPropertyValues("kv.server.enabled=false")
+		this.contextRunner.withPropertyValues("kv.server.mode=external")
 			.run((context) -> assertThat(context).doesNotHaveBean(RestartServerFactory.class));
 	}
 

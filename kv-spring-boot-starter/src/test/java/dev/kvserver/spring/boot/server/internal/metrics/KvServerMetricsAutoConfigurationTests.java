@@ -231,7 +231,7 @@ class KvServerMetricsAutoConfigurationTests {
 	void metersNeedARegistryAndAServer() {
 		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(KvMeterBinder.class));
 		this.contextRunner.withBean(SimpleMeterRegistry.class)
-			.withPropertyValues("kv.server.enabled=false")
+			.withPropertyValues("kv.server.mode=external")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvMeterBinder.class));
 	}
 

@@ -202,7 +202,7 @@ class KvServerObservationAutoConfigurationTests {
 		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
 		observed().withPropertyValues("kv.server.interceptors.observation=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
-		observed().withPropertyValues("kv.server.enabled=false")
+		observed().withPropertyValues("kv.server.mode=external")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
 	}
 

@@ -55,7 +55,7 @@ class ServerOptionsMapperTests {
 			"kv.server.auth.principals", "management.endpoint.kv.access", "management.endpoint.kv.cache.time-to-live",
 			"management.endpoint.kvsnapshot.access", "management.endpoint.kvsnapshot.cache.time-to-live",
 			"management.endpoint.kvadmin.access", "management.endpoint.kvadmin.cache.time-to-live",
-			"management.info.kv.enabled", "kv.server.enabled", "kv.server.store.type", "kv.server.lifecycle.phase",
+			"management.info.kv.enabled", "kv.server.store.type", "kv.server.lifecycle.phase",
 			"kv.server.lifecycle.drain-phase", "management.health.kv.enabled", "kv.server.tls.enabled",
 			"kv.server.tls.bundle", "kv.server.tls.provider", "kv.server.tls.client-auth", "kv.server.tls.allowed-cn",
 			"kv.server.tls.allowed-hostnames", "kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port",

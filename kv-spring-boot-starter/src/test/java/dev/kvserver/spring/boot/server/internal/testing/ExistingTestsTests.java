@@ -8,6 +8,7 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.test.context.ActiveProfiles;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -63,12 +64,27 @@ class ExistingTestsTests {
 	}
 
 	@Nested
-	@ActiveProfiles("disabled")
+	@ActiveProfiles("external")
+	class ExternalInTheFiles {
+
+		@Test
+		void testHasItsOwnServer(@Autowired ObjectProvider<KvServer> servers) {
+			assertThat(servers.stream()).hasSize(1);
+		}
+
+	}
+
+	@Nested
+	@SpringBootTest(classes = Application.class, webEnvironment = SpringBootTest.WebEnvironment.NONE,
+			properties = { "spring.config.name=deployed", "kv.server.mode=external" })
 	class WithoutAServer {
 
 		@Test
-		void serverStaysDisabled(@Autowired ObjectProvider<KvServer> servers) {
+		void importDoesNotWaitForAServer(@Autowired ObjectProvider<KvServer> servers,
+				@Autowired ConfigurableEnvironment environment) {
 			assertThat(servers.stream()).isEmpty();
+			assertThat(environment.getPropertySources())
+				.noneMatch((source) -> source.getClass().getName().startsWith("dev.kvserver."));
 		}
 
 	}

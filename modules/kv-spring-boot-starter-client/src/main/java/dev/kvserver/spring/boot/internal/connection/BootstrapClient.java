@@ -6,6 +6,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
+import dev.kvserver.spring.boot.internal.support.ServerMode;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
@@ -40,13 +41,7 @@ public final class BootstrapClient implements AutoCloseable {
 		KvClientProperties properties = binder.bindOrCreate("kv.client", KvClientProperties.class);
 		this.bundles = bundles(binder);
 		BootstrapServer.Provider provider = BootstrapServer.Provider.find();
-		boolean local = properties.getEndpoints().isEmpty()
-				&& (provider == null || !BootstrapServer.Provider.isDisabled(binder));
-		String shared = (local && provider != null) ? provider.sharedUrl(binder) : null;
-		if (shared != null) {
-			properties.setEndpoints(List.of(shared));
-			local = false;
-		}
+		boolean local = properties.getEndpoints().isEmpty() && (provider == null || ServerMode.of(binder).hasServer());
 		this.source = new ClientFactory(properties, new PropertiesKvConnectionDetails(properties, this.bundles),
 				this.bundles);
 		this.endpoints = local ? List.of() : this.source.endpoints();

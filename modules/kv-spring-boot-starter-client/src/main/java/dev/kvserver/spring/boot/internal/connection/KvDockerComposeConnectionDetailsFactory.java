@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.internal.connection;
 
+import java.nio.file.Path;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,8 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.ssl.SslBundle;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.internal.support.UserSecret;
+import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 
 /**
  * Creates {@link KvConnectionDetails} for an etcd service of Docker Compose.
@@ -26,7 +28,7 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 	}
 
 	private static final class Details extends DockerComposeConnectionDetails
-			implements KvConnectionDetails, UserSecret {
+			implements KvConnectionDetails, DefaultSecret {
 
 		private final RunningService service;
 
@@ -56,6 +58,17 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 		@Override
 		public @Nullable SslBundle getSslBundle() {
 			return this.bundle;
+		}
+
+		@Override
+		public String defaultSecret() {
+			return GeneratedSecrets.ofFile(secretFiles().get(0));
+		}
+
+		/** The applications on a developer's machine share the service. */
+		@Override
+		public List<Path> secretFiles() {
+			return List.of(Path.of(System.getProperty("user.home"), ".kv-encryption-secret"));
 		}
 
 	}

@@ -60,15 +60,6 @@ public interface BootstrapServer extends AutoCloseable {
 			return CollectionUtils.firstElement(SpringFactoriesLoader.loadFactories(Provider.class, loader));
 		}
 
-		/** Whether the properties turn the embedded server off. */
-		static boolean isDisabled(Binder binder) {
-			return !binder.bind("kv.server.enabled", Boolean.class).orElse(true)
-					|| "external".equalsIgnoreCase(binder.bind("kv.server.mode", String.class).orElse(""));
-		}
-
-		/** Returns the URL of another instance's server to use instead. May block. */
-		@Nullable String sharedUrl(Binder binder);
-
 		/** Opens the server without a port, unless it cannot have any data yet. */
 		@Nullable BootstrapServer open(Binder binder, SslBundles bundles);
 

@@ -19,6 +19,7 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.ServerMode;
 
 /**
  * Checks that features which instances must share do not use a private store. On a
@@ -31,9 +32,6 @@ import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
  * definitions already show the result.
  */
 public final class SharedStoreCheck implements SmartInitializingSingleton {
-
-	/** Is set to the URL of the server that {@code kv.server.mode=auto} has found. */
-	public static final String JOINED_PROPERTY = "kv.auto.joined";
 
 	private static final Log logger = LogFactory.getLog(SharedStoreCheck.class);
 
@@ -121,7 +119,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	}
 
 	private boolean isStandalone() {
-		return "standalone".equalsIgnoreCase(this.environment.getProperty("kv.server.mode"));
+		return ServerMode.of(this.environment) == ServerMode.STANDALONE;
 	}
 
 	private boolean usesConnectionDetails() {
@@ -137,9 +135,6 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		EmbeddedServer server = this.factory.getBeanProvider(EmbeddedServer.class).getIfUnique();
 		if (server != null) {
 			return server.isPrivate() ? Sharing.PRIVATE : Sharing.SHARED;
-		}
-		if (this.environment.containsProperty(JOINED_PROPERTY)) {
-			return Sharing.PRIVATE;
 		}
 		return remote ? Sharing.SIDECAR : Sharing.SHARED;
 	}
@@ -184,7 +179,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		/** Another process on this host, which may or may not lead to a cluster. */
 		SIDECAR,
 
-		/** The single server of this instance, or of another one on this host. */
+		/** The single server of this instance. */
 		PRIVATE
 
 	}

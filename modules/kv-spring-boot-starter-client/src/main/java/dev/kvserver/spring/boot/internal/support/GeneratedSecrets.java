@@ -27,11 +27,6 @@ public final class GeneratedSecrets {
 		return OF_PROCESS;
 	}
 
-	/** For a store that the applications on a developer's machine share. */
-	public static Path fileOfUser() {
-		return Path.of(System.getProperty("user.home"), ".kv-encryption-secret");
-	}
-
 	/**
 	 * Reads the secret in a file, which is created for its owner only if it is missing.
 	 */

@@ -33,11 +33,11 @@ public final class KnownProperties {
 
 	/** Properties that are only read by conditions. */
 	private static final List<String> CONDITION_PROPERTIES = List.of("kv.registration.enabled",
-			"kv.server.devtools.keep-store", "kv.server.enabled", "kv.server.grpc.expose-on-application-server");
+			"kv.server.devtools.keep-store", ServerMode.PROPERTY, "kv.server.grpc.expose-on-application-server");
 
 	/** Former names whose replacements are not similar. */
 	private static final Map<String, String> RENAMED = Map.of("kvserverloggingaudit", "kv.server.interceptors.audit",
-			"kvserverobservationenabled", "kv.server.interceptors.observation");
+			"kvserverobservationenabled", "kv.server.interceptors.observation", "kvserverenabled", ServerMode.PROPERTY);
 
 	/** The prefixes of the groups. */
 	private final List<String> groups = new ArrayList<>();

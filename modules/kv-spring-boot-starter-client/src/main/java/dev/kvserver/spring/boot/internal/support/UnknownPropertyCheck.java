@@ -52,8 +52,7 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 	@Override
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
 		Iterable<ConfigurationPropertySource> sources = ConfigurationPropertySources.get(this.environment);
-		if (BootstrapServer.Provider.find() == null
-				&& !BootstrapServer.Provider.isDisabled(Binder.get(this.environment))) {
+		if (BootstrapServer.Provider.find() == null && ServerMode.of(this.environment).hasServer()) {
 			sources.forEach(UnknownPropertyCheck::rejectServerProperties);
 		}
 		KnownProperties known = new KnownProperties();
@@ -68,7 +67,7 @@ public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 	private static void rejectServerProperties(ConfigurationPropertySource source) {
 		String problem = "'%s' configures the embedded KV server, which this application does not contain.";
 		String action = "Add 'dev.kvserver:kv-spring-boot-starter' to run the server. Otherwise remove the setting, "
-				+ "or set 'kv.server.enabled=false' to ignore all settings of the server.";
+				+ "or set 'kv.server.mode=external' to ignore all settings of the server.";
 		if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
 			Stream.of(variables.getPropertyNames())
 				.filter(OF_SERVER.asMatchPredicate().and(OF_KUBERNETES.asMatchPredicate().negate()))

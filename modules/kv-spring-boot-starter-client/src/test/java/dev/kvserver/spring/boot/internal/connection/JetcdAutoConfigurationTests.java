@@ -85,7 +85,7 @@ class JetcdAutoConfigurationTests {
 	@Test
 	void jetcdReachesEndpoints() {
 		try (RemoteServer remote = new RemoteServer(null)) {
-			this.clientRunner.withPropertyValues("kv.server.enabled=false", "kv.client.endpoints=" + remote.endpoint())
+			this.clientRunner.withPropertyValues("kv.server.mode=external", "kv.client.endpoints=" + remote.endpoint())
 				.run((context) -> {
 					putAndRead(context.getBean(Client.class));
 					assertThat(remote.server().store().get("app/a", TIMEOUT)).isNotNull();

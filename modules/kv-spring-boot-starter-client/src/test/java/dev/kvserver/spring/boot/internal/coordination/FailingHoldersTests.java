@@ -50,7 +50,7 @@ class FailingHoldersTests {
 		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
 				KvCoordinationAutoConfiguration.class, KvIntegrationAutoConfiguration.class,
 				KvShedLockAutoConfiguration.class))
-		.withPropertyValues("kv.server.enabled=false", "kv.client.endpoints=" + this.server.endpoint(),
+		.withPropertyValues("kv.server.mode=external", "kv.client.endpoints=" + this.server.endpoint(),
 				"kv.client.request-timeout=30s");
 
 	/** Completed when the application has failed as the leader. */

@@ -66,7 +66,7 @@ class KvLeaderOnlyTests {
 
 	private ApplicationContextRunner instance(String name) {
 		return this.runner.withBean(Jobs.class)
-			.withPropertyValues("kv.server.enabled=false", "kv.client.endpoints=" + this.server.endpoint(),
+			.withPropertyValues("kv.server.mode=external", "kv.client.endpoints=" + this.server.endpoint(),
 					"kv.client.request-timeout=30s", "kv.leader.identity=" + name, "spring.application.name=shop");
 	}
 

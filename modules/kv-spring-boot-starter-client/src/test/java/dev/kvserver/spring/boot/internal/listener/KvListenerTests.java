@@ -121,7 +121,7 @@ class KvListenerTests {
 		try (RemoteServer remote = new RemoteServer(null)) {
 			KvServer server = remote.server();
 			this.contextRunner.withBean(Listeners.class)
-				.withPropertyValues("kv.server.enabled=false", "kv.client.endpoints=" + remote.endpoint())
+				.withPropertyValues("kv.server.mode=external", "kv.client.endpoints=" + remote.endpoint())
 				.run((context) -> {
 					started(context);
 					server.drain();

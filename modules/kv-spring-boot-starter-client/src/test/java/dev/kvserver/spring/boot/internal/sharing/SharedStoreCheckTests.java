@@ -97,12 +97,10 @@ class SharedStoreCheckTests {
 		assertRejected(this.runner.withBean(Job.class).withPropertyValues(variable));
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "kv.client.endpoints=localhost:1,http://[::1]:1,127.0.0.1:1",
-
-			"kv.server.mode=external kv.client.endpoints=127.0.0.1:1 kv.auto.joined=127.0.0.1:1" })
-	void settingsForOneHostDoNotShareTheStore(String properties) {
-		assertRejected(this.pod.withBean(Job.class).withPropertyValues(properties.split(" ")));
+	@Test
+	void endpointsOnThisHostDoNotShareTheStore() {
+		assertRejected(this.pod.withBean(Job.class)
+			.withPropertyValues("kv.client.endpoints=localhost:1,http://[::1]:1,127.0.0.1:1"));
 	}
 
 	@Test
