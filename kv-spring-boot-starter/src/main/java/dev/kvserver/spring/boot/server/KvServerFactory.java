@@ -9,7 +9,7 @@ import dev.kvserver.server.options.KvServerOptions;
  * for example, prepare the data directory, download a snapshot to restore, or share a
  * server between contexts.
  * <p>
- * The storage engine cannot be replaced.
+ * To choose where the data is kept, define a {@code StoreOptions} bean instead.
  */
 @FunctionalInterface
 public interface KvServerFactory {

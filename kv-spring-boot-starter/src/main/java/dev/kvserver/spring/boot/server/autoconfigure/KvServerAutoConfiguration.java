@@ -5,11 +5,13 @@ import java.util.List;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
-import dev.kvserver.spring.boot.server.KvKeepalivePolicy;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import dev.kvserver.spring.boot.server.internal.embedded.DefaultBootstrapServer;
@@ -17,18 +19,24 @@ import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import dev.kvserver.spring.boot.server.internal.embedded.InProcessRedirect;
 import dev.kvserver.spring.boot.server.internal.embedded.MajorityWait;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServices;
+import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ClusterLeaderPublisher;
 import dev.kvserver.spring.boot.server.internal.lifecycle.KvLivenessReporter;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
+import dev.kvserver.spring.boot.server.internal.options.PodDefaults;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.internal.options.SslBundleReloader;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -42,6 +50,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
 
@@ -53,7 +62,13 @@ import org.springframework.context.annotation.Lazy;
 @Conditional(EmbeddedServerCondition.class)
 @EnableConfigurationProperties({ KvServerProperties.class, KvClusterProperties.class, KvBackupProperties.class })
 @ImportRuntimeHints(ServerRuntimeHints.class)
+@Import(BuiltInInterceptors.class)
 public final class KvServerAutoConfiguration {
+
+	private static final Log logger = LogFactory.getLog(KvServerAutoConfiguration.class);
+
+	/** The wrapper with which the starter for tests injects faults. */
+	private static final String STORE_OF_TESTS = "dev.kvserver.spring.boot.test.ScopedKvStore";
 
 	@Bean
 	@ConditionalOnMissingBean
@@ -61,13 +76,26 @@ public final class KvServerAutoConfiguration {
 		return Clock.system();
 	}
 
+	/** Backs off for the application's own options, which it would not describe. */
+	@Bean
+	@ConditionalOnMissingBean({ StoreOptions.class, KvServerOptions.class })
+	StoreOptions kvStoreOptions(KvServerProperties properties) {
+		return PodDefaults.current().store(properties.getStore());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean({ KeepaliveOptions.class, KvServerOptions.class })
+	KeepaliveOptions kvKeepaliveOptions(KvServerProperties properties) {
+		return properties.getGrpc().getKeepalive().options();
+	}
+
 	@Bean
 	@ConditionalOnMissingBean
 	KvServerOptions kvServerOptions(KvServerProperties properties, KvClusterProperties cluster,
 			KvBackupProperties backup, Clock clock, ApplicationContext context, ObjectProvider<SslBundles> bundles,
-			ObjectProvider<KvKeepalivePolicy> keepalive, ObjectProvider<KvServerOptionsCustomizer> customizers) {
+			StoreOptions store, KeepaliveOptions keepalive, ObjectProvider<KvServerOptionsCustomizer> customizers) {
 		return ServerOptionsMapper.options(properties, cluster, backup, Binder.get(context.getEnvironment()),
-				bundles.getIfAvailable(), keepalive.getIfAvailable(), (builder) -> {
+				bundles.getIfAvailable(), store, keepalive, (builder) -> {
 					builder.clock(clock);
 					customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 				}, context.getClassLoader());
@@ -82,7 +110,11 @@ public final class KvServerAutoConfiguration {
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean({ ManagedServer.class, KvServer.class })
 	ManagedServer kvManagedServer(KvServerFactory factory, KvServerOptions options,
-			ObjectProvider<DefaultBootstrapServer> bootstrap, ObjectProvider<SharedStoreCheck> check) {
+			ObjectProvider<DefaultBootstrapServer> bootstrap, ObjectProvider<SharedStoreCheck> check,
+			ObjectProvider<StoreOptions> store, ObjectProvider<KeepaliveOptions> keepalive) {
+		// The backups are added to the bean from their own properties.
+		store.ifAvailable((bean) -> requireInForce(bean.withBackup(null), options.store().withBackup(null)));
+		keepalive.ifAvailable((bean) -> requireInForce(bean, options.port().keepalive()));
 		if (DefaultEmbeddedServer.isPrivate(options)) {
 			check.ifAvailable(SharedStoreCheck::beforePrivateServerOpens);
 		}
@@ -90,6 +122,16 @@ public final class KvServerAutoConfiguration {
 		ManagedServer open = (early != null) ? early.handOver(factory, options) : new ManagedServer(factory, options);
 		PeerSecurity.report(open.server());
 		return open;
+	}
+
+	/** Other beans, and the paths of generated files, rely on what the bean says. */
+	private static void requireInForce(Object bean, Object inForce) {
+		if (!bean.equals(inForce)) {
+			String type = bean.getClass().getSimpleName();
+			throw new InvalidPropertiesException("The options of the KV server differ from the " + type + " bean.",
+					"Define the values in a bean of the type " + type + ", and use that bean wherever a "
+							+ "KvServerOptionsCustomizer or a KvServerOptions bean sets them.");
+		}
 	}
 
 	@Bean(destroyMethod = "")
@@ -102,6 +144,19 @@ public final class KvServerAutoConfiguration {
 	@ConditionalOnMissingBean
 	KvStore kvStore(KvServer server) {
 		return server.store();
+	}
+
+	/** Runs when all beans exist, since any post-processor can wrap the store. */
+	@Bean
+	@ConditionalOnMissingBean(name = "kvStoreWrapperCheck")
+	SmartInitializingSingleton kvStoreWrapperCheck(KvServer server, ApplicationContext context) {
+		return () -> context.getBeansOfType(KvStore.class, false, false).forEach((name, store) -> {
+			if (store != server.store() && !store.getClass().getName().equals(STORE_OF_TESTS)) {
+				logger.warn("The KvStore bean '" + name + "' only sees the application's own calls, not those of "
+						+ "etcdctl and other clients. For these, define a KvServerInterceptor or a KvGuard bean "
+						+ "(see docs/develop/grpc.md). A StoreOptions bean chooses where the data is kept");
+			}
+		});
 	}
 
 	/** Lazy, since the chain is only needed if the gRPC services are exposed. */

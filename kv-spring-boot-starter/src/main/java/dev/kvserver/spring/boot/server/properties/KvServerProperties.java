@@ -232,7 +232,6 @@ public class KvServerProperties implements KvPropertyGroup {
 		this.http.applyTo(server, port);
 		this.lifecycle.applyTo(server, this.onFailure);
 		server.auth(this.auth.options())
-			.store(this.store.options())
 			.log(logOptions())
 			.compaction(this.compaction.options())
 			.lease(leaseOptions())

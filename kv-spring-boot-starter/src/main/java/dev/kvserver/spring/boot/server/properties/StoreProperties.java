@@ -6,16 +6,15 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
-
-import dev.kvserver.server.options.RestoreOptions;
-import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.server.options.SyncPolicy;
-import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 
 /**
  * Storage properties of the embedded server.
@@ -201,7 +200,8 @@ public class StoreProperties {
 		this.batchLimit = batchLimit;
 	}
 
-	StoreOptions options() {
+	/** Returns the options that these properties describe. */
+	public StoreOptions options() {
 		OptionsMapper<StoreOptions> mapper = OptionsMapper.of("kv.server.store", StoreOptions.DEFAULTS)
 			.set("block-cache-size", this.blockCacheSize,
 					(options, size) -> options.withBlockCacheBytes(size.toBytes()))

@@ -8,9 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.spring.boot.server.KvKeepalivePolicy;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import org.junit.jupiter.api.Test;
@@ -134,22 +132,6 @@ class KvServerAutoConfigurationTests {
 			assertThat(context).hasSingleBean(KvServer.class).doesNotHaveBean("kvServer");
 			assertThat(context).hasSingleBean(KvStore.class);
 		});
-	}
-
-	@Test
-	void keepalivePolicyWinsOverTheProperties() {
-		this.contextRunner
-			.withBean(KvKeepalivePolicy.class,
-					() -> new KvKeepalivePolicy(Duration.ofSeconds(3), true, Duration.ofMinutes(7),
-							Duration.ofSeconds(9)))
-			.withPropertyValues("kv.server.grpc.keepalive.min-time=1m", "kv.server.grpc.keepalive.interval=1m")
-			.run((context) -> {
-				KeepaliveOptions keepalive = options(context).port().keepalive();
-				assertThat(keepalive.minTime()).hasSeconds(3);
-				assertThat(keepalive.permitWithoutStream()).isTrue();
-				assertThat(keepalive.interval()).hasMinutes(7);
-				assertThat(keepalive.timeout()).hasSeconds(9);
-			});
 	}
 
 	@Test

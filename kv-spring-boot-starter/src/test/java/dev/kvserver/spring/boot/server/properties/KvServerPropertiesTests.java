@@ -41,8 +41,7 @@ class KvServerPropertiesTests {
 				"false");
 		KvServerProperties properties = new Binder(new MapConfigurationPropertySource(likeEtcd))
 			.bindOrCreate("kv.server", KvServerProperties.class);
-		KvServerOptions options = ServerOptionsMapper
-			.builder(properties, new KvClusterProperties(), "default", null, null)
+		KvServerOptions options = ServerOptionsMapper.builder(properties, new KvClusterProperties(), "default", null)
 			.build();
 		KvServerOptions expected = KvServerOptions.builder().clock(options.clock()).build();
 		assertThat(options).isEqualTo(expected);

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Bean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,6 +34,30 @@ class IsolationDefaultsTests {
 		assertThat(server.port()).isNotEqualTo(23790);
 		assertThat(store.get("key", TIMEOUT)).isNull();
 		store.put("key", ByteString.copyFromUtf8("value"), TIMEOUT);
+	}
+
+	@Nested
+	@SpringBootTest(classes = { Application.class, OwnStore.class })
+	class WithAStoreBean {
+
+		@Test
+		void dataIsInMemory(@Autowired KvServer server, @Autowired StoreOptions bean) {
+			assertSeparateAndEmpty(server);
+			assertThat(bean.dataDirectory()).isNull();
+			assertThat(bean.quotaBytes()).isEqualTo(1 << 20);
+		}
+
+	}
+
+	@Nested
+	@SpringBootTest(classes = OwnStore.class, properties = "kv.test.replace=none")
+	class WithAStoreBeanThatIsKept {
+
+		@Test
+		void beanHasItsDirectory(@Autowired StoreOptions bean) {
+			assertThat(bean.dataDirectory()).isNotNull();
+		}
+
 	}
 
 	@Nested
@@ -108,6 +134,15 @@ class IsolationDefaultsTests {
 	@SpringBootConfiguration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	static class Application {
+
+	}
+
+	static class OwnStore {
+
+		@Bean
+		StoreOptions store() {
+			return StoreOptions.DEFAULTS.withDirectories(Path.of("target/production"), null).withQuotaBytes(1 << 20);
+		}
 
 	}
 

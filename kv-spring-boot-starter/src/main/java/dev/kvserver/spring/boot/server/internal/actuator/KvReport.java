@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.server.internal.actuator;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -8,7 +9,9 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvBuild;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -41,11 +44,13 @@ import org.jspecify.annotations.Nullable;
  * client
  * @param refusedConfiguration configuration in the store that this instance does not use
  * @param interceptors names of the interceptors of the client port, in their order
+ * @param store where the data is kept
+ * @param keepalive the keepalive policy of the client port
  */
 public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel, KvBuild build,
 		List<MemberRow> members, List<Alarm> alarms, int leases, Watches watches, Space space, KvMemoryStatus memory,
 		@Nullable KvBackupStatus backup, @Nullable CoordinationReport coordination,
-		List<KvConfigRefusal> refusedConfiguration, List<String> interceptors) {
+		List<KvConfigRefusal> refusedConfiguration, List<String> interceptors, Store store, Keepalive keepalive) {
 
 	private static final int KEY_CHARACTERS_MAX = 100;
 
@@ -56,7 +61,8 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 				status.members().stream().map((member) -> MemberRow.of(member, status, cluster, formats)).toList(),
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
 				server.memory(), server.backupStatus(), application.coordination(), application.refusals(),
-				application.interceptors());
+				application.interceptors(), Store.of(server.options().store()),
+				Keepalive.of(server.options().port().keepalive()));
 	}
 
 	/** Returns the report of a replica that has no data, or cannot read it. */
@@ -72,7 +78,8 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 		return new KvReport(status, Cluster.of(cluster), formats.level(), formats.build(),
 				members.stream().map((member) -> MemberRow.of(member, leaderId, formats)).toList(), List.of(), 0,
 				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), server.memory(), null,
-				application.coordination(), application.refusals(), application.interceptors());
+				application.coordination(), application.refusals(), application.interceptors(),
+				Store.of(server.options().store()), Keepalive.of(server.options().port().keepalive()));
 	}
 
 	private static @Nullable String hex(long id) {
@@ -82,6 +89,31 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	/** The parts of a report that do not come from the server. */
 	record Application(@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals,
 			List<String> interceptors) {
+
+	}
+
+	/**
+	 * Where the data is kept.
+	 *
+	 * @param type {@code memory} or {@code rocksdb}
+	 * @param dataDirectory the absolute path, {@code null} for data in memory
+	 */
+	public record Store(String type, @Nullable String dataDirectory) {
+
+		static Store of(StoreOptions options) {
+			Path data = options.dataDirectory();
+			return (data != null) ? new Store("rocksdb", data.toAbsolutePath().toString()) : new Store("memory", null);
+		}
+
+	}
+
+	/** The values of {@link KeepaliveOptions}, in a form that can be written as JSON. */
+	public record Keepalive(Duration minTime, boolean permitWithoutStream, Duration interval, Duration timeout) {
+
+		static Keepalive of(KeepaliveOptions options) {
+			return new Keepalive(options.minTime(), options.permitWithoutStream(), options.interval(),
+					options.timeout());
+		}
 
 	}
 

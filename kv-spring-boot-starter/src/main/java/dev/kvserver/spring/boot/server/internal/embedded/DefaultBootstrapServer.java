@@ -16,6 +16,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
@@ -23,6 +24,7 @@ import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
+import dev.kvserver.spring.boot.server.internal.options.PodDefaults;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
@@ -30,6 +32,7 @@ import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.FileSystemUtils;
@@ -50,8 +53,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 
 	private final KvServerOptions options;
 
-	/** The backups of the properties that were known at the import. */
-	private final @Nullable KvBackup backup;
+	/** The store and the backups of the properties that were known at the import. */
+	private final StoreOptions declared;
 
 	private final ManagedServer managed;
 
@@ -73,9 +76,9 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	/** Null after it was taken over or closed. Guarded by this. */
 	private @Nullable KvServer server;
 
-	private DefaultBootstrapServer(KvServerOptions options, @Nullable KvBackup backup, boolean fresh,
+	private DefaultBootstrapServer(KvServerOptions options, StoreOptions declared, boolean fresh,
 			Duration startTimeout) {
-		this.backup = backup;
+		this.declared = declared;
 		this.options = options;
 		this.foreign = (options.store().restore() != null) ? files() : Set.of();
 		this.managed = new ManagedServer(ManagedServer.DEFAULT_FACTORY, options);
@@ -103,7 +106,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		properties.getAuth().setRoles(Map.of());
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		KvServerOptions options = ServerOptionsMapper.options(properties, cluster,
-				binder.bindOrCreate("kv.backup", KvBackupProperties.class), binder, bundles, null,
+				binder.bindOrCreate("kv.backup", KvBackupProperties.class), binder, bundles,
+				PodDefaults.current().store(properties.getStore()), properties.getGrpc().getKeepalive().options(),
 				(builder) -> withoutFormatRise(builder, Build.CURRENT), null);
 		PeerSecurity.requireProtection(options, users);
 		KvBackup backup = options.store().backup();
@@ -119,8 +123,10 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		// There is nothing to import, and the final options may have a snapshot or a
 		// cluster for the directory. So it is left alone.
 		boolean empty = alone && fresh && !restores;
-		return new DefaultBootstrapServer(empty ? KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build()
-				: options.withBackup(deferred), backup, fresh, cluster.getStartTimeout());
+		return new DefaultBootstrapServer(
+				empty ? KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build()
+						: options.withBackup(deferred),
+				options.withBackup(backup).store(), fresh, cluster.getStartTimeout());
 	}
 
 	/**
@@ -189,7 +195,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	 * the same way. Otherwise, this one is closed first.
 	 */
 	public synchronized ManagedServer handOver(KvServerFactory factory, KvServerOptions next) {
-		requireSameBackups(next);
+		requireSameStore(next);
 		boolean kept = factory.equals(ManagedServer.DEFAULT_FACTORY) && takeOver(next);
 		return kept ? this.managed : new ManagedServer(factory, closeFor(next));
 	}
@@ -231,11 +237,18 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	}
 
 	/**
-	 * Rejects changed backup settings. Otherwise, a cluster that has lost its data could
-	 * be bootstrapped without its backup, or from the wrong one.
+	 * Rejects another directory, whose configuration would not be the imported one, and
+	 * changed backup settings, with which a cluster that has lost its data could be
+	 * bootstrapped without its backup, or from the wrong one.
 	 */
-	private void requireSameBackups(KvServerOptions next) {
-		if (!Objects.equals(this.backup, next.store().backup())) {
+	private void requireSameStore(KvServerOptions next) {
+		if (!Objects.equals(this.declared.dataDirectory(), next.store().dataDirectory())) {
+			throw new InvalidPropertiesException(
+					"The data directory has changed after the KV server was opened to import configuration.",
+					"Set 'kv.server.store.data-dir' to the final directory, beside 'spring.config.import' or in an "
+							+ "environment variable. The files of profiles and a StoreOptions bean come too late.");
+		}
+		if (!Objects.equals(this.declared.backup(), next.store().backup())) {
 			throw new InvalidPropertiesException(
 					"The settings of the backups have changed after the KV server was opened to import configuration.",
 					"Set 'kv.backup.*' beside 'spring.config.import' or in environment variables. "

@@ -1,22 +1,32 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.List;
-
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.context.ApplicationContext;
+import java.util.Map;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 
 import static java.util.Objects.requireNonNull;
 
-/** Creates the built-in interceptors that the properties enable. */
-final class BuiltInInterceptors {
+/**
+ * The built-in interceptors, as beans that the application can replace by name. A bean is
+ * {@code null} unless the properties enable it: a condition would be decided when the
+ * application is compiled ahead of time. They are lazy, since they can be excluded.
+ */
+@Lazy
+public final class BuiltInInterceptors {
 
 	static final String OBSERVATION = "observation";
 
@@ -28,25 +38,46 @@ final class BuiltInInterceptors {
 	/** Interceptors that run after the beans, which may authenticate the caller. */
 	static final List<String> LAST = List.of("deny", "read-only", "rate-limit", GUARD);
 
+	/** The names of their beans. The guard consists of all {@link KvGuard} beans. */
+	static final Map<String, String> BEANS = Map.of(OBSERVATION, InterceptorChain.OBSERVATION_BEAN, "audit",
+			"kvAuditInterceptor", "deny", "kvDenyInterceptor", "read-only", "kvReadOnlyInterceptor", "rate-limit",
+			"kvRateLimitInterceptor");
+
 	private static final String RATE_LIMIT = InterceptorProperties.PREFIX + "rate-limit.";
 
-	private BuiltInInterceptors() {
+	private final InterceptorProperties properties;
+
+	BuiltInInterceptors(KvServerProperties properties) {
+		this.properties = properties.getInterceptors();
 	}
 
 	/** Returns the interceptor with a name, or {@code null} if it is not enabled. */
-	static @Nullable ServerInterceptor create(String name, InterceptorProperties properties,
-			ApplicationContext context) {
-		List<String> denied = properties.getDeny().getMethods();
-		return switch (name) {
-			case OBSERVATION -> context.containsLocalBean(InterceptorChain.OBSERVATION_BEAN)
-					? context.getBean(InterceptorChain.OBSERVATION_BEAN, ServerInterceptor.class) : null;
-			case "audit" -> properties.isAudit() ? KvInterceptors.audit() : null;
-			case "deny" -> denied.isEmpty() ? null : KvInterceptors.deny(denied);
-			case "read-only" -> properties.isReadOnly() ? KvInterceptors.readOnly() : null;
-			case "rate-limit" -> rateLimit(properties.getRateLimit());
-			case GUARD -> guard(context);
-			default -> throw new IllegalArgumentException(name);
-		};
+	static @Nullable ServerInterceptor find(String name, ApplicationContext context) {
+		String bean = BEANS.get(name);
+		if (bean == null) {
+			return guard(context);
+		}
+		return (context.containsLocalBean(bean) && context.getBean(bean) instanceof ServerInterceptor found) ? found
+				: null;
+	}
+
+	@Bean(defaultCandidate = false)
+	@ConditionalOnMissingBean(name = "kvAuditInterceptor", search = SearchStrategy.CURRENT)
+	@Nullable ServerInterceptor kvAuditInterceptor() {
+		return this.properties.isAudit() ? KvInterceptors.audit() : null;
+	}
+
+	@Bean(defaultCandidate = false)
+	@ConditionalOnMissingBean(name = "kvDenyInterceptor", search = SearchStrategy.CURRENT)
+	@Nullable ServerInterceptor kvDenyInterceptor() {
+		List<String> denied = this.properties.getDeny().getMethods();
+		return denied.isEmpty() ? null : KvInterceptors.deny(denied);
+	}
+
+	@Bean(defaultCandidate = false)
+	@ConditionalOnMissingBean(name = "kvReadOnlyInterceptor", search = SearchStrategy.CURRENT)
+	@Nullable ServerInterceptor kvReadOnlyInterceptor() {
+		return this.properties.isReadOnly() ? KvInterceptors.readOnly() : null;
 	}
 
 	private static @Nullable ServerInterceptor guard(ApplicationContext context) {
@@ -59,7 +90,10 @@ final class BuiltInInterceptors {
 	}
 
 	/** Uses the system clock, since a test's virtual clock does not advance itself. */
-	private static @Nullable ServerInterceptor rateLimit(InterceptorProperties.RateLimit properties) {
+	@Bean(defaultCandidate = false)
+	@ConditionalOnMissingBean(name = "kvRateLimitInterceptor", search = SearchStrategy.CURRENT)
+	@Nullable ServerInterceptor kvRateLimitInterceptor() {
+		InterceptorProperties.RateLimit properties = this.properties.getRateLimit();
 		Double rate = properties.getCallsPerSecond();
 		Integer burst = properties.getBurst();
 		if (rate == null && burst == null) {

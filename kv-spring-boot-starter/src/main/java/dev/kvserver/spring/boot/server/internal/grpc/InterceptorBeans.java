@@ -38,7 +38,7 @@ final class InterceptorBeans {
 	/** The names of the beans that can be part of the chain. */
 	List<String> names() {
 		return this.all.stream()
-			.filter((name) -> !name.equals(InterceptorChain.OBSERVATION_BEAN) && !isSpringsObservation(name)
+			.filter((name) -> !BuiltInInterceptors.BEANS.containsValue(name) && !isSpringsObservation(name)
 					&& !this.context.isTypeMatch(name, BridgeLoginLimit.class)
 					&& !this.context.isTypeMatch(name, GrpcExceptionHandlerInterceptor.class))
 			.toList();

@@ -85,8 +85,9 @@ public final class InterceptorChain {
 		this.springObserves = beans.springObserves();
 		this.exceptions = SingletonSupplier.of(() -> new ExceptionHandling(context));
 		this.authenticator = authenticator(principals, context);
-		this.logins = all.stream().anyMatch(Link::isRateLimit)
-				? BuiltInInterceptors.loginLimit(properties.getRateLimit()) : null;
+		this.logins = (all.stream().anyMatch(Link::isRateLimit)
+				&& properties.getRateLimit().getCallsPerSecond() != null)
+						? BuiltInInterceptors.loginLimit(properties.getRateLimit()) : null;
 		this.ownAuthenticator = context.getBeanProvider(KvAuthenticator.class).getIfAvailable() != null;
 	}
 
@@ -111,7 +112,7 @@ public final class InterceptorChain {
 		List<Link> links = new ArrayList<>();
 		for (String name : names) {
 			ServerInterceptor interceptor = properties.getExclude().contains(name) ? null
-					: BuiltInInterceptors.create(name, properties, context);
+					: BuiltInInterceptors.find(name, context);
 			if (interceptor != null) {
 				links.add(new Link(name, interceptor, Kind.BUILT_IN));
 			}

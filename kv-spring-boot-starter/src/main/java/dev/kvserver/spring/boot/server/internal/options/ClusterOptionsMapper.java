@@ -70,7 +70,8 @@ final class ClusterOptionsMapper {
 				&& !clustered;
 		boolean client = !members.isEmpty() && !members.containsKey(this.name);
 		if (!alone && !client && data == null) {
-			throw new IllegalArgumentException("Members of a cluster require 'kv.server.store.data-dir'");
+			throw new IllegalArgumentException(
+					"Members of a cluster require 'kv.server.store.data-dir', or a StoreOptions bean with a directory");
 		}
 		boolean used = clustered || (directory != null && directory.isOfSingleServer());
 		boolean unlisted = client && replicas.own() == null;

@@ -12,11 +12,13 @@ import java.util.regex.Pattern;
 
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+
 import org.springframework.util.StringUtils;
 
 /**
@@ -61,13 +63,24 @@ public record PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier
 		}
 	}
 
-	/** Sets the properties that have no value. May block. */
-	void complete(KvServerProperties server, KvClusterProperties cluster) {
-		if (this.kubernetes && server.getStore().excludesDataDir() && Files.isDirectory(data())) {
-			logger.warn("The data in " + data() + " is not used, since 'kv.server.store.data-dir' is empty or "
-					+ "'kv.server.store.type' is 'memory'");
+	/** Returns the store of the properties, which is on the volume by default. */
+	public StoreOptions store(StoreProperties properties) {
+		// Also for a single server, which would otherwise ignore existing data.
+		if (this.kubernetes && !properties.excludesDataDir() && properties.getDataDir() == null
+				&& Files.isDirectory(this.volume)) {
+			properties.setDataDir(data().toString());
 		}
-		if (locate(server.getStore(), cluster)) {
+		return properties.options();
+	}
+
+	/** Sets the properties that have no value, to suit the store in force. May block. */
+	void complete(KvServerProperties server, KvClusterProperties cluster, StoreOptions store) {
+		Path directory = store.dataDirectory();
+		if (this.kubernetes && Files.isDirectory(data()) && (directory == null || !data().startsWith(directory))) {
+			logger.warn("The data in " + data() + " is not used, since 'kv.server.store.data-dir', "
+					+ "'kv.server.store.type' or a StoreOptions bean chooses another place");
+		}
+		if (locate(server.getStore(), cluster, store)) {
 			logger.info("The pods of the Service '" + cluster.getService() + "' form a cluster");
 		}
 		if (StringUtils.hasText(cluster.getService())) {
@@ -93,18 +106,17 @@ public record PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier
 	}
 
 	/**
-	 * Sets the data directory and the Service if they have no value. May block.
-	 * @return whether the Service was set
+	 * Sets the Service if it has no value. May block.
+	 * @return whether it was set
 	 */
-	boolean locate(StoreProperties store, KvClusterProperties cluster) {
-		if (!this.kubernetes || store.excludesDataDir()) {
+	boolean locate(StoreProperties properties, KvClusterProperties cluster, StoreOptions store) {
+		Path data = store.dataDirectory();
+		// With a volume, the data is only in memory if the application has chosen that.
+		if (!this.kubernetes || (data == null && (properties.excludesDataDir() || Files.isDirectory(this.volume)))) {
 			return false;
 		}
-		// Also for a single server, which would otherwise ignore existing data.
-		if (store.getDataDir() == null && Files.isDirectory(this.volume)) {
-			store.setDataDir(data().toString());
-		}
-		boolean single = cluster.getSize() == null && isOfSingleServer(store);
+		boolean single = cluster.getSize() == null && data != null
+				&& new KvDataDirectory(data, store.walDirectory()).isOfSingleServer();
 		if (cluster.hasAddresses() || single || !this.clusters.getAsBoolean()) {
 			return false;
 		}
@@ -119,13 +131,6 @@ public record PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier
 	/** Uses a subdirectory: a volume's root may have other files or another owner. */
 	private Path data() {
 		return this.volume.resolve("data");
-	}
-
-	private static boolean isOfSingleServer(StoreProperties store) {
-		String data = store.getDataDir();
-		String wal = store.getWalDir();
-		return data != null
-				&& new KvDataDirectory(Path.of(data), (wal != null) ? Path.of(wal) : null).isOfSingleServer();
 	}
 
 }

@@ -12,14 +12,15 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
-import dev.kvserver.spring.boot.server.KvKeepalivePolicy;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
@@ -35,6 +36,13 @@ public final class ServerOptionsMapper {
 	private ServerOptionsMapper() {
 	}
 
+	/** Creates the options from the properties alone, before there are beans. */
+	public static KvServerOptions.Builder builder(KvServerProperties properties, KvClusterProperties cluster,
+			String defaultName, @Nullable SslBundles bundles) {
+		return builder(properties, cluster, defaultName, bundles, PodDefaults.current().store(properties.getStore()),
+				properties.getGrpc().getKeepalive().options());
+	}
+
 	/**
 	 * Creates the complete options, for the context and for the import of configuration.
 	 * @param binder provides the name of the application
@@ -42,11 +50,11 @@ public final class ServerOptionsMapper {
 	 * of the store
 	 */
 	public static KvServerOptions options(KvServerProperties properties, KvClusterProperties cluster,
-			KvBackupProperties backup, Binder binder, @Nullable SslBundles bundles,
-			@Nullable KvKeepalivePolicy keepalive, KvServerOptionsCustomizer customizer, @Nullable ClassLoader loader) {
+			KvBackupProperties backup, Binder binder, @Nullable SslBundles bundles, StoreOptions store,
+			KeepaliveOptions keepalive, KvServerOptionsCustomizer customizer, @Nullable ClassLoader loader) {
 		String name = binder.bind("spring.application.name", String.class).orElseGet(() -> "");
 		KvServerOptions.Builder builder = builder(properties, cluster, name.isEmpty() ? "default" : name, bundles,
-				keepalive);
+				store, keepalive);
 		customizer.customize(builder);
 		KvServerOptions options = builder.build();
 		PeerSecurity.requireProtection(options, options.auth().requiresAuth());
@@ -57,17 +65,18 @@ public final class ServerOptionsMapper {
 	 * Creates the options without backups.
 	 * @param defaultName the name of the member if the properties have none
 	 * @param bundles the application's SSL bundles, {@code null} if it has none
-	 * @param keepalive used instead of the properties, {@code null} for the properties
+	 * @param store where the data is kept, which also decides the paths of generated
+	 * files
+	 * @param keepalive the policy of the client port
 	 * @throws InvalidConfigurationPropertyValueException for the first property with an
 	 * invalid value
 	 */
 	public static KvServerOptions.Builder builder(KvServerProperties properties, KvClusterProperties cluster,
-			String defaultName, @Nullable SslBundles bundles, @Nullable KvKeepalivePolicy keepalive) {
-		PodDefaults.current().complete(properties, cluster);
-		KvServerOptions.Builder server = KvServerOptions.builder();
-		PortOptions.Builder port = PortOptions.builder();
+			String defaultName, @Nullable SslBundles bundles, StoreOptions store, KeepaliveOptions keepalive) {
+		PodDefaults.current().complete(properties, cluster, store);
+		KvServerOptions.Builder server = KvServerOptions.builder().store(store);
+		PortOptions.Builder port = PortOptions.builder().keepalive(keepalive);
 		properties.applyTo(server, port, defaultName);
-		port.keepalive((keepalive != null) ? options(keepalive) : properties.getGrpc().getKeepalive().options());
 		KvServerOptions known = OptionsMapper
 			.of("kv.cluster", server.port(port.build()), KvServerOptions.Builder::build)
 			.set("name", cluster.getName(), KvServerOptions.Builder::name)
@@ -116,11 +125,6 @@ public final class ServerOptionsMapper {
 			}
 		}
 		return urls.stream().distinct().toList();
-	}
-
-	private static KeepaliveOptions options(KvKeepalivePolicy policy) {
-		return new KeepaliveOptions(policy.minTime(), policy.permitWithoutStream(), policy.interval(),
-				policy.timeout());
 	}
 
 	private static ClusterOptions cluster(KvClusterProperties cluster, KvServerOptions known,

@@ -5,6 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import dev.kvserver.spring.boot.internal.support.ServerMode;
+import dev.kvserver.spring.boot.server.properties.StoreProperties;
+
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.env.DefaultPropertiesPropertySource;
@@ -14,9 +19,6 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
-
-import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
-import dev.kvserver.spring.boot.internal.support.ServerMode;
 
 import static java.util.Map.entry;
 
@@ -112,6 +114,15 @@ public final class IsolationDefaults {
 			properties.put("kv.config.enabled", "false");
 			sources.replace(NAME, new MapPropertySource(NAME, properties));
 		}
+	}
+
+	/** Puts the data of a bean where the properties of the test say, like any other. */
+	static StoreOptions isolate(StoreOptions bean, ConfigurableEnvironment environment) {
+		if (!environment.getPropertySources().contains(ISOLATION)) {
+			return bean;
+		}
+		StoreOptions test = Binder.get(environment).bindOrCreate("kv.server.store", StoreProperties.class).options();
+		return test.withQuotaBytes(bean.quotaBytes()).withBlockCacheBytes(bean.blockCacheBytes());
 	}
 
 	/** The files may refer to variables that only a deployment has. */

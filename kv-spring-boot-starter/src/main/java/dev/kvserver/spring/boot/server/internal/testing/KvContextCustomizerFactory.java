@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.server.internal.testing;
 
 import java.util.List;
 
+import dev.kvserver.server.options.StoreOptions;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -25,6 +27,15 @@ final class KvContextCustomizerFactory implements ContextCustomizerFactory {
 			IsolationDefaults.add(context.getEnvironment());
 
 			context.getBeanFactory().registerSingleton(ApplicationRecovery.BEAN_NAME, new ApplicationRecovery());
+			context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
+
+				@Override
+				public Object postProcessAfterInitialization(Object bean, String name) {
+					return (bean instanceof StoreOptions store)
+							? IsolationDefaults.isolate(store, context.getEnvironment()) : bean;
+				}
+
+			});
 		}
 
 	}

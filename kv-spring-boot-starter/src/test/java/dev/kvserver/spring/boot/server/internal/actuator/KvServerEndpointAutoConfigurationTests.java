@@ -11,6 +11,8 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
@@ -64,6 +66,19 @@ class KvServerEndpointAutoConfigurationTests {
 					"kv.server.interceptors.read-only=true", "kv.server.interceptors.order=read-only")
 			.run((context) -> assertThat(context.getBean(KvServerEndpoint.class).kv().interceptors())
 				.containsExactly("read-only", "audit"));
+	}
+
+	@Test
+	void reportHasTheStoreAndTheKeepalivePolicyInForce(@TempDir Path directory) {
+		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=kv")
+			.withBean(StoreOptions.class, () -> StoreOptions.DEFAULTS.withDirectories(directory, null))
+			.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.DEFAULTS.withInterval(Duration.ofMinutes(7)))
+			.run((context) -> {
+				KvReport report = context.getBean(KvServerEndpoint.class).kv();
+				assertThat(report.store()).isEqualTo(new KvReport.Store("rocksdb", directory.toString()));
+				assertThat(report.keepalive()).isEqualTo(new KvReport.Keepalive(Duration.ofSeconds(5), true,
+						Duration.ofMinutes(7), Duration.ofSeconds(20)));
+			});
 	}
 
 	@Test

@@ -10,6 +10,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
@@ -24,6 +25,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -84,6 +86,16 @@ class EmbeddedImportTests {
 			context.getBean(KvClient.class).put("config/orders/a", "2");
 			assertThat(context.getBean(ImportingApplication.class).nextChange()).containsExactly("a");
 		}
+	}
+
+	@Test
+	void storeBeanMustHaveTheDirectoryOfTheImport(@TempDir Path directory, CapturedOutput output) {
+		String source = "spring.main.sources=" + OwnStore.class.getName();
+		Path own = directory.resolve("own");
+		assertThatItDoesNotStart(IMPORT, source, "own=" + own, "kv.server.store.data-dir=" + directory.resolve("data"));
+		assertThat(output).contains("Set 'kv.server.store.data-dir' to the final directory");
+		assertThat(own).doesNotExist();
+		ImportingApplication.run(IMPORT, source, "own=" + own, "kv.server.store.data-dir=" + own).close();
 	}
 
 	@ParameterizedTest
@@ -212,6 +224,16 @@ class EmbeddedImportTests {
 		@Override
 		public KvServer open(KvServerOptions options) {
 			return KvServer.open(options);
+		}
+
+	}
+
+	/** Chooses the directory in code. */
+	static class OwnStore {
+
+		@Bean
+		StoreOptions store(@Value("${own}") String directory) {
+			return StoreOptions.DEFAULTS.withDirectories(Path.of(directory), null);
 		}
 
 	}

@@ -13,6 +13,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
@@ -183,8 +184,23 @@ class KubernetesManifestTests {
 		KvClusterProperties cluster = new KvClusterProperties();
 		cluster.setService(service);
 		new PodDefaults(kubernetes, () -> fail("class path"), () -> fail("host"), this.volume)
-			.complete(new KvServerProperties(), cluster);
+			.complete(new KvServerProperties(), cluster, StoreOptions.DEFAULTS.withDirectories(this.volume, null));
 		assertThat(cluster.getService()).isEqualTo(service);
+	}
+
+	@Test
+	void storeOfTheApplicationDecidesWhetherThePodIsAMember(@TempDir Path own) {
+		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(own, null);
+		assertThat(serviceWith(store)).isNotNull();
+		assertThat(serviceWith(StoreOptions.DEFAULTS)).isNull();
+		KvServer.open(KvServerOptions.builder().store(store).build()).close();
+		assertThat(serviceWith(store)).isNull();
+	}
+
+	private @Nullable String serviceWith(StoreOptions store) {
+		KvClusterProperties cluster = new KvClusterProperties();
+		new PodDefaults(true, () -> true, () -> POD, this.volume).complete(new KvServerProperties(), cluster, store);
+		return cluster.getService();
 	}
 
 	@Test
@@ -219,8 +235,9 @@ class KubernetesManifestTests {
 	private KvServerOptions options(String host, Binder binder) {
 		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
-		new PodDefaults(true, () -> true, () -> host, this.volume).complete(server, cluster);
-		return ServerOptionsMapper.builder(server, cluster, "default", null, null).build();
+		PodDefaults pod = new PodDefaults(true, () -> true, () -> host, this.volume);
+		pod.complete(server, cluster, pod.store(server.getStore()));
+		return ServerOptionsMapper.builder(server, cluster, "default", null).build();
 	}
 
 }

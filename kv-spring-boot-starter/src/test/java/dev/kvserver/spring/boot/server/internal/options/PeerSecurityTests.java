@@ -214,7 +214,7 @@ class PeerSecurityTests {
 		return ServerOptionsMapper
 			.builder(binder.bindOrCreate("kv.server", KvServerProperties.class),
 					binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default",
-					context.getBean(SslBundles.class), null)
+					context.getBean(SslBundles.class))
 			.build()
 			.cluster()
 			.port();

@@ -194,8 +194,9 @@ class ReplicaPropertiesTests {
 		Binder binder = new Binder(new MapConfigurationPropertySource(all));
 		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
-		new PodDefaults(true, () -> true, () -> host, this.directory.resolve("volume")).complete(server, cluster);
-		return ServerOptionsMapper.builder(server, cluster, "default", null, null).build();
+		PodDefaults pod = new PodDefaults(true, () -> true, () -> host, this.directory.resolve("volume"));
+		pod.complete(server, cluster, pod.store(server.getStore()));
+		return ServerOptionsMapper.builder(server, cluster, "default", null).build();
 	}
 
 }

@@ -446,7 +446,7 @@ class ServerOptionsMapperTests {
 		Binder binder = new Binder(new MapConfigurationPropertySource(prefixed));
 		return ServerOptionsMapper
 			.builder(binder.bindOrCreate("kv.server", KvServerProperties.class),
-					binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default", null, null)
+					binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default", null)
 			.build();
 	}
 

@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.server.internal.options.PodDefaults;
+import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import org.junit.jupiter.api.Nested;
@@ -29,9 +31,9 @@ class TestsInAPodTests {
 		Binder binder = Binder.get(environment);
 		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
-		new PodDefaults(true, () -> true, () -> "app-0.app.default.svc.cluster.local", volume).complete(server,
-				cluster);
-		KvServerOptions options = ServerOptionsMapper.builder(server, cluster, "default", null, null).build();
+		PodDefaults pod = new PodDefaults(true, () -> true, () -> "app-0.app.default.svc.cluster.local", volume);
+		pod.complete(server, cluster, pod.store(server.getStore()));
+		KvServerOptions options = ServerOptionsMapper.builder(server, cluster, "default", null).build();
 		assertThat(options.store().dataDirectory()).isNull();
 		assertThat(options.cluster().peers()).isNull();
 		assertThat(options.cluster().port().addresses()).isEmpty();

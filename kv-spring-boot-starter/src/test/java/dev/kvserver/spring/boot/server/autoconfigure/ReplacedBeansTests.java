@@ -1,0 +1,251 @@
+package dev.kvserver.spring.boot.server.autoconfigure;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.SingletonTargetSource;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+/**
+ * The beans for the store, the keepalive policy and the interceptors, as clients see
+ * them.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class ReplacedBeansTests {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	private static final String WRAPPER_WARNING = "only sees the application's own calls";
+
+	private static final int PING = 6;
+
+	private static final int GOAWAY = 7;
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(
+				AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class))
+		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
+
+	@Test
+	void beansHaveTheValuesOfTheProperties(@TempDir Path directory, CapturedOutput output) {
+		ApplicationContextRunner configured = this.runner.withPropertyValues("kv.server.store.data-dir=" + directory,
+				"kv.server.grpc.keepalive.interval=7m");
+		configured.run((context) -> {
+			assertThat(context.getBean(StoreOptions.class).dataDirectory()).isEqualTo(directory);
+			assertThat(context.getBean(KeepaliveOptions.class).interval()).hasMinutes(7);
+		});
+		configured.withPropertyValues("kv.server.store.type=memory")
+			.run((context) -> assertThat(context.getBean(StoreOptions.class).dataDirectory()).isNull());
+		assertThat(output).doesNotContain(WRAPPER_WARNING);
+	}
+
+	@Test
+	void replacedStoreHoldsForEveryEntrance(@TempDir Path directory) {
+		Path ignored = directory.resolve("ignored");
+		StoreOptions own = StoreOptions.DEFAULTS.withDirectories(directory.resolve("own"), null);
+		this.runner.withPropertyValues("kv.server.store.data-dir=" + ignored)
+			.withBean(StoreOptions.class, () -> own)
+			.run((context) -> {
+				put(context, "remote");
+				context.getBean(KvStore.class).put("embedded", ByteString.EMPTY, TIMEOUT);
+			});
+		assertThat(ignored).doesNotExist();
+		try (KvServer server = KvServer.open(KvServerOptions.builder().store(own).build())) {
+			assertThat(server.store().get("remote", TIMEOUT)).isNotNull();
+			assertThat(server.store().get("embedded", TIMEOUT)).isNotNull();
+		}
+	}
+
+	@Test
+	@Tag("integration")
+	void generatedCertificateFollowsTheReplacedStore(@TempDir Path directory) {
+		this.runner.withPropertyValues("kv.server.tls.auto=true")
+			.withBean(StoreOptions.class, () -> StoreOptions.DEFAULTS.withDirectories(directory, null))
+			.run((context) -> assertThat(directory.resolve("fixtures/client")).isNotEmptyDirectory());
+	}
+
+	@Test
+	void customizerCannotContradictTheBeans(@TempDir Path directory) {
+		assertRefused((options) -> options.store(StoreOptions.DEFAULTS.withDirectories(directory, null)),
+				"StoreOptions");
+		assertThat(directory).isEmptyDirectory();
+		KeepaliveOptions other = KeepaliveOptions.DEFAULTS.withMinTime(Duration.ZERO);
+		assertRefused((options) -> options.port(PortOptions.builder().keepalive(other).build()), "KeepaliveOptions");
+	}
+
+	private void assertRefused(KvServerOptionsCustomizer customizer, String type) {
+		this.runner.withBean(KvServerOptionsCustomizer.class, () -> customizer)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining("Define the values in a bean of the type " + type));
+	}
+
+	@Test
+	void ownOptionsLeaveNoBeanThatSaysSomethingElse() {
+		ApplicationContextRunner own = new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class))
+			.withBean(KvServerOptions.class, () -> KvServerOptions.builder().build());
+		own.run((context) -> assertThat(context).doesNotHaveBean(StoreOptions.class)
+			.doesNotHaveBean(KeepaliveOptions.class));
+		own.withBean(StoreOptions.class, () -> StoreOptions.DEFAULTS.withQuotaBytes(1))
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContaining("differ from the StoreOptions bean"));
+	}
+
+	@Test
+	void replacedKeepalivePolicyHoldsOnAConnection() {
+		ApplicationContextRunner lenient = this.runner.withPropertyValues("kv.server.grpc.keepalive.min-time=0");
+		lenient.run((context) -> assertThat(answerToPings(context)).isEqualTo("all are acknowledged"));
+		lenient.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.DEFAULTS.withMinTime(Duration.ofHours(1)))
+			.run((context) -> assertThat(answerToPings(context)).endsWith("too_many_pings"));
+	}
+
+	/** Writes the frames itself, since grpc-java waits ten seconds between its pings. */
+	private static String answerToPings(ApplicationContext context) throws IOException {
+		int pings = 10;
+		try (Socket socket = new Socket("127.0.0.1", context.getBean(KvServer.class).port())) {
+			socket.setSoTimeout((int) TIMEOUT.toMillis());
+			String settings = "\0\0\0\4\0\0\0\0\0";
+			String ping = "\0\0\10\6\0\0\0\0\0any-data";
+			socket.getOutputStream()
+				.write(("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + settings + ping.repeat(pings))
+					.getBytes(StandardCharsets.US_ASCII));
+			DataInputStream input = new DataInputStream(socket.getInputStream());
+			while (pings > 0) {
+				int lengthAndType = input.readInt();
+				input.skipNBytes(5);
+				String payload = new String(input.readNBytes(lengthAndType >>> 8), StandardCharsets.US_ASCII);
+				if ((lengthAndType & 0xff) == GOAWAY) {
+					return payload;
+				}
+				pings -= ((lengthAndType & 0xff) == PING) ? 1 : 0;
+			}
+			return "all are acknowledged";
+		}
+	}
+
+	@Test
+	void storeOfTheApplicationIsReportedOnce(CapturedOutput output) {
+		this.runner.withUserConfiguration(OwnStore.class).run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).containsOnlyOnce("The KvStore bean 'ownStore' " + WRAPPER_WARNING)
+			.contains("KvServerInterceptor or a KvGuard");
+	}
+
+	@Test
+	void wrapperOfAPostProcessorIsReportedOnce(CapturedOutput output) {
+		this.runner.withBean(BeanPostProcessor.class, () -> new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String name) {
+				return (bean instanceof KvStore store)
+						? ProxyFactory.getProxy(KvStore.class, new SingletonTargetSource(store)) : bean;
+			}
+
+		}).run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).containsOnlyOnce("The KvStore bean 'kvStore' " + WRAPPER_WARNING);
+	}
+
+	@Test
+	void interceptorAndGuardSeeWhatAWrapperDoesNot() {
+		Recorder recorder = new Recorder();
+		this.runner.withBean(Recorder.class, () -> recorder)
+			.withBean(KvGuard.class, () -> (effect) -> false)
+			.run((context) -> assertThatException().isThrownBy(() -> put(context, "key"))
+				.withMessageContaining("PERMISSION_DENIED"));
+		assertThat(recorder.methods).containsExactly("etcdserverpb.KV/Put");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "kvAuditInterceptor, audit=true", "kvDenyInterceptor, deny.methods=etcdserverpb.KV/Put",
+			"kvReadOnlyInterceptor, read-only=true", "kvRateLimitInterceptor, rate-limit.calls-per-second=100" })
+	void builtInInterceptorIsABeanThatCanBeReplaced(String name, String property) {
+		ApplicationContextRunner enabled = this.runner.withPropertyValues("kv.server.interceptors." + property);
+		enabled.run((context) -> assertThat(context.getBeansOfType(ServerInterceptor.class)).containsOnlyKeys(name));
+		for (ApplicationContextRunner each : List.of(enabled, this.runner)) {
+			Recorder recorder = new Recorder();
+			each.withBean(name, Recorder.class, () -> recorder).run((context) -> put(context, "key"));
+			assertThat(recorder.methods).containsExactly("etcdserverpb.KV/Put");
+		}
+	}
+
+	@Test
+	void builtInInterceptorIsOnlyInjectedByItsName() {
+		this.runner.withPropertyValues("kv.server.interceptors.audit=true")
+			.withBean(Recorder.class, Recorder::new)
+			.withBean(Injected.class)
+			.run((context) -> assertThat(context.getBean(Injected.class)).isEqualTo(new Injected(
+					context.getBean(Recorder.class), context.getBean("kvAuditInterceptor", ServerInterceptor.class))));
+	}
+
+	private static void put(ApplicationContext context, String key) {
+		try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+			client.put(key, "value");
+		}
+	}
+
+	record Injected(ServerInterceptor own, @Qualifier("kvAuditInterceptor") ServerInterceptor audit) {
+
+	}
+
+	static class Recorder implements KvServerInterceptor {
+
+		private final List<String> methods = new CopyOnWriteArrayList<>();
+
+		@Override
+		public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers,
+				ServerCallHandler<Q, R> next) {
+			this.methods.add(call.getMethodDescriptor().getFullMethodName());
+			return next.startCall(call, headers);
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class OwnStore {
+
+		@Bean(destroyMethod = "")
+		KvStore ownStore(KvServer server) {
+			return ProxyFactory.getProxy(KvStore.class, new SingletonTargetSource(server.store()));
+		}
+
+	}
+
+}
