@@ -29,6 +29,7 @@ import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.internal.engine.serving.AdminCalls;
 import dev.kvserver.server.internal.engine.serving.MemberCall;
 import dev.kvserver.server.report.KvMember;
+import dev.kvserver.server.report.Reports;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.slf4j.Logger;
@@ -69,7 +70,7 @@ public final class KvAdmin {
 	public List<KvMember> members() {
 		long leaderId = leaderId();
 		return list().stream()
-			.map((member) -> new KvMember(member.getID(), member.getName(), member.getPeerURLsList(),
+			.<KvMember>map((member) -> new Reports.KvMember(member.getID(), member.getName(), member.getPeerURLsList(),
 					member.getClientURLsList(), member.getIsLearner(), member.getID() == leaderId))
 			.sorted(Comparator.comparing(KvMember::name))
 			.toList();

@@ -81,7 +81,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 		return files().listSetAside()
 			.entrySet()
 			.stream()
-			.map((each) -> SetAside.of(each.getKey(), each.getValue()))
+			.map((each) -> describe(each.getKey(), each.getValue()))
 			.toList();
 	}
 
@@ -97,7 +97,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 */
 	public KvSnapshot saveSnapshot(Path target) throws IOException {
 		long revision = OfflineSnapshot.save(files(), target);
-		return new KvSnapshot(target, Files.size(target), revision);
+		return new FileRecords.KvSnapshot(target, Files.size(target), revision);
 	}
 
 	private OfflineFiles files() {
@@ -124,25 +124,35 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 		return DatabaseImport.isOfRestoredCluster(database);
 	}
 
+	private static SetAside describe(Instant time, OfflineFiles files) {
+		MemberIdentity ids = Objects.requireNonNullElse(files.identity(), new MemberIdentity(0, 0));
+		return new FileRecords.SetAside(String.valueOf(files.directory().getFileName()), time,
+				new KvDataDirectory(files.directory(), files.walDirectory()), ids.clusterId(), ids.memberId(),
+				files.sizeBytes());
+	}
+
 	/**
 	 * The data of a member that was replaced.
-	 *
-	 * @param name the name of its directory
-	 * @param time when it was set aside
-	 * @param data where it is now
-	 * @param clusterId the id of its cluster, 0 if that cannot be read
-	 * @param memberId the id of the member, 0 if that cannot be read
-	 * @param sizeBytes the size of its files, including the log
 	 */
-	public record SetAside(String name, Instant time, KvDataDirectory data, long clusterId, long memberId,
-			long sizeBytes) {
+	public interface SetAside {
 
-		private static SetAside of(Instant time, OfflineFiles files) {
-			MemberIdentity ids = Objects.requireNonNullElse(files.identity(), new MemberIdentity(0, 0));
-			return new SetAside(String.valueOf(files.directory().getFileName()), time,
-					new KvDataDirectory(files.directory(), files.walDirectory()), ids.clusterId(), ids.memberId(),
-					files.sizeBytes());
-		}
+		/** The name of its directory. */
+		String name();
+
+		/** When it was set aside. */
+		Instant time();
+
+		/** Where it is now. */
+		KvDataDirectory data();
+
+		/** The id of its cluster, 0 if that cannot be read. */
+		long clusterId();
+
+		/** The id of the member, 0 if that cannot be read. */
+		long memberId();
+
+		/** The size of its files, including the log. */
+		long sizeBytes();
 
 	}
 

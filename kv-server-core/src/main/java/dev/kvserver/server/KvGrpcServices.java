@@ -2,6 +2,7 @@ package dev.kvserver.server;
 
 import java.util.List;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import io.grpc.ServerServiceDefinition;
 
@@ -13,6 +14,7 @@ import io.grpc.ServerServiceDefinition;
  * Call {@link #resume()} when that server has started, and {@link #drain()} before it
  * stops, since watches and other streams do not end by themselves. Thread-safe.
  */
+@KvSpi
 public final class KvGrpcServices implements AutoCloseable {
 
 	private final AttachedServices services;

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.server.extension.KvServerExtensions;
@@ -115,6 +116,7 @@ public final class KvInterceptors {
 	 * @return the limit, whose interceptors share their counts
 	 * @throws IllegalArgumentException if a number is out of range
 	 */
+	@KvSpi
 	public static KvLoginLimit loginLimit(double failuresPerSecond, int burst, Clock clock) {
 		return new FailedLogins(limit(failuresPerSecond, burst, false, clock));
 	}

@@ -17,6 +17,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerExtensions;
@@ -134,6 +135,7 @@ public final class KvServer implements AutoCloseable {
 	 * @throws dev.kvserver.server.failure.StorageException if the library cannot be
 	 * loaded
 	 */
+	@KvSpi
 	public static void preload(boolean durable) {
 		if (durable) {
 			RocksStorage.loadLibrary();
@@ -157,6 +159,7 @@ public final class KvServer implements AutoCloseable {
 	 * @param options the options
 	 * @throws IllegalArgumentException if a key cannot be used
 	 */
+	@KvSpi
 	public static void verifyKeys(AuthOptions options) {
 		TokenProvider.of(options, 0, () -> 0);
 	}
@@ -167,6 +170,7 @@ public final class KvServer implements AutoCloseable {
 	 * @throws dev.kvserver.server.failure.TlsException if a key, certificate or
 	 * revocation list cannot be used
 	 */
+	@KvSpi
 	public static void verifyKeys(TlsOptions options) {
 		TlsContext.open(options);
 	}
@@ -175,6 +179,7 @@ public final class KvServer implements AutoCloseable {
 	 * Whether a server can be a member of a cluster.
 	 * @return {@code true} if the module {@code kv-server-raft} is on the class path
 	 */
+	@KvSpi
 	public static boolean supportsClusters() {
 		return TopologyProvider.find().isPresent();
 	}
@@ -249,6 +254,7 @@ public final class KvServer implements AutoCloseable {
 	 * @param same options that are equal to those of this server
 	 * @throws IllegalArgumentException if they are not equal
 	 */
+	@KvSpi
 	public void replaceOptions(KvServerOptions same) {
 		synchronized (this.lock) {
 			if (!this.options.equals(same)) {
@@ -267,6 +273,7 @@ public final class KvServer implements AutoCloseable {
 	 * and certificates as in etcd
 	 * @return the services, which can be used until they or the server are closed
 	 */
+	@KvSpi
 	public KvGrpcServices grpcServices(List<? extends ServerInterceptor> interceptors,
 			@Nullable KvAuthenticator authenticator) {
 		List<ServerInterceptor> added = List.copyOf(interceptors);
@@ -355,6 +362,7 @@ public final class KvServer implements AutoCloseable {
 	 * Returns the controls for tests.
 	 * @return the controls, which can be used until {@link #close()}
 	 */
+	@KvSpi
 	public KvTestControls controls() {
 		return new KvTestControls(this.engine::require, () -> {
 			ClientPort current = this.port;
@@ -380,6 +388,7 @@ public final class KvServer implements AutoCloseable {
 	 * @throws dev.kvserver.server.failure.MembershipException if it had to; the server
 	 * then rejects all calls until it is closed
 	 */
+	@KvSpi
 	public void requireMember() {
 		this.engine.topology().requireMember(this.engine.failure());
 	}
@@ -389,6 +398,7 @@ public final class KvServer implements AutoCloseable {
 	 * thread; does not block.
 	 * @return {@code false} before that, and while the server is closed or being reopened
 	 */
+	@KvSpi
 	public boolean hasJoined() {
 		return this.engine.read((current) -> current.membership().hasRun(current.data().memberId()), false);
 	}
@@ -398,6 +408,7 @@ public final class KvServer implements AutoCloseable {
 	 * @param listener called with the new value on a thread of the server; must not block
 	 * @return removes the listener
 	 */
+	@KvSpi
 	public Runnable onLiveChange(Consumer<Boolean> listener) {
 		return this.engine.liveness().onChange(listener);
 	}
@@ -439,6 +450,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return the metrics sorted by name; empty while the server is closed, being
 	 * reopened or not a member. Counters start at 0 again after it was reopened
 	 */
+	@KvSpi
 	public List<MetricFamily> metrics() {
 		return this.engine.read((current) -> current.metrics().registry().gather(), List.of());
 	}
@@ -450,6 +462,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return the metric, {@code null} if it does not exist or the server is closed or
 	 * being reopened
 	 */
+	@KvSpi
 	public @Nullable MetricFamily metric(String name) {
 		Optional<MetricFamily> family = this.engine
 			.read((current) -> Optional.ofNullable(current.metrics().registry().gather(name)), Optional.empty());
@@ -471,6 +484,7 @@ public final class KvServer implements AutoCloseable {
 	 * replica that is not a member. Any thread; does not block.
 	 * @return the status
 	 */
+	@KvSpi
 	public KvFormatStatus formats() {
 		return this.engine.formats();
 	}
@@ -480,6 +494,7 @@ public final class KvServer implements AutoCloseable {
 	 * thread; does not block.
 	 * @return the plan and its use
 	 */
+	@KvSpi
 	public KvMemoryStatus memory() {
 		return MemoryUse.read(MemoryPlan.of(this.options), this.engine.get(), this.port,
 				this.engine.topology().memoryUse());
@@ -515,6 +530,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return the watchers, the slowest first; empty if the server is closed or being
 	 * reopened
 	 */
+	@KvSpi
 	public CompletableFuture<List<SlowWatcher>> slowestWatchers(int max) {
 		Engine current = this.engine.get();
 		return (current != null) ? CurrentKvStore.completedBy(this.callbacks, current.watches().slowest(max))
@@ -541,7 +557,7 @@ public final class KvServer implements AutoCloseable {
 		SnapshotMember member = current.snapshotMember(this.options, clientUrls());
 		long revision = current.store().view().revision();
 		SnapshotSave.save(current.data().storage(), member, target, () -> this.engine.get() != current);
-		return new KvSnapshot(target, Files.size(target), revision);
+		return new FileRecords.KvSnapshot(target, Files.size(target), revision);
 	}
 
 	private static void awaitCatchUp(Engine engine) {

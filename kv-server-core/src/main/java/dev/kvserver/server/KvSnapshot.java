@@ -4,12 +4,19 @@ import java.nio.file.Path;
 
 /**
  * A snapshot that was saved to a file and verified.
- *
- * @param file the file
- * @param sizeBytes the size of the file
- * @param revision the revision of the store when saving began; the snapshot can also
- * contain later ones
  */
-public record KvSnapshot(Path file, long sizeBytes, long revision) {
+public interface KvSnapshot {
+
+	/** The file. */
+	Path file();
+
+	/** The size of the file. */
+	long sizeBytes();
+
+	/**
+	 * The revision of the store when saving began; the snapshot can also contain later
+	 * ones.
+	 */
+	long revision();
 
 }

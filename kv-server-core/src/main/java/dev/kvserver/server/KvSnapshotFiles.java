@@ -7,6 +7,7 @@ import java.util.function.LongConsumer;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.backup.EpochHistory;
@@ -22,6 +23,7 @@ import dev.kvserver.server.internal.store.snapshot.StoredTables;
  * Works with snapshot files in etcd's format, without a server. All methods block, and
  * fail with a {@link RestoreException} if a file is invalid.
  */
+@KvSpi
 public final class KvSnapshotFiles {
 
 	private KvSnapshotFiles() {

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
@@ -29,6 +30,7 @@ import dev.kvserver.server.internal.support.loop.AgentRunner;
  * Thread-safe. Methods with a timeout block, and must not be called on threads of the
  * server.
  */
+@KvSpi
 public final class KvTestControls {
 
 	private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(20);

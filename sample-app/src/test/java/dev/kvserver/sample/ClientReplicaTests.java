@@ -130,7 +130,7 @@ class ClientReplicaTests {
 		assertThat(gauge(replica, "kv.cluster.failures.tolerated")).isZero();
 		assertThat(gauge(replica, "kv.leader")).isOne();
 		assertThat(replica.getBean(Application.class).leader)
-			.isEqualTo(new KvClusterLeaderEvent(Long.parseUnsignedLong(leader, 16), "a", role.equals("voter")));
+			.isEqualTo(KvClusterLeaderEvent.of(Long.parseUnsignedLong(leader, 16), "a", role.equals("voter")));
 	}
 
 	private static void assertClientHasNoData(ConfigurableApplicationContext client, long clusterId)
@@ -154,7 +154,7 @@ class ClientReplicaTests {
 		assertThat(requireNonNull(report.cluster()).warnings()).isNotEmpty();
 		assertThat(gauge(client, "kv.cluster.failures.tolerated")).isEqualTo(-1);
 		assertThat(gauge(client, "kv.leader")).isZero();
-		assertThat(client.getBean(Application.class).leader).isEqualTo(new KvClusterLeaderEvent(0, "", false));
+		assertThat(client.getBean(Application.class).leader).isEqualTo(KvClusterLeaderEvent.of(0, "", false));
 	}
 
 	/** The import only knows a single server, since Spring Boot reads that file later. */
@@ -232,7 +232,7 @@ class ClientReplicaTests {
 			KvServerMetricsAutoConfiguration.class })
 	static class Application {
 
-		private volatile KvClusterLeaderEvent leader = new KvClusterLeaderEvent(-1, "", false);
+		private volatile KvClusterLeaderEvent leader = KvClusterLeaderEvent.of(-1, "", false);
 
 		@Bean
 		SimpleMeterRegistry registry() {

@@ -62,9 +62,9 @@ class CoordinationTests {
 	@Test
 	void noLeaderIsShownWithoutAMajority(@Autowired ApplicationEventPublisher events) {
 		instancesAndLeaderAreListed();
-		events.publishEvent(new KvClusterLeaderEvent(0, "", false));
+		events.publishEvent(KvClusterLeaderEvent.of(0, "", false));
 		InstanceController.Instances shown = this.instances.instances();
-		events.publishEvent(new KvClusterLeaderEvent(1, "sample-app", true));
+		events.publishEvent(KvClusterLeaderEvent.of(1, "sample-app", true));
 		assertThat(shown)
 			.isEqualTo(new InstanceController.Instances("blue", null, List.of("blue"), "", false, List.of()));
 		instancesAndLeaderAreListed();

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.KvSpi;
 
 /**
  * The server or cluster to which backups belong, as it is configured.
@@ -17,6 +18,7 @@ import dev.kvserver.api.Clock;
  * that may not exist yet; {@code null} for data in memory
  * @param clock the source of time
  */
+@KvSpi
 public record BackupOwner(long clusterId, String token, String name, boolean single, @Nullable Path workDirectory,
 		Clock clock) {
 

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 
+import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. Methods do not block unless they say so. Those that read the disk fail
  * when the member was closed.
  */
+@KvSpi
 public interface BackupSource {
 
 	/**

@@ -14,6 +14,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.proto.replicapb.Epoch;
 import dev.kvserver.proto.replicapb.Epochs;
@@ -37,6 +38,7 @@ import dev.kvserver.proto.replicapb.Epochs;
  *
  * @param epochs the content
  */
+@KvSpi
 public record EpochHistory(Epochs epochs) {
 
 	/** The history of data without any write. Every history contains it. */

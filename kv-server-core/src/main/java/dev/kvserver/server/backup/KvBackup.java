@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.report.KvBackupStatus;
 
@@ -21,6 +22,7 @@ public interface KvBackup {
 	 * its newest backup.
 	 * @return {@code true} if {@link #fetch} is to be called then
 	 */
+	@KvSpi
 	boolean restoresIfEmpty();
 
 	/**
@@ -28,6 +30,7 @@ public interface KvBackup {
 	 * compares its data with it.
 	 * @return {@code true} if only {@link #fetch} may be called
 	 */
+	@KvSpi
 	boolean readOnly();
 
 	/**
@@ -35,6 +38,7 @@ public interface KvBackup {
 	 * to the other replicas, which warn of differences. Does not block.
 	 * @return values without secrets, by the names of their properties
 	 */
+	@KvSpi
 	default Map<String, String> settings() {
 		return Map.of();
 	}
@@ -44,6 +48,7 @@ public interface KvBackup {
 	 * @return no head if there is no backup, and several if histories have diverged
 	 * @throws RuntimeException if the location cannot be read
 	 */
+	@KvSpi
 	List<TimelineHead> heads();
 
 	/**
@@ -51,6 +56,7 @@ public interface KvBackup {
 	 * @param asking the server that asks
 	 * @throws RuntimeException if the location cannot be written
 	 */
+	@KvSpi
 	void probe(BackupOwner asking);
 
 	/**
@@ -60,6 +66,7 @@ public interface KvBackup {
 	 * backup
 	 * @throws RestoreException if the backups cannot be reached or used
 	 */
+	@KvSpi
 	@Nullable Fetched fetch(BackupOwner owner);
 
 	/**
@@ -68,9 +75,11 @@ public interface KvBackup {
 	 * @param source the data of the member
 	 * @return the running backups, which are closed after the last write of the member
 	 */
+	@KvSpi
 	Running start(BackupSource source);
 
 	/** A backup in a temporary file. */
+	@KvSpi
 	interface Fetched extends AutoCloseable {
 
 		/**
@@ -98,6 +107,7 @@ public interface KvBackup {
 	}
 
 	/** The backups of a member that runs. Thread-safe. */
+	@KvSpi
 	interface Running extends AutoCloseable {
 
 		/**

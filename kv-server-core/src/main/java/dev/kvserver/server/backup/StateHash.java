@@ -1,5 +1,7 @@
 package dev.kvserver.server.backup;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Summarizes the current keys, the leases, the users and the roles of a store. Unlike
  * etcd's {@code HashKV}, it does not depend on the history or on compactions.
@@ -9,6 +11,7 @@ package dev.kvserver.server.backup;
  * @param leases the number of leases
  * @param users the number of users
  */
+@KvSpi
 public record StateHash(long hash, long keys, long leases, long users) {
 
 	@Override

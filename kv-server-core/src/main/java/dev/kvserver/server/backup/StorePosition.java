@@ -1,5 +1,7 @@
 package dev.kvserver.server.backup;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * A point in the history of a store. It is the same on all members. A revision alone is
  * not enough, since changes of leases, users and roles create none.
@@ -7,6 +9,7 @@ package dev.kvserver.server.backup;
  * @param index the last entry of the log that is included
  * @param revision the revision after that entry
  */
+@KvSpi
 public record StorePosition(long index, long revision) {
 
 }

@@ -2,6 +2,7 @@ package dev.kvserver.server.backup;
 
 import java.util.List;
 
+import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the new value, {@code null} if the entry was deleted
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared, and too many to be copied
+@KvSpi
 public record StoredChange(Table table, long index, long revision, byte[] key, byte @Nullable [] value) {
 
 	/**

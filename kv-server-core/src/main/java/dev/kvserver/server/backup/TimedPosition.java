@@ -2,6 +2,8 @@ package dev.kvserver.server.backup;
 
 import java.time.Instant;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * The time at which a member reached a position.
  *
@@ -10,6 +12,7 @@ import java.time.Instant;
  * @param exact whether the changes since the position before were made in the last tenth
  * of a second. Otherwise, they can be much older
  */
+@KvSpi
 public record TimedPosition(StorePosition position, Instant time, boolean exact) {
 
 	/** Creates an exact position. */

@@ -2,6 +2,8 @@ package dev.kvserver.server.backup;
 
 import java.time.Duration;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * The end of a timeline that no other timeline continues. The server or cluster with that
  * history owns the location.
@@ -13,5 +15,6 @@ import java.time.Duration;
  * {@linkplain KvBackup#probe probe}; zero if it has stopped in order
  * @param damaged whether its manifest is lost. No server contains the history then
  */
+@KvSpi
 public record TimelineHead(String name, EpochHistory history, long sequence, Duration responseTime, boolean damaged) {
 }

@@ -1,7 +1,7 @@
 /**
  * What a server offers to the module that makes its backups.
  * <p>
- * Public: applications may use these types.
+ * Public for that module. Applications only pass a {@code KvBackup} to the options.
  */
 @NullMarked
 package dev.kvserver.server.backup;

@@ -1,11 +1,14 @@
 package dev.kvserver.server.extension;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Another HTTP protocol for the store, such as etcd's v2 API. It translates requests into
  * calls of the server's own services. As with the JSON gateway, these calls pass the
  * interceptors, the permission checks and the limits of memory. This also works if the
  * gateway is disabled.
  */
+@KvSpi
 public interface KvHttpApi {
 
 	/**

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +23,13 @@ import org.jspecify.annotations.Nullable;
  * for each byte
  */
 public record KvHttpRequest(String method, String path, Map<String, List<String>> parameters,
-		Map<String, List<String>> headers, ByteString body, HttpBody content, @Nullable SocketAddress client,
+		Map<String, List<String>> headers, ByteString body, @KvSpi HttpBody content, @Nullable SocketAddress client,
 		String target) {
+
+	/** Is not API, so that a request can get further components. */
+	@KvSpi
+	public KvHttpRequest {
+	}
 
 	/**
 	 * Creates a complete request without a remote address, whose target is its path.

@@ -1,5 +1,7 @@
 package dev.kvserver.server.extension;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Limits how often each address can fail at the application's own authentication. A rate
  * limit for users cannot do that, since it needs the result. A call counts from before
@@ -7,6 +9,7 @@ package dev.kvserver.server.extension;
  * Above the limit, all calls of the address are refused without a check, whatever their
  * method: otherwise the response would tell whether a guess is right. Thread-safe.
  */
+@KvSpi
 public interface KvLoginLimit {
 
 	/**

@@ -2,6 +2,7 @@ package dev.kvserver.server.extension;
 
 import java.util.List;
 
+import dev.kvserver.api.KvSpi;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
 		List<ServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting,
-		@Nullable KvWebUi webUi, List<KvHttpApi> httpApis) {
+		@KvSpi @Nullable KvWebUi webUi, @KvSpi List<KvHttpApi> httpApis) {
 
 	/** No extensions. */
 	public static final KvServerExtensions NONE = new KvServerExtensions(List.of(), List.of(), List.of());
@@ -38,6 +39,7 @@ public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerSe
 	/**
 	 * Copies the lists.
 	 */
+	@KvSpi
 	public KvServerExtensions {
 		httpHandlers = List.copyOf(httpHandlers);
 		services = List.copyOf(services);
@@ -74,6 +76,7 @@ public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerSe
 	 * @param other see {@link #webUi()}
 	 * @return a copy
 	 */
+	@KvSpi
 	public KvServerExtensions withWebUi(@Nullable KvWebUi other) {
 		return new KvServerExtensions(this.httpHandlers, this.services, this.interceptors, this.authenticator,
 				this.starting, other, this.httpApis);
@@ -84,6 +87,7 @@ public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerSe
 	 * @param others see {@link #httpApis()}
 	 * @return a copy
 	 */
+	@KvSpi
 	public KvServerExtensions withHttpApis(List<KvHttpApi> others) {
 		return new KvServerExtensions(this.httpHandlers, this.services, this.interceptors, this.authenticator,
 				this.starting, this.webUi, others);

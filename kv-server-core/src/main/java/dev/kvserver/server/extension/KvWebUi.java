@@ -3,6 +3,7 @@ package dev.kvserver.server.extension;
 import java.util.List;
 import java.util.Set;
 
+import dev.kvserver.api.KvSpi;
 import io.grpc.ServerInterceptor;
 
 /**
@@ -28,6 +29,7 @@ import io.grpc.ServerInterceptor;
  * @param interceptors interceptors for only these calls, called in this order after
  * {@link KvServerExtensions#interceptors()}
  */
+@KvSpi
 public record KvWebUi(KvHttpHandler files, Set<String> methods, List<ServerInterceptor> interceptors) {
 
 	/**

@@ -3,6 +3,7 @@ package dev.kvserver.server.extension;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
+import dev.kvserver.api.KvSpi;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * address, and the metadata that the JSON gateway makes of its headers. They are canceled
  * when the client disconnects. Only for the thread of {@link KvHttpApi#handle}.
  */
+@KvSpi
 public interface ServiceCalls {
 
 	/**

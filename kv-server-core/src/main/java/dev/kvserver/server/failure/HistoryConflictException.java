@@ -1,9 +1,12 @@
 package dev.kvserver.server.failure;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Thrown when a server does not start, since its backup location has writes that it lacks
  * or belongs to a server that runs. No data is changed.
  */
+@KvSpi
 public final class HistoryConflictException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;

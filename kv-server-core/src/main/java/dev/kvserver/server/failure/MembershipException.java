@@ -2,10 +2,13 @@ package dev.kvserver.server.failure;
 
 import java.util.Collection;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Thrown when a member cannot take part in its cluster, for example because it was
  * removed. Its data is not changed.
  */
+@KvSpi
 public final class MembershipException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;

@@ -1,8 +1,11 @@
 package dev.kvserver.server.failure;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Thrown when an option needs a library that is not on the class path.
  */
+@KvSpi
 public final class MissingLibraryException extends StorageException {
 
 	private static final long serialVersionUID = 1L;

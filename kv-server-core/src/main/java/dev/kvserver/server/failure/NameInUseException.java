@@ -1,8 +1,11 @@
 package dev.kvserver.server.failure;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Thrown when another server in this JVM uses the in-process name.
  */
+@KvSpi
 public final class NameInUseException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;

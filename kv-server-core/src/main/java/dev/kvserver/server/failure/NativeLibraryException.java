@@ -1,6 +1,9 @@
 package dev.kvserver.server.failure;
 
+import dev.kvserver.api.KvSpi;
+
 /** Thrown when RocksDB's native library cannot be loaded. */
+@KvSpi
 public final class NativeLibraryException extends StorageException {
 
 	private static final long serialVersionUID = 1L;

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.GoText;
 
 /**
@@ -22,6 +23,7 @@ import dev.kvserver.api.internal.GoText;
  * @param path the rest of the path of a Unix domain socket; otherwise empty
  * @param text the whole URL
  */
+@KvSpi
 public record EtcdUrl(String scheme, String host, String path, String text) {
 
 	private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]*)?:(.*)", Pattern.DOTALL);

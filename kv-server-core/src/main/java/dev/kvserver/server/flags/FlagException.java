@@ -1,8 +1,11 @@
 package dev.kvserver.server.flags;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Thrown if etcd rejects a value. The message is that of etcd.
  */
+@KvSpi
 public final class FlagException extends Exception {
 
 	private static final long serialVersionUID = 1L;

@@ -16,12 +16,14 @@ import io.netty.util.NetUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.GoText;
 
 /**
  * Resolves the host names of URLs to compare them, since the flags and the list of
  * members can contain the name of a host and its address.
  */
+@KvSpi
 public final class HostNames {
 
 	private static final Logger logger = LoggerFactory.getLogger(HostNames.class);

@@ -14,6 +14,7 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.flags.EtcdUrl;
 
 /**
@@ -21,6 +22,7 @@ import dev.kvserver.server.flags.EtcdUrl;
  * {@code --discovery-srv}. The SRV records {@code _etcd-server-ssl._tcp} and
  * {@code _etcd-server._tcp} of a domain contain the hosts and ports of all members.
  */
+@KvSpi
 public final class DnsMembers {
 
 	private static final String SRV = "SRV";

@@ -3,6 +3,7 @@ package dev.kvserver.server.options;
 import java.util.Arrays;
 
 import com.google.common.primitives.Longs;
+import dev.kvserver.api.KvSpi;
 
 /**
  * Divides the heap that a server may use into {@linkplain MemoryShare shares}, so that
@@ -13,6 +14,7 @@ import com.google.common.primitives.Longs;
  * works, and a maximum above which more memory does not help. The data gets the rest.
  * Immutable.
  */
+@KvSpi
 public final class MemoryPlan {
 
 	/** Enough for a member of a cluster with little data, and etcd's size of requests. */

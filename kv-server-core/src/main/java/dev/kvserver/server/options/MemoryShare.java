@@ -1,6 +1,9 @@
 package dev.kvserver.server.options;
 
+import dev.kvserver.api.KvSpi;
+
 /** The parts of a {@link MemoryPlan}. Each exists once in a server. */
+@KvSpi
 public enum MemoryShare {
 
 	/**

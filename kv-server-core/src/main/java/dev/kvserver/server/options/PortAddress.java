@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.flags.EtcdUrl;
 
 /**
@@ -39,6 +40,7 @@ public record PortAddress(SocketAddress address, Serves serves, Encryption encry
 	 * @return the addresses without duplicates
 	 * @throws IllegalArgumentException if a host is unknown or a port is invalid
 	 */
+	@KvSpi
 	public static List<PortAddress> of(List<EtcdUrl> urls, Serves serves) {
 		Map<SocketAddress, Encryption> found = new LinkedHashMap<>();
 		for (EtcdUrl url : urls) {

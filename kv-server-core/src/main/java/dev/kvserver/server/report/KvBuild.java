@@ -1,5 +1,7 @@
 package dev.kvserver.server.report;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * The release of KV Server that a replica runs.
  *
@@ -9,5 +11,6 @@ package dev.kvserver.server.report;
  * most its {@code maxFormatLevel}
  * @param maxLevel the highest format level that it reads and writes
  */
+@KvSpi
 public record KvBuild(String version, int minLevel, int targetLevel, int maxLevel) {
 }

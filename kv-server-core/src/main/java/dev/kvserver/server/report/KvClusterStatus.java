@@ -4,32 +4,44 @@ import java.util.List;
 
 /**
  * A cluster with autopilot, as one of its replicas has last seen it. About a second old.
- *
- * @param role what this replica does
- * @param clusterId the id of the cluster, 0 if it is not known
- * @param leaderId the id of the leader, 0 without a majority
- * @param members the members in the order of their names; empty if no member responds
- * @param failuresTolerated how many more voting members can fail before the majority is
- * lost; -1 without a majority
- * @param complete whether all replicas that should vote do so and have caught up, and no
- * other member is missing
- * @param decisionNeeded whether the autopilot has stopped, since its next step could lose
- * writes. The warnings say how to decide
- * @param warnings what needs attention, and what to do; empty if all is well
  */
-public record KvClusterStatus(Role role, long clusterId, long leaderId, List<MemberStatus> members,
-		int failuresTolerated, boolean complete, boolean decisionNeeded, List<String> warnings) {
+public interface KvClusterStatus {
+
+	/** What this replica does. */
+	Role role();
+
+	/** The id of the cluster, 0 if it is not known. */
+	long clusterId();
+
+	/** The id of the leader, 0 without a majority. */
+	long leaderId();
+
+	/** The members in the order of their names; empty if no member responds. */
+	List<MemberStatus> members();
 
 	/**
-	 * Copies the lists.
+	 * How many more voting members can fail before the majority is lost; -1 without a
+	 * majority.
 	 */
-	public KvClusterStatus {
-		members = List.copyOf(members);
-		warnings = List.copyOf(warnings);
-	}
+	int failuresTolerated();
+
+	/**
+	 * Whether all replicas that should vote do so and have caught up, and no other member
+	 * is missing.
+	 */
+	boolean complete();
+
+	/**
+	 * Whether the autopilot has stopped, since its next step could lose writes. The
+	 * warnings say how to decide.
+	 */
+	boolean decisionNeeded();
+
+	/** What needs attention, and what to do; empty if all is well. */
+	List<String> warnings();
 
 	/** What a replica does. */
-	public enum Role {
+	enum Role {
 
 		/** It is a voting member. */
 		VOTER,
@@ -44,26 +56,32 @@ public record KvClusterStatus(Role role, long clusterId, long leaderId, List<Mem
 
 	/**
 	 * A member.
-	 *
-	 * @param id its id
-	 * @param name its name; empty until it has run
-	 * @param peerUrls its peer URLs
-	 * @param clientUrls its client URLs
-	 * @param learner whether it does not vote yet
-	 * @param healthy whether it responds, and has caught up with the leader
-	 * @param appliedIndex the last entry that it has applied, 0 if it does not respond
-	 * @param revision the revision of its data, 0 if that is not known
 	 */
-	public record MemberStatus(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
-			boolean healthy, long appliedIndex, long revision) {
+	interface MemberStatus {
 
-		/**
-		 * Copies the lists.
-		 */
-		public MemberStatus {
-			peerUrls = List.copyOf(peerUrls);
-			clientUrls = List.copyOf(clientUrls);
-		}
+		/** Its id. */
+		long id();
+
+		/** Its name; empty until it has run. */
+		String name();
+
+		/** Its peer URLs. */
+		List<String> peerUrls();
+
+		/** Its client URLs. */
+		List<String> clientUrls();
+
+		/** Whether it does not vote yet. */
+		boolean learner();
+
+		/** Whether it responds, and has caught up with the leader. */
+		boolean healthy();
+
+		/** The last entry that it has applied, 0 if it does not respond. */
+		long appliedIndex();
+
+		/** The revision of its data, 0 if that is not known. */
+		long revision();
 
 	}
 

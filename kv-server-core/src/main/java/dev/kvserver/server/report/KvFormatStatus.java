@@ -2,6 +2,8 @@ package dev.kvserver.server.report;
 
 import java.util.Map;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * How far an upgrade has come. Immutable.
  *
@@ -10,6 +12,7 @@ import java.util.Map;
  * @param members the releases of the members by their ids, including this one. Members
  * that are not connected are missing
  */
+@KvSpi
 public record KvFormatStatus(int level, KvBuild build, Map<Long, KvBuild> members) {
 
 	/**

@@ -4,23 +4,25 @@ import java.util.List;
 
 /**
  * A member of a cluster, or a single server.
- *
- * @param id its id; etcd's tools show it in hexadecimal
- * @param name its name; empty until it has run
- * @param peerUrls its peer URLs
- * @param clientUrls its client URLs
- * @param learner whether it does not vote yet
- * @param leader whether it leads
  */
-public record KvMember(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
-		boolean leader) {
+public interface KvMember {
 
-	/**
-	 * Copies the lists.
-	 */
-	public KvMember {
-		peerUrls = List.copyOf(peerUrls);
-		clientUrls = List.copyOf(clientUrls);
-	}
+	/** Its id; etcd's tools show it in hexadecimal. */
+	long id();
+
+	/** Its name; empty until it has run. */
+	String name();
+
+	/** Its peer URLs. */
+	List<String> peerUrls();
+
+	/** Its client URLs. */
+	List<String> clientUrls();
+
+	/** Whether it does not vote yet. */
+	boolean learner();
+
+	/** Whether it leads. */
+	boolean leader();
 
 }

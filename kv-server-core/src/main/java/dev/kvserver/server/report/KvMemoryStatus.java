@@ -2,6 +2,7 @@ package dev.kvserver.server.report;
 
 import java.util.List;
 
+import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param total the part of it that the server may use, which is the sum of the limits
  * @param shares the shares that this server has
  */
+@KvSpi
 public record KvMemoryStatus(long heap, long total, List<Share> shares) {
 
 	/** Copies the shares. */

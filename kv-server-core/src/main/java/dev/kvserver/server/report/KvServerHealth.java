@@ -4,26 +4,40 @@ import dev.kvserver.server.options.FailurePolicy;
 
 /**
  * The health of a server.
- *
- * @param up {@code false} after a failure of a thread or the disk, until the server was
- * reopened; all writes are rejected meanwhile. Also while a write to the disk or the
- * apply thread hangs
- * @param readable whether reads are possible, which is also the case if only the disk has
- * failed
- * @param live {@code false} if the server has been down for longer than its
- * {@link FailurePolicy} allows, so that the application should be restarted
- * @param reason the failure. If the server is up, but its cluster has no leader, the
- * members that it waits for. Also not empty while a member catches up after its start
  */
-public record KvServerHealth(boolean up, boolean readable, boolean live, String reason) {
+public interface KvServerHealth {
+
+	/**
+	 * {@code false} after a failure of a thread or the disk, until the server was
+	 * reopened; all writes are rejected meanwhile. Also while a write to the disk or the
+	 * apply thread hangs.
+	 */
+	boolean up();
+
+	/**
+	 * Whether reads are possible, which is also the case if only the disk has failed.
+	 */
+	boolean readable();
+
+	/**
+	 * {@code false} if the server has been down for longer than its {@link FailurePolicy}
+	 * allows, so that the application should be restarted.
+	 */
+	boolean live();
+
+	/**
+	 * The failure. If the server is up, but its cluster has no leader, the members that
+	 * it waits for. Also not empty while a member catches up after its start.
+	 */
+	String reason();
 
 	/**
 	 * The health of a server that serves reads and writes.
 	 * @param reason see {@link #reason()}
 	 * @return the health
 	 */
-	public static KvServerHealth running(String reason) {
-		return new KvServerHealth(true, true, true, reason);
+	static KvServerHealth running(String reason) {
+		return new Reports.KvServerHealth(true, true, true, reason);
 	}
 
 	/**
@@ -32,8 +46,8 @@ public record KvServerHealth(boolean up, boolean readable, boolean live, String 
 	 * @param reason the failure
 	 * @return the health
 	 */
-	public static KvServerHealth readOnly(boolean live, String reason) {
-		return new KvServerHealth(false, true, live, reason);
+	static KvServerHealth readOnly(boolean live, String reason) {
+		return new Reports.KvServerHealth(false, true, live, reason);
 	}
 
 	/**
@@ -42,8 +56,8 @@ public record KvServerHealth(boolean up, boolean readable, boolean live, String 
 	 * @param reason the failure
 	 * @return the health
 	 */
-	public static KvServerHealth down(boolean live, String reason) {
-		return new KvServerHealth(false, false, live, reason);
+	static KvServerHealth down(boolean live, String reason) {
+		return new Reports.KvServerHealth(false, false, live, reason);
 	}
 
 }

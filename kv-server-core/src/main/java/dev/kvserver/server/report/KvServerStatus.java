@@ -4,60 +4,98 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 
 /**
  * The status of a server at one moment. Immutable.
- *
- * @param name the name of the member
- * @param version the version of etcd that is reported to clients
- * @param clusterId the id of the cluster, unsigned
- * @param memberId the id of the member, unsigned
- * @param leaderId the id of the leader, unsigned; 0 if there is none
- * @param revision the current revision
- * @param compactRevision the revision of the last compaction, 0 before the first
- * @param term the current term
- * @param committedIndex the index of the last committed log entry
- * @param appliedIndex the index of the last applied log entry
- * @param keys the number of keys
- * @param leases the number of leases
- * @param members the members of the cluster
- * @param lags how many committed entries of the log each member is behind, by its id. The
- * leader knows this of all members that have responded to it, the others only of
- * themselves
- * @param responding the ids of this member and of those that have responded to it within
- * the election timeout, if it leads; otherwise empty
- * @param alarms the active alarms
- * @param space the size of the data
- * @param watches statistics about watches
- * @param pendingRevisions the number of revisions that were not sent to watchers yet, 0
- * if there are no watchers
  */
-public record KvServerStatus(String name, String version, long clusterId, long memberId, long leaderId, long revision,
-		long compactRevision, long term, long committedIndex, long appliedIndex, long keys, int leases,
-		List<Member> members, Map<Long, Long> lags, Set<Long> responding, List<AlarmMember> alarms, Space space,
-		WatchStats watches, long pendingRevisions) {
+public interface KvServerStatus {
+
+	/** The name of the member. */
+	String name();
+
+	/** The version of etcd that is reported to clients. */
+	String version();
+
+	/** The id of the cluster, unsigned. */
+	long clusterId();
+
+	/** The id of the member, unsigned. */
+	long memberId();
+
+	/** The id of the leader, unsigned; 0 if there is none. */
+	long leaderId();
+
+	/** The current revision. */
+	long revision();
+
+	/** The revision of the last compaction, 0 before the first. */
+	long compactRevision();
+
+	/** The current term. */
+	long term();
+
+	/** The index of the last committed log entry. */
+	long committedIndex();
+
+	/** The index of the last applied log entry. */
+	long appliedIndex();
+
+	/** The number of keys. */
+	long keys();
+
+	/** The number of leases. */
+	int leases();
+
+	/** The members of the cluster. */
+	List<Member> members();
 
 	/**
-	 * Copies the collections.
+	 * How many committed entries of the log each member is behind, by its id. The leader
+	 * knows this of all members that have responded to it, the others only of themselves.
 	 */
-	public KvServerStatus {
-		members = List.copyOf(members);
-		lags = Map.copyOf(lags);
-		responding = Set.copyOf(responding);
-		alarms = List.copyOf(alarms);
-	}
+	Map<Long, Long> lags();
+
+	/**
+	 * The ids of this member and of those that have responded to it within the election
+	 * timeout, if it leads; otherwise empty.
+	 */
+	Set<Long> responding();
+
+	/** The active alarms. */
+	List<AlarmMember> alarms();
+
+	/** The size of the data. */
+	Space space();
+
+	/** Statistics about watches. */
+	@KvSpi
+	WatchStats watches();
+
+	/**
+	 * The number of revisions that were not sent to watchers yet, 0 if there are no
+	 * watchers.
+	 */
+	long pendingRevisions();
 
 	/**
 	 * The size of the data in bytes.
-	 *
-	 * @param size the allocated size, to which the quota applies unless history is
-	 * compacted early
-	 * @param inUse an estimate of the part that is in use
-	 * @param quota the quota; {@code Long.MAX_VALUE} for none
 	 */
-	public record Space(long size, long inUse, long quota) {
+	interface Space {
+
+		/**
+		 * The allocated size, to which the quota applies unless history is compacted
+		 * early.
+		 */
+		long size();
+
+		/** An estimate of the part that is in use. */
+		long inUse();
+
+		/** The quota; {@code Long.MAX_VALUE} for none. */
+		long quota();
 
 	}
 

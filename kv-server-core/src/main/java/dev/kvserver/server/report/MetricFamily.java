@@ -3,6 +3,8 @@ package dev.kvserver.server.report;
 import java.time.Instant;
 import java.util.List;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * The current values of a metric.
  *
@@ -13,6 +15,7 @@ import java.util.List;
  * @param since when the server was opened or last reopened. The counters of the server
  * have then started at 0
  */
+@KvSpi
 public record MetricFamily(String name, MetricType type, String help, List<MetricSample> samples, Instant since) {
 
 }

@@ -2,6 +2,8 @@ package dev.kvserver.server.report;
 
 import java.util.List;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * One value of a metric.
  *
@@ -10,6 +12,7 @@ import java.util.List;
  * last
  * @param value the value
  */
+@KvSpi
 public record MetricSample(String suffix, List<String> labels, double value) {
 
 }

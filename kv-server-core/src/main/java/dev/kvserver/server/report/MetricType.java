@@ -2,7 +2,10 @@ package dev.kvserver.server.report;
 
 import java.util.Locale;
 
+import dev.kvserver.api.KvSpi;
+
 /** The type of a metric. */
+@KvSpi
 public enum MetricType {
 
 	/** A value that only increases. */

@@ -1,6 +1,7 @@
 package dev.kvserver.server.report;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvSpi;
 
 /**
  * A watcher that has not received all events yet.
@@ -13,6 +14,7 @@ import com.google.protobuf.ByteString;
  * @param nextRevision the next revision to send
  * @param revisionsBehind the number of revisions to send, at least 1
  */
+@KvSpi
 public record SlowWatcher(long stream, long id, ByteString key, ByteString rangeEnd, long nextRevision,
 		long revisionsBehind) {
 

@@ -1,5 +1,7 @@
 package dev.kvserver.server.report;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Statistics about watches.
  *
@@ -13,6 +15,7 @@ package dev.kvserver.server.report;
  * store because the watch thread was too far behind
  * @param position the last revision that was processed by the watch thread
  */
+@KvSpi
 public record WatchStats(int streams, int watchers, int slowWatchers, long eventsSent, long responsesSent,
 		long gapRevisions, long position) {
 

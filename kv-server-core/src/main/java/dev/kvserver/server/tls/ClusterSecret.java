@@ -29,6 +29,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import io.netty.handler.ssl.util.SimpleTrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.CertificateNames;
 
@@ -47,6 +48,7 @@ import dev.kvserver.server.internal.support.crypto.CertificateNames;
  * Anyone who can connect receives a certificate, and can test guesses against it. So a
  * secret must be long, and PBKDF2 makes each guess slow.
  */
+@KvSpi
 public final class ClusterSecret implements TlsSource {
 
 	/** The minimum number of characters of a secret. */

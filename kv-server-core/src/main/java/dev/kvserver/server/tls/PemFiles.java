@@ -17,6 +17,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.KeyChecks;
 import dev.kvserver.server.internal.support.crypto.PemKeys;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param key its private key, which must not be encrypted
  * @param authorities the CA certificates that clients are verified with, or {@code null}
  */
+@KvSpi
 public record PemFiles(Path certificate, Path key, @Nullable Path authorities) implements TlsSource {
 
 	@Override

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.Der;
 import dev.kvserver.server.internal.support.crypto.PemKeys;
@@ -44,6 +45,7 @@ import org.slf4j.LoggerFactory;
  *   body        = { version, serial, algorithm, issuer, validity, subject, key, extensions }
  * </pre>
  */
+@KvSpi
 public final class SelfSigned implements TlsSource {
 
 	private static final Logger logger = LoggerFactory.getLogger(SelfSigned.class);

@@ -1,6 +1,7 @@
 package dev.kvserver.api;
 
 /** Why the restore of a prefix, or an undo, leaves a key as it is. */
+@KvSpi
 public enum SkipReason {
 
 	/** The key belongs or belonged to a lock or an election. */

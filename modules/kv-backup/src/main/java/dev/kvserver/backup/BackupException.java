@@ -2,9 +2,11 @@ package dev.kvserver.backup;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 
 /** Thrown when backups cannot be read or written. The message is meant for users. */
+@KvSpi
 public final class BackupException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;

@@ -2,6 +2,8 @@ package dev.kvserver.backup;
 
 import java.util.ServiceLoader;
 
+import dev.kvserver.api.KvSpi;
+
 /**
  * Where backups are. Implementations are immutable and compare by value.
  * {@code toString()} returns the location for messages, without secrets.
@@ -34,9 +36,11 @@ public interface BackupLocation {
 	 * @return the store, to be closed
 	 * @throws BackupException if the configuration cannot be used
 	 */
+	@KvSpi
 	BackupStore open();
 
 	/** A further kind of location, which is found by {@link ServiceLoader}. */
+	@KvSpi
 	interface Provider {
 
 		/**

@@ -8,6 +8,7 @@ import java.util.Map;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.KvBackup;
@@ -94,26 +95,31 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 	}
 
 	@Override
+	@KvSpi
 	public @Nullable Fetched fetch(BackupOwner owner) {
 		return NewestBackup.fetch(this, owner);
 	}
 
 	@Override
+	@KvSpi
 	public Running start(BackupSource source) {
 		return RunningBackups.start(this, source);
 	}
 
 	@Override
+	@KvSpi
 	public boolean restoresIfEmpty() {
 		return this.restore != Restore.NEVER;
 	}
 
 	@Override
+	@KvSpi
 	public boolean readOnly() {
 		return this.restore == Restore.READ_ONLY;
 	}
 
 	@Override
+	@KvSpi
 	public Map<String, String> settings() {
 		return Map.ofEntries(setting("location", this.location), setting("interval", this.interval),
 				setting("snapshot-interval", this.snapshotInterval), setting("verify-interval", this.verifyInterval),
@@ -126,6 +132,7 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 	}
 
 	@Override
+	@KvSpi
 	public List<TimelineHead> heads() {
 		try (Repository repository = new Repository(this.location, this.keys)) {
 			return Catalog.readHeads(repository);
@@ -133,6 +140,7 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 	}
 
 	@Override
+	@KvSpi
 	public void probe(BackupOwner asking) {
 		try (Repository repository = new Repository(this.location, this.keys);
 				Workspace workspace = new Workspace(asking.workDirectory(), 0)) {

@@ -1,7 +1,10 @@
 package dev.kvserver.backup;
 
+import dev.kvserver.api.KvSpi;
+
 /** Follows a restore or a verification. Called on the thread that runs it. */
 @FunctionalInterface
+@KvSpi
 public interface BackupProgress {
 
 	/** The only step that changes a running store, and that a failure does not undo. */

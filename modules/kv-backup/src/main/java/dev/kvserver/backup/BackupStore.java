@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 
+import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. All methods block, within a time limit if they use the network, and fail
  * with a {@link BackupException}.
  */
+@KvSpi
 public interface BackupStore extends AutoCloseable {
 
 	/**

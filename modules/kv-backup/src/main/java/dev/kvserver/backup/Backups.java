@@ -14,6 +14,7 @@ import java.util.Set;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.StorePosition;
@@ -28,6 +29,7 @@ import dev.kvserver.server.backup.TimedPosition;
  * {@link java.util.concurrent.CancellationException} if the thread is interrupted.
  * Temporary files need up to three times the size of the database.
  */
+@KvSpi
 public final class Backups implements AutoCloseable {
 
 	private final Repository repository;

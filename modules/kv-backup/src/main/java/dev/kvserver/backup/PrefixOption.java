@@ -1,6 +1,9 @@
 package dev.kvserver.backup;
 
+import dev.kvserver.api.KvSpi;
+
 /** A choice for the restore of a prefix. */
+@KvSpi
 public enum PrefixOption {
 
 	/** Changes nothing, and reports what a restore would do now. */

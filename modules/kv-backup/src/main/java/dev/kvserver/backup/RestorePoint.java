@@ -2,6 +2,7 @@ package dev.kvserver.backup;
 
 import java.time.Instant;
 
+import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param time the time by the clock of the leader; {@code null} for none. The state has
  * no later change, and can lack those of the last 100 milliseconds
  */
+@KvSpi
 public record RestorePoint(@Nullable String timeline, long revision, @Nullable Instant time) {
 
 	/** The newest state. */

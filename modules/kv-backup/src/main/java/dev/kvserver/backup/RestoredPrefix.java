@@ -6,6 +6,7 @@ import java.util.TreeMap;
 
 import com.google.protobuf.ByteString;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.SkipReason;
 
 /**
@@ -17,6 +18,7 @@ import dev.kvserver.api.SkipReason;
  * @param unchanged the number of keys that were equal
  * @param skipped the keys that were left alone, in ascending order, each with its reason
  */
+@KvSpi
 public record RestoredPrefix(RestoredState state, long written, long deleted, long unchanged,
 		Map<ByteString, SkipReason> skipped) {
 

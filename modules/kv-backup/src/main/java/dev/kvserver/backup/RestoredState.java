@@ -2,6 +2,7 @@ package dev.kvserver.backup;
 
 import java.time.Instant;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.backup.StateHash;
 
 /**
@@ -13,6 +14,7 @@ import dev.kvserver.server.backup.StateHash;
  * @param newRevision the revision of a server that starts with it
  * @param content what it contains
  */
+@KvSpi
 public record RestoredState(String timeline, long revision, Instant time, long newRevision, StateHash content) {
 
 }

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.report.KvBackupStatus;
+import dev.kvserver.server.report.Reports;
 
 /** The backups of a member: their two threads, when these work, and their status. */
 final class RunningBackups implements KvBackup.Running {
@@ -204,7 +205,7 @@ final class RunningBackups implements KvBackup.Running {
 		Duration unarchived = (since != null)
 				? Collections.max(List.of(Duration.ZERO, Duration.between(since, this.source.owner().clock().now())))
 				: Duration.ZERO;
-		return new KvBackupStatus(this.options.location().toString(), this.source.leadingTerm() != 0,
+		return new Reports.KvBackupStatus(this.options.location().toString(), this.source.leadingTerm() != 0,
 				(manifest != null) ? manifest.name() : "",
 				(manifest != null && snapshot != null)
 						? Math.max(snapshot.revision(), manifest.head().position().revision())

@@ -3,6 +3,7 @@ package dev.kvserver.backup;
 import java.time.Instant;
 import java.util.List;
 
+import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param keyIds the {@linkplain BackupKeys#ids() keys} of the objects
  * @param verified when a server has last verified it; {@code null} for never
  */
+@KvSpi
 public record TimelineSummary(String name, long clusterId, String parent, List<Range> ranges, int snapshots,
 		int segments, long sizeBytes, List<String> keyIds, @Nullable Instant verified) {
 

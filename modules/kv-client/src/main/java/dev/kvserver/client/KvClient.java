@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.BlockingCall;
@@ -57,6 +58,16 @@ public final class KvClient implements AutoCloseable {
 	 */
 	public static KvClientBuilder builder(KvStore store) {
 		return new KvClientBuilder(store);
+	}
+
+	/**
+	 * Returns the implementation of a client, on which the recipes and the Spring modules
+	 * are built. The method is static so that it also works for a mock, whose fields are
+	 * not set.
+	 */
+	@KvSpi
+	public static ClientContext contextOf(KvClient client) {
+		return (client.context != null) ? client.context : ClientContext.ofMocks();
 	}
 
 	/**

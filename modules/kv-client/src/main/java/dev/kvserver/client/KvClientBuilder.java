@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.internal.call.Backoff;
@@ -143,6 +144,7 @@ public final class KvClientBuilder {
 	 * time
 	 * @return this builder
 	 */
+	@KvSpi
 	public KvClientBuilder timer(KvTimer value) {
 		this.timer = value;
 		return this;

@@ -61,7 +61,7 @@ public final class KvMirror implements KvWatch {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvMirror open(KvClient client, String prefix) {
-		return new KvMirror(ClientContext.of(client.store()).background(), prefix, (changes) -> {
+		return new KvMirror(KvClient.contextOf(client).background(), prefix, (changes) -> {
 		});
 	}
 
@@ -77,7 +77,7 @@ public final class KvMirror implements KvWatch {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvMirror open(KvClient client, String prefix, KvWatchListener listener) {
-		return new KvMirror(ClientContext.of(client.store()), prefix, listener);
+		return new KvMirror(KvClient.contextOf(client), prefix, listener);
 	}
 
 	/**
@@ -141,7 +141,7 @@ public final class KvMirror implements KvWatch {
 			KvEntry previous = event.isDelete() ? this.entries.remove(event.key())
 					: this.entries.put(event.key(), event.entry());
 			if (!event.entry().equals(previous)) {
-				changes.add(new KvEvent(event.type(), event.entry(), previous));
+				changes.add(KvEvent.of(event.type(), event.entry(), previous));
 			}
 		}
 		this.all = null;

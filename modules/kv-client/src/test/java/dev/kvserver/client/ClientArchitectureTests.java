@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.kvserver.api.KvSpi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,7 +65,8 @@ class ClientArchitectureTests {
 			.filter((type) -> !type.getName().contains(".internal.")
 					&& type.getModifiers().contains(JavaModifier.PUBLIC))
 			.flatMap((type) -> type.getMembers().stream())
-			.filter((member) -> member.getModifiers().contains(JavaModifier.PUBLIC)))
+			.filter((member) -> member.getModifiers().contains(JavaModifier.PUBLIC))
+			.filter((member) -> !member.isAnnotatedWith(KvSpi.class)))
 			.isNotEmpty()
 			.noneMatch((member) -> member.getAllInvolvedRawTypes()
 				.stream()

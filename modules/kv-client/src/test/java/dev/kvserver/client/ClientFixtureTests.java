@@ -74,7 +74,7 @@ class ClientFixtureTests {
 		await("the delay of the retry").until(() -> written.statistics().delayed() == 2);
 
 		FormatFixtures.checkKeys("queue", this.store, ClientFixtureTests::withoutRandomEnd, () -> {
-			assertThat(written.statistics()).isEqualTo(new KvQueue.Statistics(2, 2, 1, Duration.ZERO));
+			assertThat(written.statistics()).hasToString("Statistics[depth=2, delayed=2, failed=1, age=PT0S]");
 			assertThat(written.failed().list().map(KvTypedEntry::value)).containsExactly("failed");
 			VirtualTimer later = new VirtualTimer();
 			later.advance(DAY.multipliedBy(3));

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.UnusedValues;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -105,7 +104,7 @@ class FragmentedWatchTests {
 	void unusedValuesAreNeitherReadNorWatched() throws Exception {
 		this.client.put("p/old", "value");
 		BlockingQueue<KvEvent> events = new LinkedBlockingQueue<>();
-		ClientContext.of(this.client.store())
+		KvClient.contextOf(this.client)
 			.watch(KvWatchRequest.prefix("p/").initialValues(), UnusedValues.ALL, events::addAll)
 			.started()
 			.get(30, TimeUnit.SECONDS);

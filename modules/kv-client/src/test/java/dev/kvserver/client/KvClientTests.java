@@ -52,7 +52,7 @@ class KvClientTests {
 			assertThat(client.get("a")).isNull();
 			long revision = client.put("a", "1");
 			KvEntry entry = requireNonNull(client.get("a"));
-			assertThat(entry).isEqualTo(new KvEntry(bytes("a"), bytes("1"), revision, revision, 1, 0));
+			assertThat(entry).isEqualTo(KvEntry.of(bytes("a"), bytes("1"), revision, revision, 1, 0));
 			assertThat(client.delete("a")).isTrue();
 			assertThat(client.delete("a")).isFalse();
 		}
@@ -165,11 +165,11 @@ class KvClientTests {
 
 	@Test
 	void entryHasAReadableStringForm() {
-		assertThat(new KvEntry(bytes("flags/b\u00e9ta"), bytes("on"), 2, 3, 2, 0))
+		assertThat(KvEntry.of(bytes("flags/b\u00e9ta"), bytes("on"), 2, 3, 2, 0))
 			.hasToString("KvEntry[key=flags/b\u00e9ta, value=on, createRevision=2, modRevision=3, version=2, lease=0]");
 		ByteString binary = ByteString.copyFrom(new byte[] { (byte) 0xff, 'a' });
 		ByteString large = bytes("\u00e9".repeat(500_000));
-		assertThat(new KvEntry(binary, large, 2, 3, 2, 0).toString())
+		assertThat(KvEntry.of(binary, large, 2, 3, 2, 0).toString())
 			.startsWith("KvEntry[key=\\377a, value=\u00e9\u00e9")
 			.contains("\u00e9... (1000000 bytes)")
 			.hasSizeLessThan(250);

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param readOnly whether the server refuses changes that are made in the console. This
  * prevents accidents; gRPC and the JSON gateway still accept changes
  */
+@KvSpi
 public record KvConsole(boolean readOnly) {
 
 	/** The path of the console. */

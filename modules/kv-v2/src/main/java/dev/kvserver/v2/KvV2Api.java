@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.grpc.StatusRuntimeException;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvHttpRequest;
@@ -20,6 +21,7 @@ import dev.kvserver.server.report.KvClusterStatus;
  * server.listen(KvServerExtensions.NONE.withHttpApis(List.of(v2)));
  * </pre>
  */
+@KvSpi
 public final class KvV2Api implements KvHttpApi, AutoCloseable {
 
 	/** The prefix of the starter and of the command, unless another one is set. */

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import javax.lang.model.element.Modifier;
 import javax.tools.JavaFileObject;
@@ -25,16 +25,18 @@ import com.sun.source.tree.ModifiersTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The API of all published modules: their public types, including nested ones, except for
- * internal packages, auto-configurations, properties and the generated protocol. It is
- * read from the sources, since no class path has all modules.
+ * internal packages, what has {@code @KvSpi}, auto-configurations, properties and the
+ * generated protocol. It is read from the sources, since no class path has all modules.
  */
 class PublicApiTests {
 
@@ -42,15 +44,34 @@ class PublicApiTests {
 
 	private static final Pattern NAME = Pattern.compile("[\\w.]+");
 
-	@Test
-	void apiHasTheListedTypesAndExposesNoInternalOnes() throws IOException {
-		Map<String, List<String>> api = internalTypesByApiType(published().stream()
+	private static Map<String, Declaration> declared;
+
+	@BeforeAll
+	static void parseSources() throws IOException {
+		declared = parse(published().stream()
 			.filter((file) -> !file.path().matches(".*(/internal/.*|(AutoConfiguration|Properties)\\.java)"))
 			.filter((file) -> file.text().contains("\npublic "))
 			.toList());
-		assertThat(api.keySet()).as("public-api.txt, which only grows by types that applications or modules need")
-			.containsExactlyInAnyOrderElementsOf(Files.readAllLines(Path.of("public-api.txt")));
-		assertThat(api.entrySet()).filteredOn((type) -> !type.getValue().isEmpty()).isEmpty();
+	}
+
+	@Test
+	void apiHasTheListedTypes() throws IOException {
+		assertThat(api().map(Declaration::name)).as("public-api.txt, which only grows by types that applications need")
+			.containsExactlyInAnyOrderElementsOf(Files.readAllLines(Path.of("public-api.txt")))
+			.hasSizeLessThanOrEqualTo(200);
+	}
+
+	@Test
+	void onlyTheListedTypesAreRecords() throws IOException {
+		assertThat(api().filter(Declaration::isRecord).map(Declaration::name))
+			.as("public-records.txt: another component removes the constructor of a record, so it is only for values "
+					+ "that cannot grow, or whose canonical constructor has @KvSpi")
+			.containsExactlyInAnyOrderElementsOf(Files.readAllLines(Path.of("public-records.txt")));
+	}
+
+	@Test
+	void apiExposesNeitherInternalTypesNorTheSpi() {
+		assertThat(leaks(declared)).as("signatures that need @KvSpi, or other types").isEmpty();
 	}
 
 	@ParameterizedTest
@@ -59,7 +80,24 @@ class PublicApiTests {
 			"interface A { interface C { dev.kvserver.internal.B m(); } }" })
 	void exposedInternalTypeIsFound(String declaration) throws IOException {
 		SourceFile file = new SourceFile("A.java", "package a; import dev.kvserver.internal.B; public " + declaration);
-		assertThat(internalTypesByApiType(List.of(file)).values()).contains(List.of("dev.kvserver.internal.B"));
+		assertThat(leaks(parse(List.of(file)))).singleElement().asString().contains(" exposes dev.kvserver.internal.B");
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			interface A { B m(); }                        | a.A exposes a.B
+			interface A { void m(List<B.C> c); }          | a.A exposes a.B.C
+			interface A { C m(); @KvSpi interface C {} }  | a.A exposes a.A.C
+			record A(@KvSpi B b) {}                       | a.A exposes a.B
+			record A(B b) { @KvSpi public A {} }          | a.A exposes a.B
+			record A(@KvSpi B b) { @KvSpi public A {} }   |
+			interface A { @KvSpi B m(); }                 |
+			@KvSpi interface A { interface C { B m(); } } |
+			""")
+	void spiMayOnlyBeExposedByTheSpi(String declaration, String leak) throws IOException {
+		List<SourceFile> files = List.of(new SourceFile("A.java", "package a; public " + declaration),
+				new SourceFile("B.java", "package a; @KvSpi public interface B { interface C {} }"));
+		assertThat(leaks(parse(files))).containsExactlyElementsOf(Stream.ofNullable(leak).toList());
 	}
 
 	@Test
@@ -93,50 +131,92 @@ class PublicApiTests {
 			.toList();
 	}
 
-	private static Map<String, List<String>> internalTypesByApiType(List<SourceFile> files) throws IOException {
+	private static Stream<Declaration> api() {
+		return declared.values().stream().filter((type) -> !type.spi());
+	}
+
+	private static List<String> leaks(Map<String, Declaration> types) {
+		return types.values()
+			.stream()
+			.filter((type) -> !type.spi())
+			.flatMap((type) -> type.exposed()
+				.stream()
+				.filter((used) -> used.contains(".internal.") || (types.containsKey(used) && types.get(used).spi()))
+				.map((used) -> type.name() + " exposes " + used))
+			.toList();
+	}
+
+	private static Map<String, Declaration> parse(List<SourceFile> files) throws IOException {
 		JavacTask parser = (JavacTask) ToolProvider.getSystemJavaCompiler()
 			.getTask(null, null, null, List.of("-proc:none"), null,
 					files.stream().map(PublicApiTests::source).toList());
-		Map<String, List<String>> api = new TreeMap<>();
+		Map<String, Declaration> api = new TreeMap<>();
 		for (CompilationUnitTree unit : parser.parse()) {
 			Map<String, String> imports = unit.getImports()
 				.stream()
 				.filter((each) -> !each.isStatic())
 				.map((each) -> each.getQualifiedIdentifier().toString())
 				.collect(Collectors.toMap((name) -> name.replaceAll(".*\\.", ""), (name) -> name));
-			collect(String.valueOf(unit.getPackageName()), (ClassTree) unit.getTypeDecls().get(0), imports, api);
+			collect(String.valueOf(unit.getPackageName()), (ClassTree) unit.getTypeDecls().get(0), false, imports, api);
 		}
 		return api;
 	}
 
-	private static void collect(String parent, ClassTree type, Map<String, String> imports,
-			Map<String, List<String>> api) {
+	private static void collect(String parent, ClassTree type, boolean inSpi, Map<String, String> imports,
+			Map<String, Declaration> api) {
 		String name = parent + "." + type.getSimpleName();
+		boolean spi = inSpi || isSpi(type.getModifiers());
 		List<Tree> signatures = new ArrayList<>(type.getImplementsClause());
 		signatures.add(type.getExtendsClause());
 		signatures.addAll(type.getTypeParameters());
 		for (Tree member : type.getMembers()) {
 			if (member instanceof ClassTree nested && isVisible(type, nested.getModifiers())) {
-				collect(name, nested, imports, api);
+				collect(name, nested, spi, imports, api);
 			}
 			else if (member instanceof VariableTree field
-					&& (isVisible(type, field.getModifiers()) || isComponent(type, field))) {
+					&& (isVisible(type, field.getModifiers()) || isComponent(type, field))
+					&& !(isSpi(field.getModifiers()) && hasSpiConstructor(type))) {
 				signatures.add(field.getType());
 			}
-			else if (member instanceof MethodTree method && isVisible(type, method.getModifiers())) {
+			else if (member instanceof MethodTree method && isVisible(type, method.getModifiers())
+					&& !isSpi(method.getModifiers())) {
 				signatures.add(method.getReturnType());
 				signatures.addAll(method.getTypeParameters());
 				signatures.addAll(method.getParameters());
 				signatures.addAll(method.getThrows());
 			}
 		}
-		api.put(name,
-				NAME.matcher(signatures.toString())
-					.results()
-					.map(MatchResult::group)
-					.map((used) -> imports.getOrDefault(used.replaceAll("\\..*", ""), used))
-					.filter((used) -> used.contains(".internal."))
-					.toList());
+		Set<String> exposed = NAME.matcher(signatures.toString())
+			.results()
+			.flatMap((used) -> meanings(used.group(), name, imports))
+			.collect(Collectors.toSet());
+		api.put(name, new Declaration(name, type.getKind() == Tree.Kind.RECORD, spi, exposed));
+	}
+
+	/** The qualified names for which a name can stand within a type. */
+	private static Stream<String> meanings(String used, String type, Map<String, String> imports) {
+		String first = used.replaceAll("\\..*", "");
+		if (imports.containsKey(first)) {
+			return Stream.of(imports.get(first) + used.substring(first.length()));
+		}
+		if (used.startsWith("dev.")) {
+			return Stream.of(used);
+		}
+		return Stream.iterate(type + ".", (scope) -> !scope.isEmpty(), (scope) -> scope.replaceAll("\\w+\\.$", ""))
+			.map((scope) -> scope + used);
+	}
+
+	private static boolean isSpi(ModifiersTree modifiers) {
+		return modifiers.getAnnotations()
+			.stream()
+			.anyMatch((each) -> each.getAnnotationType().toString().equals("KvSpi"));
+	}
+
+	private static boolean hasSpiConstructor(ClassTree type) {
+		return type.getMembers()
+			.stream()
+			.anyMatch((member) -> member instanceof MethodTree method && method.getReturnType() == null
+					&& isSpi(method.getModifiers()));
 	}
 
 	private static boolean isVisible(ClassTree owner, ModifiersTree modifiers) {
@@ -159,6 +239,10 @@ class PublicApiTests {
 			}
 
 		};
+	}
+
+	/** A public type, with the types that its signatures without {@code @KvSpi} name. */
+	private record Declaration(String name, boolean isRecord, boolean spi, Set<String> exposed) {
 	}
 
 }

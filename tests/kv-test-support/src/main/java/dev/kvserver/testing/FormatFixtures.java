@@ -117,7 +117,7 @@ public final class FormatFixtures {
 	private static KvEntry entry(String line) {
 		String[] parts = line.split("\t", -1);
 		try {
-			return new KvEntry(TextFormat.unescapeBytes(parts[0]), TextFormat.unescapeBytes(parts[1]), 1, 1, 1,
+			return KvEntry.of(TextFormat.unescapeBytes(parts[0]), TextFormat.unescapeBytes(parts[1]), 1, 1, 1,
 					Long.parseLong(parts[2], 16));
 		}
 		catch (IOException ex) {

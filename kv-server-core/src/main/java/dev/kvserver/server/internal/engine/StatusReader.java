@@ -18,6 +18,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvBuild;
 import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.report.Reports;
 import dev.kvserver.server.report.WatchStats;
 
 /** Reads the status of an engine. */
@@ -45,7 +46,7 @@ public final class StatusReader {
 		StoreView view = engine.store().view();
 		long member = data.memberId();
 		long applied = engine.consensus().appliedIndex(view.appliedIndex());
-		return new KvServerStatus(options.name(), options.version(), data.clusterId(), member,
+		return new Reports.KvServerStatus(options.name(), options.version(), data.clusterId(), member,
 				engine.isUp() ? engine.consensus().leadership().leaderId() : 0, view.revision(), view.compactRevision(),
 				engine.consensus().leadership().term(), engine.consensus().committedIndex(), applied, view.keyCount(),
 				engine.lessor().count(), engine.membership().members(clientUrls), lags(engine, applied),
@@ -97,7 +98,7 @@ public final class StatusReader {
 	}
 
 	private static KvServerStatus.Space space(Engine engine) {
-		return new KvServerStatus.Space(engine.data().storage().sizeBytes(), engine.store().sizeInUseBytes(),
+		return new Reports.Space(engine.data().storage().sizeBytes(), engine.store().sizeInUseBytes(),
 				engine.quota().bytesMax());
 	}
 

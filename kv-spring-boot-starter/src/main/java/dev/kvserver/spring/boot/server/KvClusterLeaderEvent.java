@@ -10,11 +10,21 @@ import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
  * <p>
  * Listeners are called one after the other on a thread of their own, and may use the
  * server. Of several changes in a short time, only the last one may be published.
- *
- * @param leaderId the ID of the member, 0 if there is no leader
- * @param leaderName the name of the member, empty if there is no leader
- * @param local whether the server of this application is the leader
  */
-public record KvClusterLeaderEvent(long leaderId, String leaderName, boolean local) {
+public interface KvClusterLeaderEvent {
+
+	/** The ID of the member, 0 if there is no leader. */
+	long leaderId();
+
+	/** The name of the member, empty if there is no leader. */
+	String leaderName();
+
+	/** Whether the server of this application is the leader. */
+	boolean local();
+
+	/** Creates an event, for example for the test of a listener. */
+	static KvClusterLeaderEvent of(long leaderId, String leaderName, boolean local) {
+		return new ServerRecords.KvClusterLeaderEvent(leaderId, leaderName, local);
+	}
 
 }

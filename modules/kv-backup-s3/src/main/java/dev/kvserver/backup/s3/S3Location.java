@@ -10,6 +10,7 @@ import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupStore;
 
@@ -85,6 +86,7 @@ public record S3Location(String bucket, String prefix, @Nullable URI endpoint, @
 	}
 
 	@Override
+	@KvSpi
 	public BackupStore open() {
 		return new S3Store(this);
 	}

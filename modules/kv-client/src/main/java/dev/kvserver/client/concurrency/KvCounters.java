@@ -38,7 +38,7 @@ public final class KvCounters {
 	 * may be empty
 	 */
 	public KvCounters(KvClient client, String prefix) {
-		this.client = ClientContext.of(client.store());
+		this.client = KvClient.contextOf(client);
 		this.prefix = prefix;
 	}
 

@@ -103,7 +103,7 @@ public final class KvElection implements AutoCloseable {
 
 	private KvElection(KvClient client, LockSpec spec, Duration timeToLive, Duration handOverTimeout,
 			KvElectionListener listener) {
-		this.client = ClientContext.of(client.store()).background();
+		this.client = KvClient.contextOf(client).background();
 		this.spec = spec;
 		this.timeToLive = timeToLive;
 		this.handOverTimeout = handOverTimeout;
@@ -146,7 +146,7 @@ public final class KvElection implements AutoCloseable {
 		String key = prefix + Keys.escape(Keys.checkName(name));
 		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, key, key, ByteString.copyFromUtf8(identity), 1);
 		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
-		election.start(ClientContext.of(client.store()));
+		election.start(KvClient.contextOf(client));
 		return election;
 	}
 

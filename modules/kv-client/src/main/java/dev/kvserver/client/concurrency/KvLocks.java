@@ -114,7 +114,7 @@ public final class KvLocks implements AutoCloseable {
 	public KvLocks(KvClient client, String prefix, Duration timeToLive, KvLockListener listener, String identity) {
 		this.holder = "holder=" + identity;
 		this.listener = listener;
-		this.client = ClientContext.of(client.store());
+		this.client = KvClient.contextOf(client);
 		this.prefix = prefix;
 		this.sessions = new SessionPool(this.client, timeToLive, IDLE_LEASES_MAX);
 		this.owners = new LockOwners(this.client.timer());

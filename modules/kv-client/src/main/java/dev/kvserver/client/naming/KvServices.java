@@ -70,7 +70,7 @@ public final class KvServices {
 	 * died; rounded up to seconds, above 0
 	 */
 	public KvServices(KvClient client, Duration timeToLive) {
-		this.client = ClientContext.of(client.store()).background();
+		this.client = KvClient.contextOf(client).background();
 		this.timeToLive = timeToLive;
 		this.timeouts = new RequestTimeout(client.requestTimeout(), false);
 	}

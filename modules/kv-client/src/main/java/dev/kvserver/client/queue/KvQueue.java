@@ -67,7 +67,7 @@ public final class KvQueue<T> {
 
 	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, KvRetryPolicy policy) {
 		this.client = client;
-		this.context = ClientContext.of(client.store());
+		this.context = KvClient.contextOf(client);
 		this.items = items;
 		this.consumers = consumers;
 		this.codec = codec;
@@ -338,14 +338,24 @@ public final class KvQueue<T> {
 
 	/**
 	 * The state of a queue.
-	 *
-	 * @param depth the number of items that are free or claimed
-	 * @param delayed the number of items that are not due yet
-	 * @param failed the number of items that were given up
-	 * @param age how long ago the oldest free or claimed item was added or became due; 0
-	 * if there is none, or if it was not added by a {@code KvQueue}
 	 */
-	public record Statistics(long depth, long delayed, long failed, Duration age) {
+	public interface Statistics {
+
+		/** The number of items that are free or claimed. */
+		long depth();
+
+		/** The number of items that are not due yet. */
+		long delayed();
+
+		/** The number of items that were given up. */
+		long failed();
+
+		/**
+		 * How long ago the oldest free or claimed item was added or became due; 0 if
+		 * there is none, or if it was not added by a {@code KvQueue}.
+		 */
+		Duration age();
+
 	}
 
 }

@@ -77,7 +77,7 @@ public final class KvQueues implements AutoCloseable {
 	 */
 	public KvQueues(KvClient client, String prefix, Duration timeToLive) {
 		this.client = client;
-		this.context = ClientContext.of(client.store());
+		this.context = KvClient.contextOf(client);
 		this.prefix = prefix;
 		this.sessions = new SessionPool(this.context, timeToLive, IDLE_LEASES_MAX);
 		this.context.closeActions().add(this.closeAction);

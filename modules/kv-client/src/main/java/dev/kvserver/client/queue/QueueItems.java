@@ -208,7 +208,7 @@ final class QueueItems {
 			.mapToLong((item) -> parse(item).age(now))
 			.max()
 			.orElse(0);
-		return new KvQueue.Statistics(ranges.get(0).getCount() + ranges.get(1).getCount(), ranges.get(2).getCount(),
+		return new QueueItems.Statistics(ranges.get(0).getCount() + ranges.get(1).getCount(), ranges.get(2).getCount(),
 				ranges.get(3).getCount(), Duration.ofMillis(age));
 	}
 
@@ -570,6 +570,11 @@ final class QueueItems {
 		long attempt() {
 			return this.key.attempts() + this.item.version();
 		}
+
+	}
+
+	/** Implements the interface of this name. */
+	record Statistics(long depth, long delayed, long failed, Duration age) implements KvQueue.Statistics {
 
 	}
 

@@ -3,11 +3,13 @@ package dev.kvserver.client.spi;
 import java.time.Duration;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.KvSpi;
 
 /**
  * A clock that can also run tasks later. Implementations are thread-safe. Tests can use
  * one with virtual time.
  */
+@KvSpi
 public interface KvTimer extends Clock {
 
 	/**

@@ -8,26 +8,25 @@ import org.jspecify.annotations.Nullable;
  * Some keys of a {@link KvValues}, as of one revision.
  *
  * @param <T> the type of the values
- * @param entries in the order of the keys
- * @param next the token for the next page, which is safe in URLs; {@code null} if this is
- * the last one
  */
-public record KvPage<T>(List<KvTypedEntry<T>> entries, @Nullable String next) {
+public interface KvPage<T> {
+
+	/** The entries, in the order of their keys. */
+	List<KvTypedEntry<T>> entries();
 
 	/**
-	 * Copies the list.
+	 * The token for the next page, which is safe in URLs; {@code null} if this is the
+	 * last one.
 	 */
-	public KvPage {
-		entries = List.copyOf(entries);
-	}
+	@Nullable String next();
 
 	/**
 	 * Decodes all values.
 	 * @return the values in the order of their keys
 	 * @throws KvDecodeException if one cannot be decoded
 	 */
-	public List<T> values() {
-		return this.entries.stream().map(KvTypedEntry::value).toList();
+	default List<T> values() {
+		return entries().stream().map(KvTypedEntry::value).toList();
 	}
 
 }

@@ -116,7 +116,7 @@ public final class KvStm {
 	 */
 	public static <R extends @Nullable Object> R atomically(KvClient client, Duration timeout,
 			Function<KvStm, R> function) {
-		return run(ClientContext.of(client.store()), timeout, function);
+		return run(KvClient.contextOf(client), timeout, function);
 	}
 
 	static <R extends @Nullable Object> R run(ClientContext client, Duration timeout, Function<KvStm, R> function) {
@@ -290,7 +290,7 @@ public final class KvStm {
 			return read(key);
 		}
 		ByteString value = own.value();
-		return (value != null) ? new KvEntry(key, value, 0, 0, 1, 0) : null;
+		return (value != null) ? KvEntry.of(key, value, 0, 0, 1, 0) : null;
 	}
 
 	private @Nullable KvEntry read(ByteString key) {

@@ -58,7 +58,7 @@ public final class KvTxn {
 	private final Branch failure = new Branch();
 
 	private KvTxn(KvClient client) {
-		this.client = ClientContext.of(client.store());
+		this.client = KvClient.contextOf(client);
 	}
 
 	/**

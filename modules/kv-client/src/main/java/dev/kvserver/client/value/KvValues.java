@@ -87,7 +87,7 @@ public final class KvValues<T> {
 	 * @return the view
 	 */
 	public static <T> KvValues<T> of(KvClient client, String prefix, KvCodec<T> codec) {
-		return new KvValues<>(ClientContext.of(client.store()), Keys.of(prefix), codec, false);
+		return new KvValues<>(KvClient.contextOf(client), Keys.of(prefix), codec, false);
 	}
 
 	/**
@@ -288,10 +288,11 @@ public final class KvValues<T> {
 			bytes += HeapLimit.bytes(entry);
 		}
 		if (!all.hasNext()) {
-			return new KvPage<>(entries, null);
+			return new ValueRecords.KvPage<>(entries, null);
 		}
 		ByteString next = Keys.after(entries.get(entries.size() - 1).entry().key()).substring(this.prefix.size());
-		return new KvPage<>(entries, Base64.getUrlEncoder().withoutPadding().encodeToString(next.toByteArray()));
+		return new ValueRecords.KvPage<>(entries,
+				Base64.getUrlEncoder().withoutPadding().encodeToString(next.toByteArray()));
 	}
 
 	private Stream<KvEntry> from(ByteString start, long partKeys) {

@@ -7,16 +7,23 @@ import dev.kvserver.api.KvEntry;
 
 /**
  * A change of a key.
- *
- * @param type the type of the change
- * @param entry the key after the change
- * @param previous the key before the change; {@code null} if it did not exist, or if
- * previous values were not requested
  */
-public record KvEvent(Type type, KvEntry entry, @Nullable KvEntry previous) {
+public interface KvEvent {
+
+	/** The type of the change. */
+	Type type();
+
+	/** The key after the change. */
+	KvEntry entry();
+
+	/**
+	 * The key before the change; {@code null} if it did not exist, or if previous values
+	 * were not requested.
+	 */
+	@Nullable KvEntry previous();
 
 	/** The types of changes. */
-	public enum Type {
+	enum Type {
 
 		/** The key was set. */
 		PUT,
@@ -29,32 +36,32 @@ public record KvEvent(Type type, KvEntry entry, @Nullable KvEntry previous) {
 	 * The key.
 	 * @return the key, without the client's namespace
 	 */
-	public ByteString key() {
-		return this.entry.key();
+	default ByteString key() {
+		return entry().key();
 	}
 
 	/**
 	 * The key as text.
 	 * @return the key, read as UTF-8
 	 */
-	public String keyText() {
-		return this.entry.keyText();
+	default String keyText() {
+		return entry().keyText();
 	}
 
 	/**
 	 * The new value.
 	 * @return the value; empty for a deletion
 	 */
-	public ByteString value() {
-		return this.entry.value();
+	default ByteString value() {
+		return entry().value();
 	}
 
 	/**
 	 * The new value as text.
 	 * @return the value, read as UTF-8; empty for a deletion
 	 */
-	public String text() {
-		return this.entry.text();
+	default String text() {
+		return entry().text();
 	}
 
 	/**
@@ -62,16 +69,21 @@ public record KvEvent(Type type, KvEntry entry, @Nullable KvEntry previous) {
 	 * @return the revision; for a deletion that the watch has missed, a revision at which
 	 * the key did not exist
 	 */
-	public long revision() {
-		return this.entry.modRevision();
+	default long revision() {
+		return entry().modRevision();
 	}
 
 	/**
 	 * Whether the key was deleted.
 	 * @return {@code true} for a deletion
 	 */
-	public boolean isDelete() {
-		return this.type == Type.DELETE;
+	default boolean isDelete() {
+		return type() == Type.DELETE;
+	}
+
+	/** Creates an event, for example for the test of a listener. */
+	static KvEvent of(Type type, KvEntry entry, @Nullable KvEntry previous) {
+		return new WatchRecords.KvEvent(type, entry, previous);
 	}
 
 }

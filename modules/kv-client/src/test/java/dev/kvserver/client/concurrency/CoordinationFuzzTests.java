@@ -25,7 +25,7 @@ class CoordinationFuzzTests extends DecoderFuzzing {
 			assertThat(value.toStringUtf8()).contains("/cell-");
 		}
 		try {
-			KvCounter.parse(new KvEntry(text("key"), value, 1, 1, 1, 0));
+			KvCounter.parse(KvEntry.of(text("key"), value, 1, 1, 1, 0));
 		}
 		catch (KvDecodeException ex) {
 			assertThat(ex.getMessage()).contains("'key'").hasSizeLessThan(200);

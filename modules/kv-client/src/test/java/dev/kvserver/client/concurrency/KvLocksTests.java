@@ -24,7 +24,6 @@ import dev.kvserver.client.EventLog;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
@@ -222,13 +221,13 @@ class KvLocksTests {
 
 	@Test
 	void closedLocksAreReleasedAndForgottenByTheClient() throws Exception {
-		int before = ClientContext.of(this.near.store()).closeActions().size();
+		int before = KvClient.contextOf(this.near).closeActions().size();
 		KvLocks closed = new KvLocks(this.near, "", Duration.ofSeconds(10));
 		KvOwnership held = closed.acquire("a");
 		closed.close();
 		assertThat(held.isHeld()).isFalse();
 		assertThat(get(this.others.acquireAsync("a")).isHeld()).isTrue();
-		assertThat(ClientContext.of(this.near.store()).closeActions()).hasSize(before);
+		assertThat(KvClient.contextOf(this.near).closeActions()).hasSize(before);
 	}
 
 	@Test

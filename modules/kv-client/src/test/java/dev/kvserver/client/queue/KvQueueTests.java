@@ -230,7 +230,7 @@ class KvQueueTests {
 		queue.add(-1, Duration.ofHours(1));
 		queue.add(1);
 		this.timer.advance(Duration.ofSeconds(5));
-		assertThat(queue.statistics()).isEqualTo(new KvQueue.Statistics(1, 2, 0, Duration.ofSeconds(5)));
+		assertThat(queue.statistics()).isEqualTo(new QueueItems.Statistics(1, 2, 0, Duration.ofSeconds(5)));
 		assertThat(queue.take().value()).isOne();
 		Future<KvClaim<Integer>> waiting = this.instances.start(queue::take);
 		assertThat(queue.poll(Duration.ZERO)).isNull();
@@ -264,7 +264,7 @@ class KvQueueTests {
 		assertThat(old.size()).isEqualTo(39);
 		this.timer.advance(Duration.ofMinutes(15));
 		assertThat(old.poll(Duration.ZERO)).isNull();
-		assertThat(old.statistics()).isEqualTo(new KvQueue.Statistics(0, 0, 39, Duration.ZERO));
+		assertThat(old.statistics()).isEqualTo(new QueueItems.Statistics(0, 0, 39, Duration.ZERO));
 	}
 
 	@Test

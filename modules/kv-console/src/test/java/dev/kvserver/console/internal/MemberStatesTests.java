@@ -17,6 +17,7 @@ import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.report.Reports;
 import dev.kvserver.server.report.WatchStats;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,7 +43,7 @@ class MemberStatesTests {
 
 	@Test
 	void autopilotKnowsTheMembersOfItsLastPoll() {
-		KvClusterStatus hasAutopilot = new KvClusterStatus(KvClusterStatus.Role.VOTER, 7, 2,
+		KvClusterStatus hasAutopilot = new Reports.KvClusterStatus(KvClusterStatus.Role.VOTER, 7, 2,
 				List.of(polled(1, false, 40), polled(2, true, 100), polled(3, false, 0)), 0, false, false, List.of());
 
 		assertThat(describe(status(2, Map.of(), Set.of()), hasAutopilot)).isEqualTo("0: true 60, true 0, false ?, ? ?");
@@ -70,12 +71,12 @@ class MemberStatesTests {
 		List<Member> members = Stream.of(1, 2, 3, 4)
 			.map((id) -> Member.newBuilder().setID(id).setIsLearner(id == 4).build())
 			.toList();
-		return new KvServerStatus("m1", "3.7.0", 7, 1, leaderId, 1, 0, 1, 1, 1, 0, 0, members, lags, responding,
-				List.of(), new KvServerStatus.Space(0, 0, 0), WatchStats.NONE, 0);
+		return new Reports.KvServerStatus("m1", "3.7.0", 7, 1, leaderId, 1, 0, 1, 1, 1, 0, 0, members, lags, responding,
+				List.of(), new Reports.Space(0, 0, 0), WatchStats.NONE, 0);
 	}
 
 	private static MemberStatus polled(long id, boolean healthy, long appliedIndex) {
-		return new MemberStatus(id, "", List.of(), List.of(), false, healthy, appliedIndex, appliedIndex / 2);
+		return new Reports.MemberStatus(id, "", List.of(), List.of(), false, healthy, appliedIndex, appliedIndex / 2);
 	}
 
 }

@@ -75,7 +75,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	 */
 	public KvCacheManager(KvClient client, KvCacheProperties properties) {
 		check(properties);
-		this.client = ClientContext.of(client.store());
+		this.client = KvClient.contextOf(client);
 		if (properties.isShared()
 				|| properties.getCaches().values().stream().anyMatch((each) -> Boolean.TRUE.equals(each.getShared()))) {
 			this.client.encryption().requireSecret();

@@ -3,10 +3,10 @@ package dev.kvserver.spring.cache;
 import java.time.Duration;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.HeapLimit;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.CompactionOptions;
@@ -61,7 +61,7 @@ class CacheBudgetTests {
 		Instance one = start();
 		one.cache().put("a", "old");
 		one.client().put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 100 * 92]));
-		Budget budget = Budgets.of(ClientContext.of(one.client().store())).all().get(0);
+		Budget budget = Budgets.of(KvClient.contextOf(one.client())).all().get(0);
 		await("a measurement").until(() -> {
 			one.cache().put("filler", VALUE.substring(10_000));
 			return !budget.hasRoom();
@@ -77,7 +77,7 @@ class CacheBudgetTests {
 	void largeValuesCountAsSeveralLocalEntries() {
 		long bytesMax = HeapLimit.BYTES / 4;
 		Instance one = start();
-		ChangeFeed feed = new ChangeFeed(ClientContext.of(one.client().store()), "other/", Instances.STALENESS);
+		ChangeFeed feed = new ChangeFeed(KvClient.contextOf(one.client()), "other/", Instances.STALENESS);
 		FeedEpoch epoch = feed.confirm().join();
 		NearCache copy = new NearCache(feed, one.timer(), 10_000, Instances.TIME_TO_LIVE);
 		for (int key = 0; key < 100; key++) {

@@ -18,7 +18,6 @@ import org.springframework.cache.interceptor.SimpleKey;
 
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.FormatFixtures;
@@ -72,7 +71,7 @@ class CacheFixtureTests {
 
 	private static String describe(KvEntry entry, KvClient client) {
 		ByteString value = entry.keyText().startsWith("caches/values/")
-				? requireNonNull(ClientContext.of(client.store()).encryption().decrypt(entry)).value() : entry.value();
+				? requireNonNull(KvClient.contextOf(client).encryption().decrypt(entry)).value() : entry.value();
 		HexFormat hex = HexFormat.of();
 		return entry.keyText() + " "
 				+ hex.formatHex(value.toByteArray()).replace(hex.toHexDigits(entry.lease()), "<lease>");

@@ -16,7 +16,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.KvClient;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
@@ -198,8 +198,9 @@ class SharedValuesTests {
 		List<String> texts = List.of("text", "", "\0", "\0\0");
 		texts.forEach((text) -> this.one.cache().put(text, text));
 		assertThat(texts).allMatch((text) -> text.equals(this.other.cache().get(text, String.class)));
-		assertThat(this.one.client().get(this.prefix + "values/books/\"text\"")).extracting(
-				(entry) -> ClientContext.of(this.one.client().store()).encryption().decrypt(entry.key(), entry.value()))
+		assertThat(this.one.client().get(this.prefix + "values/books/\"text\""))
+			.extracting(
+					(entry) -> KvClient.contextOf(this.one.client()).encryption().decrypt(entry.key(), entry.value()))
 			.extracting((plaintext) -> requireNonNull(plaintext).substring(1 + Long.BYTES))
 			.isEqualTo(ByteString.copyFromUtf8("text"));
 		assertThatIllegalStateException().isThrownBy(() -> this.one.manager().setCodec("books", KvCodec.text()));
@@ -259,7 +260,7 @@ class SharedValuesTests {
 	@Test
 	void valueOfALaterFormatIsAMissThatOnlyAChangeRemoves() {
 		String key = this.prefix + "values/books/Integer:0";
-		ByteString later = ClientContext.of(this.one.client().store())
+		ByteString later = KvClient.contextOf(this.one.client())
 			.encryption()
 			.encrypt(Keys.of(key), ByteString.copyFrom(new byte[] { 99 }));
 		this.one.client().put(key, later);

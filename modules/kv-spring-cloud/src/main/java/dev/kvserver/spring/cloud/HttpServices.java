@@ -56,7 +56,7 @@ final class HttpServices {
 	 * with an empty name if those of any service may have
 	 */
 	HttpServices(KvClient client, KvServices services, String prefix, Consumer<String> onChange) {
-		this.client = ClientContext.of(client.store()).background();
+		this.client = KvClient.contextOf(client).background();
 		this.services = services;
 		this.prefix = prefix;
 		this.onChange = onChange;

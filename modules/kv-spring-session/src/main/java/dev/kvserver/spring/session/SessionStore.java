@@ -95,7 +95,7 @@ final class SessionStore {
 	private final Throttle spaceWarnings = new Throttle(Duration.ofSeconds(10));
 
 	SessionStore(KvClient client, SessionSettings settings) {
-		this.client = ClientContext.of(client.store());
+		this.client = KvClient.contextOf(client);
 		this.client.encryption().requireSecret();
 		this.client.features().add(FeatureRegistry.Kind.SESSIONS, settings.prefix());
 		this.keys = new SessionKeys(settings.prefix());

@@ -24,7 +24,6 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
@@ -143,7 +142,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		assertThat(find(session).getLastAccessedTime()).isEqualTo(session.getCreationTime());
 		advance(Duration.ofDays(1000));
 		request(session);
-		assertThat(find(session).getLastAccessedTime()).isEqualTo(ClientContext.of(client().store()).timer().now());
+		assertThat(find(session).getLastAccessedTime()).isEqualTo(KvClient.contextOf(client()).timer().now());
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
 		this.sessions.deleteById(session.getId());
 		assertThat(keys()).isEmpty();
@@ -239,7 +238,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		}
 		Instant end = requireNonNull(DeadlineLeases.deadline(entry(saved(Map.of(PRINCIPAL, "bob"))).lease()));
 		KvValues.of(client(), "values/", KvCodec.text())
-			.put("a", "1", Duration.between(ClientContext.of(client().store()).timer().now(), end));
+			.put("a", "1", Duration.between(KvClient.contextOf(client()).timer().now(), end));
 		assertThat(running.controls().leases()).hasSize(1);
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(100);
 	}

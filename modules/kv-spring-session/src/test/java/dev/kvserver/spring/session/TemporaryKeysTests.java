@@ -7,7 +7,6 @@ import java.util.stream.IntStream;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
@@ -28,7 +27,7 @@ class TemporaryKeysTests {
 	@Test
 	void keysThatArriveDuringADeletionAreCombined() throws Exception {
 		KvClient client = this.server.client();
-		TemporaryKeys keys = new TemporaryKeys(ClientContext.of(client.store()));
+		TemporaryKeys keys = new TemporaryKeys(KvClient.contextOf(client));
 		List<String> names = IntStream.range(0, TemporaryKeys.KEYS_MAX + 2).mapToObj((i) -> "new/" + i).toList();
 		names.forEach((name) -> client.put(name, ""));
 		long before = client.put("new/first", "");
@@ -51,7 +50,7 @@ class TemporaryKeysTests {
 	@Test
 	void failureOnlyLeavesItsOwnKeys() throws Exception {
 		KvClient client = this.server.client();
-		TemporaryKeys keys = new TemporaryKeys(ClientContext.of(client.store()));
+		TemporaryKeys keys = new TemporaryKeys(KvClient.contextOf(client));
 		client.put("new/a", "");
 		client.put("new/b", "");
 		this.server.kv().failNext(KvMethod.TXN, EtcdError.TIMEOUT);
@@ -66,7 +65,7 @@ class TemporaryKeysTests {
 		client.put("new/a", "");
 		Context.CancellableContext cancelled = Context.ROOT.withCancellation();
 		cancelled.close();
-		cancelled.call(() -> new TemporaryKeys(ClientContext.of(client.store())).delete("new/a").get());
+		cancelled.call(() -> new TemporaryKeys(KvClient.contextOf(client)).delete("new/a").get());
 		assertThat(client.getAll("new/")).isEmpty();
 	}
 

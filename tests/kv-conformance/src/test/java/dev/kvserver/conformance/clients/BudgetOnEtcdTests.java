@@ -15,7 +15,6 @@ import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.budget.Eviction;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.budget.WriteCost;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
@@ -52,8 +51,7 @@ class BudgetOnEtcdTests {
 		.onClose(this.store::close)
 		.build();
 
-	private final Budget budget = Budgets.of(ClientContext.of(this.client.store()))
-		.get(BudgetKind.SESSIONS, "sessions/");
+	private final Budget budget = Budgets.of(KvClient.contextOf(this.client)).get(BudgetKind.SESSIONS, "sessions/");
 
 	@AfterEach
 	void etcdWasNeverFull() {

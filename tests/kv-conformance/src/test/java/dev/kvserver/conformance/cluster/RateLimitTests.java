@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
@@ -138,7 +137,7 @@ class RateLimitTests {
 	}
 
 	private static void addHistory(KvClient client, int percent) {
-		GrpcKvStore store = requireNonNull(ClientContext.of(client.store()).settings().external());
+		GrpcKvStore store = requireNonNull(KvClient.contextOf(client).settings().external());
 		// Large values would leave gaps in etcd's file, which count against the quota.
 		TxnRequest.Builder puts = TxnRequest.newBuilder();
 		for (int i = 0; i < 120; i++) {

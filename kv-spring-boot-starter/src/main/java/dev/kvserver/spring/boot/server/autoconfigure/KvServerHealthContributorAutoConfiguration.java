@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
@@ -54,7 +53,7 @@ public final class KvServerHealthContributorAutoConfiguration
 	@Nullable HealthContributor kvClientHealthContributor(KvClient client, KvConnectionDetails details,
 			ObjectProvider<SecretCheck> secrets) {
 		return details.getEndpoints().isEmpty() ? null
-				: new KvRemoteHealthIndicator(ClientContext.of(client.store()).background().store(), secrets);
+				: new KvRemoteHealthIndicator(KvClient.contextOf(client).background().store(), secrets);
 	}
 
 }

@@ -1,10 +1,12 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
+import dev.kvserver.server.report.Reports;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ConsoleSetup;
 import dev.kvserver.spring.boot.server.internal.lifecycle.V2Setup;
 import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
@@ -22,6 +24,8 @@ final class ServerRuntimeHints implements RuntimeHintsRegistrar {
 		hints.reflection().registerTypeIfPresent(classLoader, V2Setup.API_CLASS);
 		hints.reflection().registerTypeIfPresent(classLoader, BackupOptionsMapper.BACKUP_CLASS);
 		hints.resources().registerPattern("*/*/libzstd-jni*");
+		// The hints of the endpoint only reach the interface.
+		new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), Reports.KvBackupStatus.class);
 		new MessageRuntimeHints().registerHints(hints, classLoader);
 	}
 

@@ -8,6 +8,7 @@ import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.proto.v3lockpb.LockRequest;
+import dev.kvserver.server.report.Reports;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.aot.hint.MemberCategory;
@@ -41,6 +42,12 @@ class ServerRuntimeHintsTests {
 				.onType(type)
 				.withMemberCategory(MemberCategory.INVOKE_PUBLIC_METHODS)).as(type.getName()).accepts(this.hints);
 		}
+	}
+
+	@Test
+	void statusOfTheBackupsCanBeWrittenAsJson() {
+		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(Reports.KvBackupStatus.class, "timeline"))
+			.accepts(this.hints);
 	}
 
 	@Test

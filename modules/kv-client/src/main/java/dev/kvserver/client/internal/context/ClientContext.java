@@ -71,8 +71,8 @@ public final class ClientContext {
 	public ClientContext(Settings settings, @Nullable ClientTracing tracing, List<Runnable> onClose) {
 		this.settings = settings;
 		this.tracing = tracing;
-		this.store = new ClientStore(this, settings.store(), tracing);
-		KvStore background = new ClientStore(this, settings.store(), (tracing != null) ? tracing.background() : null);
+		this.store = new ClientStore(settings.store(), tracing);
+		KvStore background = new ClientStore(settings.store(), (tracing != null) ? tracing.background() : null);
 		this.state = new State(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet(),
 				ConcurrentHashMap.newKeySet(), new AtomicBoolean(), onClose,
 				new ExpiringLeases(background, settings.timeouts(), settings.timer()), new ConcurrentHashMap<>(),
@@ -83,15 +83,12 @@ public final class ClientContext {
 		this.settings = settings;
 		this.state = state;
 		this.tracing = tracing;
-		this.store = new ClientStore(this, settings.store(), tracing);
+		this.store = new ClientStore(settings.store(), tracing);
 	}
 
-	/**
-	 * Returns the context of the client whose {@code store()} is given. That of a mock
-	 * rejects all requests.
-	 */
-	public static ClientContext of(@Nullable KvStore clientStore) {
-		return (clientStore instanceof ClientStore real) ? real.context() : RejectingStore.CONTEXT;
+	/** Returns the context of all mocked clients, which rejects all requests. */
+	public static ClientContext ofMocks() {
+		return RejectingStore.CONTEXT;
 	}
 
 	/**

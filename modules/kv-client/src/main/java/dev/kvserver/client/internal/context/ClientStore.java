@@ -20,24 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The store that a client hands out. It gives requests their spans, except for the
- * streams of watches, and leads to the client's context.
+ * streams of watches.
  */
 final class ClientStore extends ForwardingKvStore {
-
-	private final ClientContext context;
 
 	private final KvStore store;
 
 	private final @Nullable ClientTracing tracing;
 
-	ClientStore(ClientContext context, KvStore store, @Nullable ClientTracing tracing) {
-		this.context = context;
+	ClientStore(KvStore store, @Nullable ClientTracing tracing) {
 		this.store = store;
 		this.tracing = tracing;
-	}
-
-	ClientContext context() {
-		return this.context;
 	}
 
 	@Override

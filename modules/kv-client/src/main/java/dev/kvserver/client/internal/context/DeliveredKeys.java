@@ -59,7 +59,7 @@ final class DeliveredKeys {
 			return event;
 		}
 		KvEntry entry = event.entry();
-		return new KvEvent(event.type(), new KvEntry(known.key(), entry.value(), entry.createRevision(),
+		return KvEvent.of(event.type(), KvEntry.of(known.key(), entry.value(), entry.createRevision(),
 				entry.modRevision(), entry.version(), entry.lease()), event.previous());
 	}
 
@@ -84,12 +84,12 @@ final class DeliveredKeys {
 
 	/** An initial value. */
 	static KvEvent initial(KvEntry entry) {
-		return new KvEvent(KvEvent.Type.PUT, entry, null);
+		return KvEvent.of(KvEvent.Type.PUT, entry, null);
 	}
 
 	/** A key that was deleted, at the latest at a revision. */
 	static KvEvent deleted(ByteString key, long revision) {
-		return new KvEvent(KvEvent.Type.DELETE, new KvEntry(key, ByteString.EMPTY, 0, revision, 0, 0), null);
+		return KvEvent.of(KvEvent.Type.DELETE, KvEntry.of(key, ByteString.EMPTY, 0, revision, 0, 0), null);
 	}
 
 	/**

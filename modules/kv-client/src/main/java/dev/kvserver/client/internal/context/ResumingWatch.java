@@ -21,6 +21,7 @@ import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.HeapLimit;
+import dev.kvserver.client.internal.context.Recoverable.Progress;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -281,7 +282,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	private static KvEvent convert(Event event) {
 		KvEvent.Type type = (event.getType() == Event.EventType.DELETE) ? KvEvent.Type.DELETE : KvEvent.Type.PUT;
-		return new KvEvent(type, KvEntry.of(event.getKv()), event.hasPrevKv() ? KvEntry.of(event.getPrevKv()) : null);
+		return KvEvent.of(type, KvEntry.of(event.getKv()), event.hasPrevKv() ? KvEntry.of(event.getPrevKv()) : null);
 	}
 
 	private void advance(long revision) {

@@ -167,7 +167,7 @@ public final class ValueEncryption {
 			return null;
 		}
 		ByteString plaintext = decrypt(entry.key(), entry.value());
-		return (plaintext != null) ? new KvEntry(entry.key(), plaintext, entry.createRevision(), entry.modRevision(),
+		return (plaintext != null) ? KvEntry.of(entry.key(), plaintext, entry.createRevision(), entry.modRevision(),
 				entry.version(), entry.lease()) : null;
 	}
 
@@ -213,7 +213,7 @@ public final class ValueEncryption {
 				}
 				KvEntry entry = event.isDelete() ? event.entry() : decryptOrLog(event.entry());
 				if (entry != null) {
-					authentic.add(new KvEvent(event.type(), entry, decryptOrLog(event.previous())));
+					authentic.add(KvEvent.of(event.type(), entry, decryptOrLog(event.previous())));
 				}
 			}
 			if (!authentic.isEmpty()) {

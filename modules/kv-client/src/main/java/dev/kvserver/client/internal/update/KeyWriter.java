@@ -85,7 +85,7 @@ final class KeyWriter {
 	}
 
 	private KvEntry absent() {
-		return new KvEntry(this.key, ByteString.EMPTY, 0, 0, 0, 0);
+		return KvEntry.of(this.key, ByteString.EMPTY, 0, 0, 0, 0);
 	}
 
 	/** The attempts for one batch. */
@@ -245,7 +245,7 @@ final class KeyWriter {
 		private KvEntry written(KvEntry before, BufferedWrite write, long revision) {
 			ByteString value = write.value();
 			long created = (before.version() > 0) ? before.createRevision() : revision;
-			return (value != null) ? new KvEntry(this.key, value, created, revision, before.version() + 1, this.lease)
+			return (value != null) ? KvEntry.of(this.key, value, created, revision, before.version() + 1, this.lease)
 					: absent();
 		}
 

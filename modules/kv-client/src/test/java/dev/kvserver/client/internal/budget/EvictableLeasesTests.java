@@ -29,7 +29,7 @@ class EvictableLeasesTests {
 		.requestTimeout(Duration.ofMinutes(2))
 		.build();
 
-	private final ClientContext context = ClientContext.of(this.client.store());
+	private final ClientContext context = KvClient.contextOf(this.client);
 
 	private final Instant deadline = Instant.now().plus(Duration.ofHours(1));
 

@@ -36,7 +36,6 @@ import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvStm;
 import dev.kvserver.client.value.KvValues;
@@ -77,7 +76,7 @@ class KeyUpdatesTests {
 
 	private final KvValues<String> values = KvValues.of(this.client, "", KvCodec.text());
 
-	private final KeyUpdates updates = KeyUpdates.of(ClientContext.of(this.client.store()));
+	private final KeyUpdates updates = KeyUpdates.of(KvClient.contextOf(this.client));
 
 	@AfterEach
 	void stop() {
@@ -121,7 +120,7 @@ class KeyUpdatesTests {
 	 */
 	private String pipeline(String appended, boolean losing) throws Exception {
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
-		KeyUpdates queued = KeyUpdates.of(ClientContext.of(patient.store()));
+		KeyUpdates queued = KeyUpdates.of(KvClient.contextOf(patient));
 		CompletableFuture<String> result = new CompletableFuture<>();
 		Thread second = new Thread(() -> result.complete(queued.run(KEY, Duration.ofDays(1), (entry) -> {
 			String value = requireNonNull(entry).text() + appended;
@@ -276,7 +275,7 @@ class KeyUpdatesTests {
 		Queue<String> seen = new ConcurrentLinkedQueue<>();
 		Queue<Future<Boolean>> results = new ConcurrentLinkedQueue<>();
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
-		KeyUpdates queued = KeyUpdates.of(ClientContext.of(patient.store()));
+		KeyUpdates queued = KeyUpdates.of(KvClient.contextOf(patient));
 		Function<@Nullable KvEntry, Change<Boolean>> append = (entry) -> {
 			seen.add(requireNonNull(entry).text());
 			return Change.replace(Keys.of(entry.text() + "+"), true);
@@ -337,7 +336,7 @@ class KeyUpdatesTests {
 	void rememberedValueExpires() throws Exception {
 		get(this.updates.submit(KEY, LONG, (none) -> Change.put(Keys.of("1"), Duration.ofHours(1), true)));
 		assertThat(get(append("2"))).isEqualTo("12");
-		((VirtualTimer) ClientContext.of(this.client.store()).timer()).advance(Duration.ofHours(2));
+		((VirtualTimer) KvClient.contextOf(this.client).timer()).advance(Duration.ofHours(2));
 		assertThat(get(append("3"))).isEqualTo("3");
 		assertThat(requireNonNull(this.other.get("a")).lease()).isZero();
 	}
@@ -383,7 +382,7 @@ class KeyUpdatesTests {
 
 	/** Returns the reservation of an instance that has lost four times. */
 	private Reservation loser() {
-		Reservation reservation = new Reservation(ClientContext.of(this.client.store()), KEY, true);
+		Reservation reservation = new Reservation(KvClient.contextOf(this.client), KEY, true);
 		IntStream.range(0, 4).forEach((i) -> reservation.afterAttempt(false, 0, 0));
 		return reservation;
 	}
@@ -438,7 +437,7 @@ class KeyUpdatesTests {
 	@Test
 	void updateWaitsForItsPredecessorAtMostForItsOwnTimeout() {
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
-		KeyUpdates queued = KeyUpdates.of(ClientContext.of(patient.store()));
+		KeyUpdates queued = KeyUpdates.of(KvClient.contextOf(patient));
 		queued.run(KEY, LONG, (none) -> {
 			Future<Boolean> second = this.instances
 				.start(() -> queued.run(KEY, Duration.ofMillis(1), (any) -> Change.none(true)));
@@ -449,7 +448,7 @@ class KeyUpdatesTests {
 
 	@Test
 	void slowFunctionReservesEarlyAndForSeveralAttempts() {
-		Reservation slow = new Reservation(ClientContext.of(this.client.store()), KEY, false);
+		Reservation slow = new Reservation(KvClient.contextOf(this.client), KEY, false);
 		IntStream.range(0, 2).forEach((i) -> slow.afterAttempt(false, Duration.ofSeconds(3).toNanos(), 0));
 		assertThat(poll(slow)).contains("LeaseGrant");
 		assertThat(this.store.requestedSeconds).isEqualTo(9);
@@ -459,7 +458,7 @@ class KeyUpdatesTests {
 	void expiredTurnIsNotRevoked() {
 		Reservation expired = loser();
 		assertThat(poll(expired)).contains("LeaseGrant");
-		((VirtualTimer) ClientContext.of(this.client.store()).timer()).advance(LONG);
+		((VirtualTimer) KvClient.contextOf(this.client).timer()).advance(LONG);
 		expired.end().run();
 		assertThat(this.store.requests).doesNotContain("LeaseRevoke");
 	}

@@ -25,6 +25,7 @@ import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
 import dev.kvserver.server.report.KvFormatStatus;
+import dev.kvserver.server.report.Reports;
 
 import static java.util.Objects.requireNonNull;
 
@@ -69,7 +70,8 @@ final class ClusterReport {
 
 	/** Takes the result of {@link #clusterWarnings}. */
 	KvClusterStatus status(List<ClusterWarning> clusterWarnings) {
-		return new KvClusterStatus(role(), ((this.leader != null) ? this.leader : this.view.self()).getClusterId(),
+		return new Reports.KvClusterStatus(role(),
+				((this.leader != null) ? this.leader : this.view.self()).getClusterId(),
 				(this.leader != null) ? this.leader.getMemberId() : 0, this.members.stream().map(this::status).toList(),
 				failuresTolerated(), isComplete(),
 				clusterWarnings.stream().anyMatch((each) -> each.level() == Level.ERROR),
@@ -140,9 +142,9 @@ final class ClusterReport {
 
 	private MemberStatus status(Member member) {
 		ReplicaState replica = this.view.running(member);
-		return new MemberStatus(member.getID(), member.getName(), member.getPeerURLsList(), member.getClientURLsList(),
-				member.getIsLearner(), this.view.isCurrent(member), (replica != null) ? replica.getAppliedIndex() : 0,
-				this.view.revision(member));
+		return new Reports.MemberStatus(member.getID(), member.getName(), member.getPeerURLsList(),
+				member.getClientURLsList(), member.getIsLearner(), this.view.isCurrent(member),
+				(replica != null) ? replica.getAppliedIndex() : 0, this.view.revision(member));
 	}
 
 	private Role role() {

@@ -8,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvStm;
 import dev.kvserver.client.value.KvTxn;
@@ -96,7 +95,7 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 	}
 
 	private void reportUse() {
-		ClientContext.of(this.client.store()).features().use("Spring Integration's metadata");
+		KvClient.contextOf(this.client).features().use("Spring Integration's metadata");
 	}
 
 	private void put(KvStm stm, String key, String value) {
@@ -131,7 +130,7 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 		// Any read returns the current revision.
 		long revision = KvTxn.begin(this.client).then().get(this.values, "-").commit().revision();
 		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).previousValues().fromRevision(revision + 1);
-		this.watches.computeIfAbsent(listener, (any) -> ClientContext.of(this.client.store())
+		this.watches.computeIfAbsent(listener, (any) -> KvClient.contextOf(this.client)
 			.watch(request, UnusedValues.OVERWRITTEN, new Changes(listener)));
 	}
 

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.properties;
 
+import dev.kvserver.api.KvSpi;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
@@ -7,6 +8,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * unknown name below it fails the start. It must be listed under this interface in
  * {@code META-INF/spring.factories}, and have a constructor without parameters.
  */
+@KvSpi
 public interface KvPropertyGroup {
 
 }

@@ -52,10 +52,10 @@ final class EventLog implements KvStore.Watch {
 	private synchronized void take(WatchResponse response) {
 		for (Event event : response.getEventsList()) {
 			this.revision = event.getKv().getModRevision() - (response.getFragment() ? 1 : 0);
-			KvChange change = KvChange.of(event);
+			KvChange change = DefaultKvChange.of(event);
 			if (this.end == null && change.key().startsWith(this.namespace)) {
 				this.bytes += HeapLimit.bytes(KvEntry.of(event.getKv()));
-				this.changes.add(new KvChange(change.key().substring(this.namespace.length()), change.value()));
+				this.changes.add(new DefaultKvChange(change.key().substring(this.namespace.length()), change.value()));
 			}
 		}
 		if (this.bytes > HeapLimit.BYTES) {

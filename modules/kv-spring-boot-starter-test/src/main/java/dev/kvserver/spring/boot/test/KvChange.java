@@ -1,15 +1,17 @@
 package dev.kvserver.spring.boot.test;
 
-import dev.kvserver.proto.mvccpb.Event;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A change of a key.
- *
- * @param key the key
- * @param value its new value, or {@code null} if it was deleted
  */
-public record KvChange(String key, @Nullable String value) {
+public interface KvChange {
+
+	/** The key. */
+	String key();
+
+	/** Its new value, or {@code null} if it was deleted. */
+	@Nullable String value();
 
 	/**
 	 * Creates a change that sets a key.
@@ -17,8 +19,8 @@ public record KvChange(String key, @Nullable String value) {
 	 * @param value its new value
 	 * @return the change
 	 */
-	public static KvChange put(String key, String value) {
-		return new KvChange(key, value);
+	static KvChange put(String key, String value) {
+		return new DefaultKvChange(key, value);
 	}
 
 	/**
@@ -26,19 +28,8 @@ public record KvChange(String key, @Nullable String value) {
 	 * @param key the key
 	 * @return the change
 	 */
-	public static KvChange delete(String key) {
-		return new KvChange(key, null);
-	}
-
-	static KvChange of(Event event) {
-		String key = event.getKv().getKey().toStringUtf8();
-		return (event.getType() == Event.EventType.DELETE) ? delete(key)
-				: put(key, event.getKv().getValue().toStringUtf8());
-	}
-
-	@Override
-	public String toString() {
-		return (this.value != null) ? "put " + this.key + "=" + this.value : "delete " + this.key;
+	static KvChange delete(String key) {
+		return new DefaultKvChange(key, null);
 	}
 
 }

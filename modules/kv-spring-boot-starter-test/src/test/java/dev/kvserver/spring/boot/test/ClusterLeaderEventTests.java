@@ -31,14 +31,14 @@ class ClusterLeaderEventTests {
 			int observer = (first + 1) % 3;
 			this.runner.withBean(KvServer.class, () -> cluster.server(observer)).run((context) -> {
 				Listener listener = context.getBean(Listener.class);
-				assertThat(listener.next()).isEqualTo(new KvClusterLeaderEvent(firstId, "member" + first, false));
+				assertThat(listener.next()).isEqualTo(KvClusterLeaderEvent.of(firstId, "member" + first, false));
 				cluster.stop(first);
 				int second = cluster.leader();
 				KvClusterLeaderEvent event = listener.next();
 				while (event.leaderId() == 0) {
 					event = listener.next();
 				}
-				assertThat(event).isEqualTo(new KvClusterLeaderEvent(cluster.server(second).status().memberId(),
+				assertThat(event).isEqualTo(KvClusterLeaderEvent.of(cluster.server(second).status().memberId(),
 						"member" + second, second == observer));
 			});
 		}

@@ -212,8 +212,8 @@ class KvFixturesTests {
 				.setKey(ByteString.copyFromUtf8("p/"))
 				.setRangeEnd(end)
 				.build();
-			store.watch(request,
-					(response) -> response.getEventsList().forEach((event) -> seen.changes.add(KvChange.of(event))));
+			store.watch(request, (response) -> response.getEventsList()
+				.forEach((event) -> seen.changes.add(DefaultKvChange.of(event))));
 			return seen;
 		}
 

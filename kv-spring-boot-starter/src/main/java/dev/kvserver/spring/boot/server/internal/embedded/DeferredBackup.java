@@ -15,6 +15,7 @@ import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.report.KvBackupStatus;
+import dev.kvserver.server.report.Reports;
 
 /**
  * The backups of a {@link DefaultBootstrapServer}, which write nothing until the
@@ -28,8 +29,8 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 
 	private static final Log logger = LogFactory.getLog(DeferredBackup.class);
 
-	private static final KvBackupStatus WAITING = new KvBackupStatus("", false, "", 0, Duration.ZERO, null, null, 0,
-			List.of());
+	private static final KvBackupStatus WAITING = new Reports.KvBackupStatus("", false, "", 0, Duration.ZERO, null,
+			null, 0, List.of());
 
 	private final KvBackup backup;
 

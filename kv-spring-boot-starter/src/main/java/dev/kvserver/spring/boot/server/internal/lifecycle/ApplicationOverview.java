@@ -91,7 +91,7 @@ final class ApplicationOverview implements KvServerInterceptor {
 			if (this.beans.getSingleton(name) instanceof KvClient client) {
 				addFeatures(application, client, readable);
 				if (overview.getViewer().getRoot()) {
-					addBudgets(application, ClientContext.of(client.store()));
+					addBudgets(application, KvClient.contextOf(client));
 				}
 			}
 		}
@@ -99,7 +99,7 @@ final class ApplicationOverview implements KvServerInterceptor {
 	}
 
 	private static void addFeatures(Application.Builder application, KvClient client, List<Interval> readable) {
-		ClientContext.of(client.store()).features().all().forEach((location, names) -> {
+		KvClient.contextOf(client).features().all().forEach((location, names) -> {
 			ByteString prefix = ByteString.copyFromUtf8(location.prefix());
 			if (readable.stream().anyMatch((range) -> range.getKey().startsWith(prefix) || contains(range, prefix))) {
 				boolean whole = readable.stream().anyMatch((range) -> containsAll(range, prefix));

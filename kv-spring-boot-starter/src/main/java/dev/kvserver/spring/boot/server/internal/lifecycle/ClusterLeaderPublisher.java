@@ -102,7 +102,7 @@ public final class ClusterLeaderPublisher implements SmartLifecycle {
 					.findFirst()
 					.map(Member::getName)
 					.orElse("");
-				return new KvClusterLeaderEvent(leader, name, leader == status.memberId());
+				return KvClusterLeaderEvent.of(leader, name, leader == status.memberId());
 			}
 			catch (IllegalStateException ex) {
 				return eventWithoutMember(ClusterLeaderPublisher.this.server.cluster());
@@ -112,7 +112,7 @@ public final class ClusterLeaderPublisher implements SmartLifecycle {
 		private KvClusterLeaderEvent eventWithoutMember(@Nullable KvClusterStatus cluster) {
 			if (cluster == null || !ClusterLeaderPublisher.this.server.health().up()) {
 				// The server is being reopened.
-				return new KvClusterLeaderEvent(0, "", false);
+				return KvClusterLeaderEvent.of(0, "", false);
 			}
 			String name = cluster.members()
 				.stream()
@@ -120,7 +120,7 @@ public final class ClusterLeaderPublisher implements SmartLifecycle {
 				.findFirst()
 				.map(MemberStatus::name)
 				.orElse("");
-			return new KvClusterLeaderEvent(cluster.leaderId(), name, false);
+			return KvClusterLeaderEvent.of(cluster.leaderId(), name, false);
 		}
 
 		void stop() {

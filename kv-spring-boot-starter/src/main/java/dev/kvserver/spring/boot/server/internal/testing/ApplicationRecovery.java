@@ -16,8 +16,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-import dev.kvserver.api.KvStore;
-import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.Recoverable;
@@ -75,9 +73,9 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 
 	/** Includes the work of a client, unless it is a mock. */
 	public void add(KvClient client) {
-		KvStore store = client.store();
-		if (store instanceof ForwardingKvStore) {
-			this.clients.add(ClientContext.of(store));
+		ClientContext context = KvClient.contextOf(client);
+		if (context.store().equals(client.store())) {
+			this.clients.add(context);
 		}
 	}
 

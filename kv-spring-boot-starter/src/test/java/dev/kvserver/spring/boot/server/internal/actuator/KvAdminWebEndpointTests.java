@@ -76,7 +76,7 @@ class KvAdminWebEndpointTests {
 			.run("--server.port=0", "--server.address=127.0.0.1", "--kv.server.listen.enabled=false",
 					"--kv.server.store.type=memory", "--kv.server.name=one", "--kv.server.auth.enabled=true",
 					"--kv.server.auth.users.root.roles=root", "--kv.server.auth.bcrypt-cost=4",
-					"--kv.backup.location=file:" + backups, "--management.endpoints.web.exposure.include=kvadmin",
+					"--kv.backup.location=file:" + backups, "--management.endpoints.web.exposure.include=kv,kvadmin",
 					"--management.endpoint.kvadmin.access=unrestricted", "--spring.grpc.server.enabled=false",
 					"--logging.level.dev.kvserver.server.KvAdmin=info")) {
 			this.url = "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port")
@@ -92,6 +92,8 @@ class KvAdminWebEndpointTests {
 			assertThat(post("move-leader", "{\"member\":\"" + ID + "\"}")).isEqualTo("200 {\"leader\":\"" + ID + "\"}");
 			assertThat(post("disarm", "")).isEqualTo("200 {\"disarmed\":[]}");
 			assertThat(post("backup", "")).isEqualTo("200 {\"archivedRevision\":3}");
+			assertThat(send(HttpRequest.newBuilder(URI.create(this.url.replace("kvadmin", "kv")))))
+				.contains("\"backup\":{\"location\":\"file:", "\"archivedRevision\":3,\"unarchived\":");
 			assertRefusals();
 			server.close();
 			assertThat(post("disarm", "")).isEqualTo("503 {\"error\":\"etcdserver: server stopped\"}");

@@ -15,6 +15,7 @@ import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.report.Reports;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -283,7 +284,7 @@ class KvServerEndpointAutoConfigurationTests {
 	}
 
 	private static KvServerStatus.Space space(long size) {
-		return new KvServerStatus.Space(size, size, 10_000);
+		return new Reports.Space(size, size, 10_000);
 	}
 
 }

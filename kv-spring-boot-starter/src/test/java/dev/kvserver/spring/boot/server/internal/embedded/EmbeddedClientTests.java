@@ -72,7 +72,7 @@ class EmbeddedClientTests {
 		this.contextRunner.run((context) -> {
 			KvClient client = context.getBean(KvClient.class);
 			client.put("a", "1");
-			assertThat(ClientContext.of(client.store()).settings().store()).isSameAs(context.getBean(KvStore.class));
+			assertThat(KvClient.contextOf(client).settings().store()).isSameAs(context.getBean(KvStore.class));
 			assertThat(context.getBean(KvStore.class).get("a", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("1"));
 		});
 	}
@@ -91,7 +91,7 @@ class EmbeddedClientTests {
 	@Test
 	void localhostIsTheDefaultWithoutAnEmbeddedServer() {
 		this.contextRunner.withPropertyValues("kv.server.mode=external").run((context) -> {
-			ClientContext client = ClientContext.of(context.getBean(KvClient.class).store());
+			ClientContext client = KvClient.contextOf(context.getBean(KvClient.class));
 			assertThat(client.settings().store()).isInstanceOfSatisfying(GrpcKvStore.class,
 					(store) -> assertThat(store.channel().authority()).isEqualTo("localhost:2379"));
 		});

@@ -14,7 +14,6 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvMirror;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
@@ -207,7 +206,7 @@ class ClientAndServerTracesTests {
 					.doesNotHaveBean(KvObservationInterceptor.class)
 					.doesNotHaveBean("kvClientObservation");
 				KvClient client = context.getBean(KvClient.class);
-				assertThat(ClientContext.of(client.store()).tracer()).isNull();
+				assertThat(KvClient.contextOf(client).tracer()).isNull();
 				Observation.createNotStarted("caller", context.getBean(ObservationRegistry.class))
 					.observeChecked(() -> {
 						client.put("a", "1");
@@ -258,7 +257,7 @@ class ClientAndServerTracesTests {
 	static class OwnPredicate {
 
 		OwnPredicate(KvClient client) {
-			ClientContext.of(client.store()).background().getAsync("early").join();
+			KvClient.contextOf(client).background().getAsync("early").join();
 		}
 
 		@Bean

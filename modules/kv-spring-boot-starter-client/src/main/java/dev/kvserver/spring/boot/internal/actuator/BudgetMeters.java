@@ -9,7 +9,6 @@ import java.util.function.ToLongFunction;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.Budgets;
-import dev.kvserver.client.internal.context.ClientContext;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -47,7 +46,7 @@ public final class BudgetMeters implements MeterBinder {
 	/** The registry can be created before the clients. */
 	@EventListener(ContextRefreshedEvent.class)
 	public void findClients() {
-		this.clients.forEach((client) -> Budgets.of(ClientContext.of(client.store())).forEach(this::add));
+		this.clients.forEach((client) -> Budgets.of(KvClient.contextOf(client)).forEach(this::add));
 	}
 
 	private synchronized void add(Budget budget) {

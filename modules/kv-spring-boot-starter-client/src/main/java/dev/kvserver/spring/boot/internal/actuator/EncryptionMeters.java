@@ -10,7 +10,6 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 
 /** Counts the values that the clients of the application could not decrypt. */
@@ -34,9 +33,7 @@ public final class EncryptionMeters implements MeterBinder {
 	/** The registry is also read at the shutdown, when beans cannot be requested. */
 	@EventListener(ContextRefreshedEvent.class)
 	void findClients() {
-		this.encryptions = this.clients.stream()
-			.map((client) -> ClientContext.of(client.store()).encryption())
-			.toList();
+		this.encryptions = this.clients.stream().map((client) -> KvClient.contextOf(client).encryption()).toList();
 	}
 
 	private double rejected() {

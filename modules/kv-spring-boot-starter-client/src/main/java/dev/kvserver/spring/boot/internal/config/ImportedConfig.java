@@ -22,7 +22,6 @@ import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -510,7 +509,7 @@ public final class ImportedConfig implements AutoCloseable {
 			for (KvPropertySource properties : all()) {
 				KvWatchRequest request = properties.getSource().watch();
 				List<KvEntry> read = properties.getSource().select(this.keys.stored());
-				watches.add(ClientContext.of(client.store())
+				watches.add(KvClient.contextOf(client)
 					.watch((this.revision > 0) ? request.afterRead(read, this.revision) : request.initialValues(),
 							UnusedValues.ALL, listener));
 			}

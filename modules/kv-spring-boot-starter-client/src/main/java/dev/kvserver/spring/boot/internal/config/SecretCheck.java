@@ -206,7 +206,7 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 		private volatile @Nullable RuntimeException failure;
 
 		Check(KvClient client, String name, BooleanSupplier mayHaveValues) {
-			this.context = ClientContext.of(client.store()).background();
+			this.context = KvClient.contextOf(client).background();
 			this.encryption = this.context.encryption();
 			this.directory = ValueEncryption.CHECKS.concat(Keys.of(Keys.escape(name) + "/"));
 			this.mayHaveValues = mayHaveValues;

@@ -73,7 +73,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 	private volatile boolean closed;
 
 	public ShedLockProvider(KvClient client, String prefix) {
-		this.client = ClientContext.of(client.store()).background();
+		this.client = KvClient.contextOf(client).background();
 		this.prefix = prefix;
 	}
 

@@ -90,7 +90,7 @@ final class LeaderRole implements KvElectionListener {
 	public void onGranted(KvOwnership leadership) {
 		logger.info("This instance is the leader of '" + this.name + "'");
 		leadership.onLost(this.work::interrupt);
-		this.events.publishEvent(new KvLeadershipGrantedEvent(this.name, leadership));
+		this.events.publishEvent(KvLeadershipGrantedEvent.of(this.name, leadership));
 	}
 
 	/**
@@ -105,7 +105,7 @@ final class LeaderRole implements KvElectionListener {
 			this.work.awaitEnd(INTERRUPT_TIMEOUT);
 		}
 		logger.info("This instance is no longer the leader of '" + this.name + "'");
-		this.events.publishEvent(new KvLeadershipRevokedEvent(this.name, leadership));
+		this.events.publishEvent(KvLeadershipRevokedEvent.of(this.name, leadership));
 	}
 
 }

@@ -67,7 +67,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	private void watch(KvListenerMethod listener) {
 		// Called without the lock, since this can create beans.
-		ClientContext client = ClientContext.of(client(listener).store());
+		ClientContext client = KvClient.contextOf(client(listener));
 		KvValueConverter converter = this.converters.getObject();
 		if (listener.isEncrypted()) {
 			ByteString key = listener.request().key();

@@ -19,6 +19,7 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.ParameterizedTypeReference;
 
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
@@ -109,7 +110,7 @@ final class QueueListenerMethod {
 			// A test has replaced one of the beans by a mock.
 			return List.of();
 		}
-		ClientContext client = ClientContext.of(template.client().store());
+		ClientContext client = KvClient.contextOf(template.client());
 		List<QueueWorker> workers = IntStream.rangeClosed(1, this.concurrency)
 			.mapToObj((number) -> new QueueWorker(client, items, this.invoker, this.takesClaim, number))
 			.toList();

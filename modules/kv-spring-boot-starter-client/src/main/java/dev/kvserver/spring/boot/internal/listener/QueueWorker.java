@@ -120,7 +120,7 @@ final class QueueWorker {
 			claim.onLost(() -> onLost(claim, cancelled));
 			Object[] arguments = this.takesClaim ? new Object[] { claim.value(), claim }
 					: new Object[] { claim.value() };
-			List<KvEvent> events = List.of(new KvEvent(KvEvent.Type.PUT, claim.entry(), null));
+			List<KvEvent> events = List.of(KvEvent.of(KvEvent.Type.PUT, claim.entry(), null));
 			Throwable failure = this.invoker.invoke(this.client.tracer(), events, cancelled, arguments);
 			synchronized (this) {
 				cancelled.complete(null);

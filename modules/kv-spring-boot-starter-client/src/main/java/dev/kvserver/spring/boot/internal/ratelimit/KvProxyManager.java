@@ -68,7 +68,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 			throw new InvalidConfigurationPropertyValueException("kv.rate-limit.slots", properties.getSlots(),
 					"Set it to 1 or more.");
 		}
-		this.client = ClientContext.of(client.store());
+		this.client = KvClient.contextOf(client);
 		this.prefix = properties.getPrefix();
 		this.budget = SingletonSupplier.of(() -> Budgets.of(this.client).get(BudgetKind.RATE_LIMITS, this.prefix));
 		this.slots = properties.getSlots();

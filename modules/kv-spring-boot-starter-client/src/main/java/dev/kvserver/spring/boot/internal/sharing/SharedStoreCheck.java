@@ -96,7 +96,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		if (bean == null) {
 			return;
 		}
-		ClientContext client = ClientContext.of(bean.store());
+		ClientContext client = KvClient.contextOf(bean);
 		Sharing sharing = sharing(client);
 		if (sharing == Sharing.SHARED) {
 			return;

@@ -29,7 +29,7 @@ class JsonCodecFuzzTests extends DecoderFuzzing {
 	@Override
 	protected void decode(ByteString value) {
 		try {
-			this.codec.decodeValueOf(new KvEntry(text("key"), value, 1, 1, 1, 0));
+			this.codec.decodeValueOf(KvEntry.of(text("key"), value, 1, 1, 1, 0));
 		}
 		catch (KvDecodeException ex) {
 			assertThat(ex).hasMessageContaining("key");

@@ -69,7 +69,7 @@ class ConfigDocumentsFuzzTests extends DecoderFuzzing {
 	}
 
 	private List<ImportedProperty> read(String extension, ByteString value) {
-		KvEntry entry = new KvEntry(text("app." + extension), value, 1, 1, 1, 0);
+		KvEntry entry = KvEntry.of(text("app." + extension), value, 1, 1, 1, 0);
 		return this.documents.read(new ConfigSource("app", null, Format.FILES), List.of(entry),
 				new DocumentActivation(List.of(), null));
 	}

@@ -8,7 +8,6 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.autoconfigure.JetcdAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
@@ -64,7 +63,7 @@ class KvClientAutoConfigurationTests {
 		this.contextRunner.run((context) -> {
 			KvClient client = context.getBean(KvClient.class);
 			client.put("a", "1");
-			assertThat(ClientContext.of(client.store()).settings().store()).isSameAs(context.getBean(KvStore.class));
+			assertThat(KvClient.contextOf(client).settings().store()).isSameAs(context.getBean(KvStore.class));
 			assertThat(context.getBean(KvStore.class).get("a", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("1"));
 		});
 	}

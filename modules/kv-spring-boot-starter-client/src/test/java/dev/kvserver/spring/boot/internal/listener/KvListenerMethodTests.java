@@ -57,7 +57,7 @@ class KvListenerMethodTests {
 	}
 
 	private static KvEvent event(String key) {
-		return new KvEvent(KvEvent.Type.PUT, new KvEntry(ByteString.copyFromUtf8(key), ByteString.EMPTY, 1, 1, 1, 0),
+		return KvEvent.of(KvEvent.Type.PUT, KvEntry.of(ByteString.copyFromUtf8(key), ByteString.EMPTY, 1, 1, 1, 0),
 				null);
 	}
 

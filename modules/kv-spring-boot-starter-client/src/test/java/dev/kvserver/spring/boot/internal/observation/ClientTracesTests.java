@@ -10,7 +10,6 @@ import brave.handler.MutableSpan;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -70,7 +69,7 @@ class ClientTracesTests {
 	static class OwnConvention {
 
 		OwnConvention(KvClient client) {
-			ClientContext.of(client.store()).background().getAsync("early").join();
+			KvClient.contextOf(client).background().getAsync("early").join();
 		}
 
 		@Bean

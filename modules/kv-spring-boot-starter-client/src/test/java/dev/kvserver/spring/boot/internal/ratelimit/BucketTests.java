@@ -26,7 +26,6 @@ import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.budget.OverBudgetException;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.SystemTimer;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -93,7 +92,7 @@ class BucketTests {
 			.build();
 		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
 			ProxyManager<String> manager = manager(own, 8192);
-			Budget budget = Budgets.of(ClientContext.of(own.store())).get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			Budget budget = Budgets.of(KvClient.contextOf(own)).get(BudgetKind.RATE_LIMITS, "rate-limits/");
 			MeterRegistry registry = new SimpleMeterRegistry();
 			BudgetMeters meters = new BudgetMeters(
 					new StaticListableBeanFactory(Map.of("client", own)).getBeanProvider(KvClient.class));
