@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyPair;
-import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
@@ -20,13 +19,10 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
-import javax.net.ssl.ManagerFactoryParameters;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-import io.netty.handler.ssl.util.SimpleTrustManagerFactory;
+import io.netty.handler.ssl.util.TrustManagerFactoryWrapper;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvSpi;
@@ -152,7 +148,8 @@ public final class ClusterSecret implements TlsSource {
 		KeyPair pair = SelfSigned.generateKeys();
 		X509Certificate certificate = SelfSigned.certificate(pair, Instant.EPOCH, NEVER,
 				SelfSigned.alternativeNames(proofs.of(pair.getPublic())));
-		return TlsMaterial.of(PemFiles.keys("member", pair.getPrivate(), List.of(certificate)), proofs.factory());
+		return TlsMaterial.of(PemFiles.keys("member", pair.getPrivate(), List.of(certificate)),
+				new TrustManagerFactoryWrapper(proofs));
 	}
 
 	@Override
@@ -205,27 +202,6 @@ public final class ClusterSecret implements TlsSource {
 				}
 			}
 			throw new CertificateException("the other side does not have the same 'kv.cluster.secret'");
-		}
-
-		TrustManagerFactory factory() {
-			return new SimpleTrustManagerFactory() {
-
-				@Override
-				protected void engineInit(KeyStore store) {
-					// already initialized
-				}
-
-				@Override
-				protected void engineInit(ManagerFactoryParameters parameters) {
-					// already initialized
-				}
-
-				@Override
-				protected TrustManager[] engineGetTrustManagers() {
-					return new TrustManager[] { SecretTrustManager.this };
-				}
-
-			};
 		}
 
 		@Override

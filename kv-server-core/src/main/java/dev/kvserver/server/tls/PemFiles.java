@@ -21,6 +21,7 @@ import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.KeyChecks;
 import dev.kvserver.server.internal.support.crypto.PemKeys;
+import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 	public TlsMaterial load() {
 		try {
 			TrustManagerFactory trust = (this.authorities != null) ? trust(this.authorities) : null;
-			return TlsMaterial.of(new ReloadingKeyManager(this).factory(), trust);
+			return TlsMaterial.of(new KeyManagerFactoryWrapper(new ReloadingKeyManager(this)), trust);
 		}
 		catch (IOException | GeneralSecurityException | IllegalArgumentException ex) {
 			throw new TlsException("The files " + this.certificate + " and " + this.key + " cannot be used: " + ex, ex);

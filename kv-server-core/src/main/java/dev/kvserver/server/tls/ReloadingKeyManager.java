@@ -3,19 +3,14 @@ package dev.kvserver.server.tls;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.ManagerFactoryParameters;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-import io.netty.handler.ssl.util.SimpleKeyManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,28 +48,6 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
 		this.versions = versions(files);
 		this.current = files.keys("server-1");
 		this.previous = this.current;
-	}
-
-	/** A factory that always provides this key manager. */
-	KeyManagerFactory factory() {
-		return new SimpleKeyManagerFactory() {
-
-			@Override
-			protected void engineInit(KeyStore store, char[] password) {
-				// already initialized
-			}
-
-			@Override
-			protected void engineInit(ManagerFactoryParameters parameters) {
-				// already initialized
-			}
-
-			@Override
-			protected KeyManager[] engineGetKeyManagers() {
-				return new KeyManager[] { ReloadingKeyManager.this };
-			}
-
-		};
 	}
 
 	private static List<FileVersion> versions(PemFiles files) throws IOException {

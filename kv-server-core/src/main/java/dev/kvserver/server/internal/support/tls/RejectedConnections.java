@@ -48,13 +48,9 @@ public final class RejectedConnections {
 	 */
 	public void report(@Nullable SocketAddress remote, Throwable failure) {
 		long before = this.limit.admit();
-		if (before == 0) {
-			logger.warn("rejected connection on {} endpoint: remote-addr {}, error: {}", this.endpoint, remote,
-					reason(failure));
-		}
-		else if (before > 0) {
-			logger.warn("rejected connection on {} endpoint: remote-addr {}, error: {}; {} more were not reported",
-					this.endpoint, remote, reason(failure), before);
+		if (before >= 0) {
+			logger.warn("rejected connection on {} endpoint: remote-addr {}, error: {}{}", this.endpoint, remote,
+					reason(failure), (before > 0) ? "; " + before + " more were not reported" : "");
 		}
 	}
 

@@ -1,12 +1,12 @@
 package dev.kvserver.server.internal.support.url;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import com.google.common.base.Strings;
 
 import dev.kvserver.api.EtcdError;
 
@@ -40,10 +40,7 @@ public final class PeerUrls {
 		if (urls.isEmpty()) {
 			throw EtcdError.MEMBER_BAD_URLS.exception();
 		}
-		List<String> parsed = new ArrayList<>();
-		urls.forEach((url) -> parsed.add(parse(url.strip())));
-		Collections.sort(parsed);
-		return parsed;
+		return urls.stream().map((url) -> parse(url.strip())).sorted().toList();
 	}
 
 	private static String parse(String url) {
@@ -63,8 +60,7 @@ public final class PeerUrls {
 	}
 
 	private static String part(Matcher url, int group) {
-		String part = url.group(group);
-		return (part != null) ? part : "";
+		return Strings.nullToEmpty(url.group(group));
 	}
 
 	/** Escapes all characters that are not ASCII. */
