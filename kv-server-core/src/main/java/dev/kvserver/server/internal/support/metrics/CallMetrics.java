@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 
+import com.google.common.collect.ObjectArrays;
 import dev.kvserver.server.report.MetricType;
 import org.jspecify.annotations.Nullable;
 
@@ -111,9 +112,7 @@ public final class CallMetrics {
 			return known;
 		}
 		ClientVersion added = new ClientVersion(version.clone());
-		ClientVersion[] more = Arrays.copyOf(this.versions, this.versions.length + 1);
-		more[more.length - 1] = added;
-		this.versions = more;
+		this.versions = ObjectArrays.concat(this.versions, added);
 		return added;
 	}
 
@@ -186,12 +185,8 @@ public final class CallMetrics {
 		private void addTo(SampleSink sink) {
 			// Different bytes must not become equal labels.
 			String name = new String(this.version, StandardCharsets.ISO_8859_1);
-			if (this.streams.value() > 0) {
-				sink.add(this.streams.value(), "client_api_version", name, "type", "stream");
-			}
-			if (this.unary.value() > 0) {
-				sink.add(this.unary.value(), "client_api_version", name, "type", "unary");
-			}
+			sink.addIfCounted(this.streams.value(), "client_api_version", name, "type", "stream");
+			sink.addIfCounted(this.unary.value(), "client_api_version", name, "type", "unary");
 		}
 
 	}

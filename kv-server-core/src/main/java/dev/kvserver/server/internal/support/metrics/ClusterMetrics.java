@@ -111,11 +111,8 @@ public final class ClusterMetrics {
 					}
 				}));
 		registry.add(NETWORK + "disconnected_peers_total", COUNTER, "The total number of disconnected peers.",
-				(sink) -> this.peers.forEach((id, peer) -> {
-					if (peer.disconnected.value() > 0) {
-						sink.add(peer.disconnected.value(), "Local", this.self, "Remote", Long.toHexString(id));
-					}
-				}));
+				(sink) -> this.peers.forEach((id, peer) -> sink.addIfCounted(peer.disconnected.value(), "Local",
+						this.self, "Remote", Long.toHexString(id))));
 	}
 
 	private void messages(MetricRegistry registry) {
@@ -153,12 +150,8 @@ public final class ClusterMetrics {
 	/** As in etcd, there is no sample before the first event. */
 	private void count(MetricRegistry registry, String name, String help, String label,
 			Function<Peer, Counter> counter) {
-		registry.add(name, MetricType.COUNTER, help, (sink) -> this.peers.forEach((id, peer) -> {
-			long value = counter.apply(peer).value();
-			if (value > 0) {
-				sink.add(value, label, Long.toHexString(id));
-			}
-		}));
+		registry.add(name, MetricType.COUNTER, help, (sink) -> this.peers
+			.forEach((id, peer) -> sink.addIfCounted(counter.apply(peer).value(), label, Long.toHexString(id))));
 	}
 
 	private void measure(MetricRegistry registry, String name, String help, String label,

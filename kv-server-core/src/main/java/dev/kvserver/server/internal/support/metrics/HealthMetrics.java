@@ -69,14 +69,8 @@ public final class HealthMetrics {
 		}
 
 		void total(SampleSink sink) {
-			total(sink, this.failures, "error");
-			total(sink, this.successes, "success");
-		}
-
-		private void total(SampleSink sink, Counter count, String status) {
-			if (count.value() > 0) {
-				sink.add(count.value(), "name", this.name, "status", status, "type", this.kind);
-			}
+			sink.addIfCounted(this.failures.value(), "name", this.name, "status", "error", "type", this.kind);
+			sink.addIfCounted(this.successes.value(), "name", this.name, "status", "success", "type", this.kind);
 		}
 
 	}

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.support.metrics;
 
 import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.DoubleStream;
 
 /**
  * A histogram. Values are integers in a small unit, such as nanoseconds, and reported in
@@ -29,11 +30,8 @@ public final class Histogram {
 	private Histogram(double[] bounds, double unit) {
 		this.bounds = bounds;
 		this.unit = unit;
-		this.rawBounds = new long[bounds.length];
+		this.rawBounds = Arrays.stream(bounds).mapToLong((bound) -> Math.round(bound * unit)).toArray();
 		this.counts = new LongAdder[bounds.length + 1];
-		for (int i = 0; i < bounds.length; i++) {
-			this.rawBounds[i] = Math.round(bounds[i] * unit);
-		}
 		Arrays.setAll(this.counts, (i) -> new LongAdder());
 	}
 
@@ -58,12 +56,7 @@ public final class Histogram {
 	}
 
 	private static double[] exponentialBounds(double first, int count) {
-		double[] bounds = new double[count];
-		bounds[0] = first;
-		for (int i = 1; i < count; i++) {
-			bounds[i] = 2 * bounds[i - 1];
-		}
-		return bounds;
+		return DoubleStream.iterate(first, (bound) -> 2 * bound).limit(count).toArray();
 	}
 
 	/**
@@ -129,11 +122,7 @@ public final class Histogram {
 	 * @return the number since the start
 	 */
 	public long count() {
-		long count = 0;
-		for (LongAdder bucket : this.counts) {
-			count += bucket.sum();
-		}
-		return count;
+		return Arrays.stream(this.counts).mapToLong(LongAdder::sum).sum();
 	}
 
 	/** The sum of all values, in the large unit. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 import dev.kvserver.server.report.MetricFamily;
@@ -58,6 +59,16 @@ public final class MetricRegistry {
 
 	void counter(String name, String help, Counter counter) {
 		counter(name, help, counter::value);
+	}
+
+	/** Adds a family with one number, which has no sample while it is NaN. */
+	void addIfKnown(String name, MetricType type, String help, DoubleSupplier value) {
+		add(name, type, help, (sink) -> {
+			double now = value.getAsDouble();
+			if (!Double.isNaN(now)) {
+				sink.add(now);
+			}
+		});
 	}
 
 	void histogram(String name, String help, Histogram histogram) {

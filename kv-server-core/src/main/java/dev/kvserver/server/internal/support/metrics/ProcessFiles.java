@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+
+import com.google.common.primitives.Doubles;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -72,12 +75,7 @@ final class ProcessFiles {
 	}
 
 	private static double number(String text) {
-		try {
-			return Double.parseDouble(text);
-		}
-		catch (NumberFormatException ex) {
-			return Double.NaN;
-		}
+		return Objects.requireNonNullElse(Doubles.tryParse(text), Double.NaN);
 	}
 
 	private static List<String> lines(String file) {

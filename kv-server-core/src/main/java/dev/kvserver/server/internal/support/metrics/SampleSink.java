@@ -31,6 +31,13 @@ public final class SampleSink {
 		this.samples.add(new MetricSample("", List.of(labels), value));
 	}
 
+	/** Adds a count that has no sample before its first event, as in etcd. */
+	void addIfCounted(long count, String... labels) {
+		if (count > 0) {
+			add(count, labels);
+		}
+	}
+
 	/**
 	 * Adds a histogram.
 	 * @param histogram the histogram

@@ -12,62 +12,48 @@ import static dev.kvserver.server.report.MetricType.GAUGE;
  */
 final class UnusedFamilies {
 
-	private final MetricRegistry registry;
-
-	private UnusedFamilies(MetricRegistry registry) {
-		this.registry = registry;
+	private UnusedFamilies() {
 	}
 
 	static void register(MetricRegistry registry) {
-		UnusedFamilies families = new UnusedFamilies(registry);
-		families.disk();
-		families.proxy();
-		families.versionTwo();
-	}
-
-	private void disk() {
 		String commit = "etcd_debugging_disk_backend_commit_";
-		this.registry.histogram(commit + "rebalance_duration_seconds",
+		registry.histogram(commit + "rebalance_duration_seconds",
 				"The latency distributions of commit.rebalance called by bboltdb backend.",
 				DurationHistograms.ofDisk());
-		this.registry.histogram(commit + "spill_duration_seconds",
+		registry.histogram(commit + "spill_duration_seconds",
 				"The latency distributions of commit.spill called by bboltdb backend.", DurationHistograms.ofDisk());
-		this.registry.histogram("etcd_debugging_snap_save_marshalling_duration_seconds",
+		registry.histogram("etcd_debugging_snap_save_marshalling_duration_seconds",
 				"The marshalling cost distributions of save called by snapshot.", DurationHistograms.ofDisk());
-	}
 
-	private void proxy() {
-		String prefix = "etcd_grpc_proxy_";
-		zero(prefix + "cache_hits_total", GAUGE, "Total number of cache hits");
-		zero(prefix + "cache_keys_total", GAUGE, "Total number of keys/ranges cached");
-		zero(prefix + "cache_misses_total", GAUGE, "Total number of cache misses");
-		zero(prefix + "events_coalescing_total", COUNTER, "Total number of events coalescing");
-		zero(prefix + "watchers_coalescing_total", GAUGE, "Total number of current watchers coalescing");
-	}
+		String proxy = "etcd_grpc_proxy_";
+		zero(registry, proxy + "cache_hits_total", GAUGE, "Total number of cache hits");
+		zero(registry, proxy + "cache_keys_total", GAUGE, "Total number of keys/ranges cached");
+		zero(registry, proxy + "cache_misses_total", GAUGE, "Total number of cache misses");
+		zero(registry, proxy + "events_coalescing_total", COUNTER, "Total number of events coalescing");
+		zero(registry, proxy + "watchers_coalescing_total", GAUGE, "Total number of current watchers coalescing");
 
-	private void versionTwo() {
-		String prefix = "etcd_debugging_store_";
-		zero(prefix + "expires_total", COUNTER, "Total number of expired keys.");
-		none(prefix + "reads_failed_total", COUNTER,
+		String versionTwo = "etcd_debugging_store_";
+		zero(registry, versionTwo + "expires_total", COUNTER, "Total number of expired keys.");
+		none(registry, versionTwo + "reads_failed_total", COUNTER,
 				"Failed read actions by (get/getRecursive), local to this member.");
-		none(prefix + "reads_total", COUNTER,
+		none(registry, versionTwo + "reads_total", COUNTER,
 				"Total number of reads action by (get/getRecursive), local to this member.");
-		zero(prefix + "watch_requests_total", COUNTER,
+		zero(registry, versionTwo + "watch_requests_total", COUNTER,
 				"Total number of incoming watch requests (new or reestablished).");
-		zero(prefix + "watchers", GAUGE, "Count of currently active watchers.");
-		none(prefix + "writes_failed_total", COUNTER,
+		zero(registry, versionTwo + "watchers", GAUGE, "Count of currently active watchers.");
+		none(registry, versionTwo + "writes_failed_total", COUNTER,
 				"Failed write actions (e.g. set/compareAndDelete), seen by this member.");
-		none(prefix + "writes_total", COUNTER,
+		none(registry, versionTwo + "writes_total", COUNTER,
 				"Total number of writes (e.g. set/compareAndDelete) seen by this member.");
 	}
 
-	private void zero(String name, MetricType type, String help) {
-		this.registry.add(name, type, help, (sink) -> sink.add(0));
+	private static void zero(MetricRegistry registry, String name, MetricType type, String help) {
+		registry.add(name, type, help, (sink) -> sink.add(0));
 	}
 
 	/** A family with labels and without samples. */
-	private void none(String name, MetricType type, String help) {
-		this.registry.add(name, type, help, (sink) -> {
+	private static void none(MetricRegistry registry, String name, MetricType type, String help) {
+		registry.add(name, type, help, (sink) -> {
 		});
 	}
 
