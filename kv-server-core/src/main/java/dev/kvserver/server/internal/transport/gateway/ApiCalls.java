@@ -223,9 +223,7 @@ final class ApiCalls implements ServiceCalls {
 		return (response instanceof RangeResponse range) ? range.getKvsList().stream() : Stream.empty();
 	}
 
-	private final class Unary<Q, S> extends GatewayCall<Q, S> {
-
-		private volatile @Nullable Message response;
+	private final class Unary<Q, S> extends GatewayUnary<Q, S> {
 
 		private @Nullable Status status;
 
@@ -234,20 +232,10 @@ final class ApiCalls implements ServiceCalls {
 		}
 
 		@Override
-		Executor newExecutor() {
-			return MoreExecutors.newSequentialExecutor(Runnable::run);
-		}
-
-		@Override
-		public void sendMessage(S message) {
-			this.response = message(message);
-		}
-
-		@Override
 		synchronized void end(Status outcome) {
 			if (this.status == null) {
 				this.status = outcome;
-				Message message = this.response;
+				Message message = response();
 				ApiCalls.this.responseBytes = (message != null) ? heapBytes(message) : 0;
 				ApiCalls.this.memory.take(ApiCalls.this.responseBytes);
 				complete(GatewayReplies.empty());
@@ -256,7 +244,7 @@ final class ApiCalls implements ServiceCalls {
 
 		synchronized Message result() {
 			Status outcome = requireNonNull(this.status);
-			Message message = this.response;
+			Message message = response();
 			if (!outcome.isOk() || message == null) {
 				throw (outcome.isOk() ? Status.INTERNAL : outcome).asRuntimeException();
 			}

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.transport.gateway;
 
 import java.util.Map;
 
+import com.google.common.base.Strings;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.KvHttpResponse;
@@ -25,8 +26,7 @@ final class GatewayErrors {
 	}
 
 	private static String text(Status status) {
-		String description = status.getDescription();
-		return (description != null) ? description : "";
+		return Strings.nullToEmpty(status.getDescription());
 	}
 
 	static int httpStatus(Status.Code code) {

@@ -14,7 +14,7 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.AccountedBody;
 import dev.kvserver.server.internal.transport.http.HttpHandler;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
-import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerMethodDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +25,15 @@ import static java.util.Objects.requireNonNull;
  *
  * @param <Q> its request
  * @param <S> its response
+ * @param definition the method, with its interceptors
+ * @param descriptor its description in protobuf
+ * @param maxBodyBytes the maximum size of a request
+ * @param jobs the threads and the memory of the gateway
+ * @param abandoned counts large requests that the service still has after their clients
+ * have left
  */
-final class GatewayMethod<Q, S> implements HttpHandler {
+record GatewayMethod<Q, S>(ServerMethodDefinition<Q, S> definition, Descriptors.MethodDescriptor descriptor,
+		int maxBodyBytes, GatewayJobs jobs, MemoryBudget abandoned) implements HttpHandler {
 
 	/**
 	 * With this type and the header X-HTTP-Method-Override, Go's gateway ignores the
@@ -34,29 +41,9 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	 */
 	private static final String FORM = "application/x-www-form-urlencoded";
 
-	private final ServerMethodDefinition<Q, S> method;
-
-	private final Descriptors.MethodDescriptor descriptor;
-
-	private final Message requestPrototype;
-
-	private final int maxBodyBytes;
-
-	private final GatewayJobs jobs;
-
-	private final MemoryBudget abandoned;
-
-	GatewayMethod(ServerMethodDefinition<Q, S> method, Descriptors.MethodDescriptor descriptor, int maxBodyBytes,
+	GatewayMethod(ServerMethodDefinition<Q, S> definition, Descriptors.MethodDescriptor descriptor, int maxBodyBytes,
 			GatewayJobs jobs) {
-		this.method = method;
-		this.descriptor = descriptor;
-		this.maxBodyBytes = maxBodyBytes;
-		this.jobs = jobs;
-		this.abandoned = jobs.abandoned(descriptor.getService().getName());
-		MethodDescriptor.PrototypeMarshaller<Q> marshaller = (MethodDescriptor.PrototypeMarshaller<Q>) method
-			.getMethodDescriptor()
-			.getRequestMarshaller();
-		this.requestPrototype = (Message) requireNonNull(marshaller.getMessagePrototype());
+		this(definition, descriptor, maxBodyBytes, jobs, jobs.abandoned(descriptor.getService().getName()));
 	}
 
 	@Override
@@ -83,25 +70,12 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 		return this.descriptor.isClientStreaming() || this.descriptor.isServerStreaming();
 	}
 
-	ServerMethodDefinition<Q, S> definition() {
-		return this.method;
-	}
-
-	/**
-	 * Counts large requests that the service still has after their clients have left.
-	 */
-	MemoryBudget abandoned() {
-		return this.abandoned;
-	}
-
-	GatewayJobs jobs() {
-		return this.jobs;
-	}
-
 	/** Creates the reader for the requests in a body. */
 	GatewayRequests requests(KvHttpRequest query, @Nullable MemoryAccount account) {
-		return new GatewayRequests(query.content(), this.requestPrototype, this.maxBodyBytes,
-				this.descriptor.isClientStreaming(), account);
+		var marshaller = (PrototypeMarshaller<Q>) this.definition.getMethodDescriptor().getRequestMarshaller();
+		Message prototype = (Message) requireNonNull(marshaller.getMessagePrototype());
+		return new GatewayRequests(query.content(), prototype, this.maxBodyBytes, this.descriptor.isClientStreaming(),
+				account);
 	}
 
 	@SuppressWarnings("unchecked") // it was created from the request's prototype
@@ -115,7 +89,7 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 			return message.getSerializedSize();
 		}
 		try {
-			return this.method.getMethodDescriptor().streamResponse(response).available();
+			return this.definition.getMethodDescriptor().streamResponse(response).available();
 		}
 		catch (IOException ex) {
 			throw new IllegalStateException("a response of " + this.descriptor.getFullName(), ex);
@@ -129,7 +103,7 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 		}
 		try {
 			return DynamicMessage.parseFrom(this.descriptor.getOutputType(),
-					this.method.getMethodDescriptor().streamResponse(response));
+					this.definition.getMethodDescriptor().streamResponse(response));
 		}
 		catch (IOException ex) {
 			throw new IllegalStateException("a response of " + this.descriptor.getFullName(), ex);

@@ -1,8 +1,8 @@
 package dev.kvserver.server.internal.transport.gateway;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
@@ -11,12 +11,8 @@ import dev.kvserver.server.extension.KvHttpResponse;
 /** Creates successful responses. */
 final class GatewayReplies {
 
-	private static final Map<String, String> HEADERS = new LinkedHashMap<>();
-
-	static {
-		HEADERS.put("Content-Type", "application/json");
-		HEADERS.put("Grpc-Metadata-Content-Type", "application/grpc");
-	}
+	private static final ImmutableMap<String, String> HEADERS = ImmutableMap.of("Content-Type", "application/json",
+			"Grpc-Metadata-Content-Type", "application/grpc");
 
 	private GatewayReplies() {
 	}

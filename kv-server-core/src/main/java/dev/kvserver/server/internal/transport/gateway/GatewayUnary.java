@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the request
  * @param <S> the response
  */
-final class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
+class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 
 	private volatile @Nullable Message response;
 
@@ -33,6 +33,10 @@ final class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 	@Override
 	public void sendMessage(S message) {
 		this.response = message(message);
+	}
+
+	final @Nullable Message response() {
+		return this.response;
 	}
 
 	@Override

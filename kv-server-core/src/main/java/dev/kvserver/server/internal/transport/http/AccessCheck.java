@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * etcd's default allows every origin. That does not apply to the {@link WebPages}, which
  * a user does not expect other sites to reach.
  */
-final class AccessCheck {
+record AccessCheck(HttpAccess access, boolean forPages) {
 
 	private static final AsciiString FETCH_SITE = AsciiString.cached("sec-fetch-site");
 
@@ -32,24 +32,13 @@ final class AccessCheck {
 
 	private static final AsciiString FETCH_MODE = AsciiString.cached("sec-fetch-mode");
 
-	private final Set<String> origins;
-
-	private final Set<String> hosts;
-
-	private final boolean forPages;
-
-	AccessCheck(HttpAccess access, boolean forPages) {
-		this.origins = access.origins();
-		this.hosts = access.hosts();
-		this.forPages = forPages;
-	}
-
 	/**
 	 * The response to a request for an unknown host; {@code null} if the host is allowed.
 	 */
 	@Nullable KvHttpResponse checkHost(HttpRequest head) {
 		String host = host(authority(head));
-		if (this.hosts.isEmpty() || this.hosts.contains(HttpAccess.ALL) || this.hosts.contains(host)) {
+		Set<String> hosts = this.access.hosts();
+		if (hosts.isEmpty() || hosts.contains(HttpAccess.ALL) || hosts.contains(host)) {
 			return null;
 		}
 		return KvHttpResponse.error(421, """
@@ -126,11 +115,11 @@ final class AccessCheck {
 	}
 
 	private boolean allowsAll() {
-		return !this.forPages && this.origins.contains(HttpAccess.ALL);
+		return !this.forPages && this.access.origins().contains(HttpAccess.ALL);
 	}
 
 	private boolean isListed(String origin) {
-		return !origin.equals(HttpAccess.ALL) && this.origins.contains(origin);
+		return !origin.equals(HttpAccess.ALL) && this.access.origins().contains(origin);
 	}
 
 	/** The value of {@code Access-Control-Allow-Origin}, {@code null} for none. */
@@ -172,7 +161,7 @@ final class AccessCheck {
 	 */
 	private boolean isOwnHost(String host) {
 		return host.equals("localhost") || host.endsWith(".localhost") || NetUtil.isValidIpV4Address(host)
-				|| NetUtil.isValidIpV6Address(host) || this.hosts.contains(host);
+				|| NetUtil.isValidIpV6Address(host) || this.access.hosts().contains(host);
 	}
 
 	/** The host that the client has addressed, with the port unless it is the default. */

@@ -3,7 +3,6 @@ package dev.kvserver.server.internal.transport.http;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
+import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.kvserver.server.extension.KvHttpResponse;
@@ -58,21 +58,18 @@ public final class DebugVarsRoute {
 			collections += Math.max(0, collector.getCollectionCount());
 			pauseMillis += Math.max(0, collector.getCollectionTime());
 		}
-		Map<String, Object> numbers = new LinkedHashMap<>();
-		numbers.put("Alloc", heap.getUsed());
-		numbers.put("Sys", heap.getCommitted() + other.getCommitted());
-		numbers.put("HeapAlloc", heap.getUsed());
-		numbers.put("HeapSys", heap.getCommitted());
-		numbers.put("HeapIdle", heap.getCommitted() - heap.getUsed());
-		numbers.put("HeapInuse", heap.getUsed());
-		numbers.put("OtherSys", other.getCommitted());
-		numbers.put("PauseTotalNs", TimeUnit.MILLISECONDS.toNanos(pauseMillis));
-		numbers.put("NumGC", collections);
-		numbers.put("EnableGC", true);
-		return numbers.entrySet()
-			.stream()
-			.map((number) -> Json.quote(number.getKey()) + ':' + number.getValue())
-			.collect(Collectors.joining(",", "{", "}"));
+		JsonObject numbers = new JsonObject();
+		numbers.addProperty("Alloc", heap.getUsed());
+		numbers.addProperty("Sys", heap.getCommitted() + other.getCommitted());
+		numbers.addProperty("HeapAlloc", heap.getUsed());
+		numbers.addProperty("HeapSys", heap.getCommitted());
+		numbers.addProperty("HeapIdle", heap.getCommitted() - heap.getUsed());
+		numbers.addProperty("HeapInuse", heap.getUsed());
+		numbers.addProperty("OtherSys", other.getCommitted());
+		numbers.addProperty("PauseTotalNs", TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+		numbers.addProperty("NumGC", collections);
+		numbers.addProperty("EnableGC", true);
+		return numbers.toString();
 	}
 
 }

@@ -54,14 +54,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	 * Fired through a connection's pipeline, closes it after the current response, or at
 	 * once if it is idle.
 	 */
-	public static final Object DRAIN = new Object() {
-
-		@Override
-		public String toString() {
-			return "DRAIN";
-		}
-
-	};
+	public static final Object DRAIN = new Object();
 
 	private static final Logger logger = LoggerFactory.getLogger(HttpConnection.class);
 

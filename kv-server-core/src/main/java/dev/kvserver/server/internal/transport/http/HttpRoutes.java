@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.KvHttpResponse;
@@ -69,8 +70,7 @@ public final class HttpRoutes {
 
 	/** Creates a table without a gateway, so the state of auth is irrelevant. */
 	private static HttpRoutes withoutBrowsers(List<HttpRoute> routes) {
-		BooleanSupplier authEnabled = () -> false;
-		return new HttpRoutes(routes, List.of(), authEnabled, false, null);
+		return new HttpRoutes(routes, List.of(), () -> false, false, null);
 	}
 
 	private HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees, BooleanSupplier authEnabled, boolean forBrowsers,
@@ -106,7 +106,7 @@ public final class HttpRoutes {
 		}
 		Table before = this.table;
 		List<HttpRoute> allRoutes = new ArrayList<>(routes);
-		before.routes().values().forEach((byMethod) -> allRoutes.addAll(byMethod.values()));
+		before.all().forEach(allRoutes::add);
 		List<HttpTree> allTrees = new ArrayList<>(before.trees());
 		allTrees.addAll(trees);
 		this.table = Table.of(allRoutes, allTrees);
@@ -118,13 +118,7 @@ public final class HttpRoutes {
 	 * @return a smaller table
 	 */
 	public HttpRoutes forMetrics() {
-		List<HttpRoute> kept = this.table.routes()
-			.values()
-			.stream()
-			.flatMap((byMethod) -> byMethod.values().stream())
-			.filter((route) -> METRICS.matcher(route.path()).matches())
-			.toList();
-		return withoutBrowsers(kept);
+		return withoutBrowsers(this.table.all().filter((route) -> METRICS.matcher(route.path()).matches()).toList());
 	}
 
 	/** Whether web pages may send requests, as far as {@link HttpAccess} allows it. */
@@ -251,6 +245,10 @@ public final class HttpRoutes {
 				.sorted(Comparator.comparing((HttpTree tree) -> tree.prefix().length()).reversed())
 				.toList();
 			return new Table(table, sorted, false);
+		}
+
+		Stream<HttpRoute> all() {
+			return this.routes.values().stream().flatMap((byMethod) -> byMethod.values().stream());
 		}
 
 		@Nullable HttpTree tree(String path) {

@@ -20,22 +20,7 @@ import dev.kvserver.server.internal.support.metrics.TextFormat;
 /**
  * {@code /metrics}, for all methods (etcd-contract section 4.4).
  */
-public final class MetricsRoute {
-
-	private final MetricRegistry registry;
-
-	private final ScrapeMetrics scrapes;
-
-	private final boolean openMetrics;
-
-	private final Executor executor;
-
-	private MetricsRoute(MetricRegistry registry, ScrapeMetrics scrapes, boolean openMetrics, Executor executor) {
-		this.registry = registry;
-		this.scrapes = scrapes;
-		this.openMetrics = openMetrics;
-		this.executor = executor;
-	}
+public record MetricsRoute(MetricRegistry registry, ScrapeMetrics scrapes, boolean openMetrics, Executor executor) {
 
 	/**
 	 * Creates the route.

@@ -25,6 +25,8 @@ import dev.kvserver.server.extension.KvHttpResponse;
 import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 /**
  * The JVM's equivalents of Go's endpoints below {@code /debug/pprof/}: a thread dump, a
  * histogram of the heap, and a recording of Java Flight Recorder. They are expensive and
@@ -74,20 +76,14 @@ public final class ProfileRoutes {
 	 */
 	public static List<HttpRoute> of(Executor executor) {
 		ProfileRoutes routes = new ProfileRoutes(executor);
-		return List.of(HttpRoute.any(PREFIX, (request) -> completed(typed("text/html; charset=utf-8", INDEX))),
+		KvHttpResponse index = new KvHttpResponse(200, Map.of("Content-Type", "text/html; charset=utf-8"),
+				ByteString.copyFromUtf8(INDEX));
+		return List.of(HttpRoute.any(PREFIX, (request) -> completedFuture(index)),
 				HttpRoute.any(PREFIX + "cmdline",
-						(request) -> completed(
+						(request) -> completedFuture(
 								KvHttpResponse.text(200, String.join("\0", PublicCommandLine.ofThisProcess())))),
 				HttpRoute.any(PREFIX + "goroutine", (request) -> routes.diagnose("threadPrint")),
 				HttpRoute.any(PREFIX + "heap", routes::heap), HttpRoute.any(PREFIX + "profile", routes::profile));
-	}
-
-	private static CompletionStage<KvHttpResponse> completed(KvHttpResponse reply) {
-		return CompletableFuture.completedFuture(reply);
-	}
-
-	private static KvHttpResponse typed(String type, String body) {
-		return new KvHttpResponse(200, Map.of("Content-Type", type), ByteString.copyFromUtf8(body));
 	}
 
 	/** Includes garbage, unless it is collected first. */
@@ -116,7 +112,8 @@ public final class ProfileRoutes {
 	private CompletionStage<KvHttpResponse> profile(KvHttpRequest request) {
 		int seconds = seconds(request.first("seconds"));
 		if (seconds < 0) {
-			return completed(KvHttpResponse.error(400, "seconds: a number from 1 to " + SECONDS_MAX + " is expected"));
+			return completedFuture(
+					KvHttpResponse.error(400, "seconds: a number from 1 to " + SECONDS_MAX + " is expected"));
 		}
 		return exclusively(() -> CompletableFuture.supplyAsync(ProfileRoutes::startRecording, this.executor)
 			.thenCompose((recording) -> CompletableFuture.supplyAsync(() -> end(recording),
@@ -144,14 +141,14 @@ public final class ProfileRoutes {
 	/** Refuses further requests until the work is done. */
 	private CompletionStage<KvHttpResponse> exclusively(Supplier<CompletableFuture<KvHttpResponse>> work) {
 		if (!this.busy.compareAndSet(false, true)) {
-			return completed(KvHttpResponse.error(503, "another profile is being created"));
+			return completedFuture(KvHttpResponse.error(503, "another profile is being created"));
 		}
 		try {
 			return work.get().whenComplete((reply, failure) -> this.busy.set(false));
 		}
 		catch (RejectedExecutionException ex) {
 			this.busy.set(false);
-			return completed(KvHttpResponse.error(503, "too many requests"));
+			return completedFuture(KvHttpResponse.error(503, "too many requests"));
 		}
 	}
 

@@ -2,13 +2,12 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
+import java.util.Date;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -29,10 +28,6 @@ import dev.kvserver.server.extension.KvHttpResponse;
  * Go. Thread-safe.
  */
 final class ResponseEncoder {
-
-	private static final DateTimeFormatter DATE = DateTimeFormatter
-		.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT)
-		.withZone(ZoneOffset.UTC);
 
 	private static final AsciiString CONTENT_TYPE = AsciiString.of("Content-Type");
 
@@ -70,7 +65,7 @@ final class ResponseEncoder {
 			headers.set("Access-Control-Allow-Origin", origin);
 		}
 		reply.headers().forEach(headers::set);
-		headers.set("Date", DATE.format(Instant.now()));
+		headers.set("Date", DateFormatter.format(Date.from(Instant.now())));
 	}
 
 	/**

@@ -1,13 +1,12 @@
 package dev.kvserver.server.internal.transport.http;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import com.google.common.hash.Hashing;
 import dev.kvserver.server.extension.KvHttpResponse;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * on are those of the proxy in front of etcd's gateway (etcd-contract section 4.2,
  * WebSocket). It also passes on the headers of a trace.
  */
-final class WebSocketUpgrade {
+record WebSocketUpgrade(HttpRequest request) {
 
 	/** The response to a client that sends a body with its request. */
 	static final KvHttpResponse TOO_EARLY = KvHttpResponse.error(400, "Bad Request");
@@ -42,12 +41,6 @@ final class WebSocketUpgrade {
 	private static final String KEY_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
 	private static final int KEY_BYTES = 16;
-
-	private final HttpRequest request;
-
-	WebSocketUpgrade(HttpRequest request) {
-		this.request = request;
-	}
 
 	static boolean isRequested(HttpRequest request) {
 		HttpHeaders headers = request.headers();
@@ -95,15 +88,10 @@ final class WebSocketUpgrade {
 		return response;
 	}
 
+	@SuppressWarnings("deprecation") // the protocol requires SHA-1
 	private static String accept(String key) {
-		try {
-			byte[] hash = MessageDigest.getInstance("SHA-1")
-				.digest((key + KEY_SUFFIX).getBytes(StandardCharsets.ISO_8859_1));
-			return Base64.getEncoder().encodeToString(hash);
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("Every JVM supports SHA-1", ex);
-		}
+		byte[] hash = Hashing.sha1().hashString(key + KEY_SUFFIX, StandardCharsets.ISO_8859_1).asBytes();
+		return Base64.getEncoder().encodeToString(hash);
 	}
 
 	/**
