@@ -21,37 +21,27 @@ public record CallMetricsInterceptor(CallMetrics calls) implements ServerInterce
 		if (!counters.isUnary()) {
 			counted.begin();
 		}
-		return new CountingListener<>(next.startCall(counted, headers), counted);
-	}
+		return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(counted, headers)) {
 
-	private static final class CountingListener<Q>
-			extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
+			@Override
+			public void onMessage(Q message) {
+				counted.received(message);
+				super.onMessage(message);
+			}
 
-		private final CountedCall<Q, ?> call;
+			@Override
+			public void onHalfClose() {
+				counted.receivedAll();
+				super.onHalfClose();
+			}
 
-		CountingListener(ServerCall.Listener<Q> delegate, CountedCall<Q, ?> call) {
-			super(delegate);
-			this.call = call;
-		}
+			@Override
+			public void onCancel() {
+				counted.cancelled(null);
+				super.onCancel();
+			}
 
-		@Override
-		public void onMessage(Q message) {
-			this.call.received(message);
-			super.onMessage(message);
-		}
-
-		@Override
-		public void onHalfClose() {
-			this.call.receivedAll();
-			super.onHalfClose();
-		}
-
-		@Override
-		public void onCancel() {
-			this.call.cancelled(null);
-			super.onCancel();
-		}
-
+		};
 	}
 
 }

@@ -54,10 +54,7 @@ final class CallTimeout {
 	 */
 	static long nanos(String timeout) {
 		int digits = timeout.length() - 1;
-		long value = 0;
-		for (int i = 0; i < digits; i++) {
-			value = 10 * value + timeout.charAt(i) - '0';
-		}
+		long value = Long.parseLong(timeout, 0, digits, 10);
 		return Math.min(Long.MAX_VALUE / 4, SIZES[UNITS.indexOf(timeout.charAt(digits))].toNanos(value));
 	}
 

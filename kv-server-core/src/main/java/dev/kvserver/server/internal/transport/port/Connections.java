@@ -140,10 +140,8 @@ final class Connections {
 	void serveHttp2(ChannelHandlerContext before, @Nullable SSLSession session, @Nullable HttpRoutes routes) {
 		Http2Worker worker = this.workers.computeIfAbsent(before.executor(),
 				(executor) -> new Http2Worker(executor, this.limits.memory().budget()));
-		GrpcConnection grpc = new GrpcConnection(this.methods, this.messageBytesMax, before.channel(), session);
-		if (routes != null) {
-			grpc.withEndpoints(routes, this.httpOptions);
-		}
+		GrpcConnection grpc = new GrpcConnection(this.methods, this.messageBytesMax,
+				GrpcConnection.attributesOf(before.channel(), session), routes, this.httpOptions);
 		before.pipeline()
 			.addAfter(before.name(), null, new Http2Connection(worker, this.limits, grpc, account(before.channel())));
 		drainIfLate(before.channel());
@@ -153,11 +151,6 @@ final class Connections {
 		if (this.draining) {
 			drain(channel);
 		}
-	}
-
-	/** The number of open connections, for all protocols. */
-	int open() {
-		return this.sockets.count();
 	}
 
 	/**

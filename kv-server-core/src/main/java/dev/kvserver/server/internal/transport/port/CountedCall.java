@@ -3,9 +3,8 @@ package dev.kvserver.server.internal.transport.port;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
@@ -43,22 +42,14 @@ class CountedCall<Q, S> extends ForwardingServerCall.SimpleForwardingServerCall<
 
 	private static final int ENDED = 2;
 
-	private static final VarHandle STATE;
-
-	static {
-		try {
-			STATE = MethodHandles.lookup().findVarHandle(CountedCall.class, "state", int.class);
-		}
-		catch (ReflectiveOperationException ex) {
-			throw new ExceptionInInitializerError(ex);
-		}
-	}
+	@SuppressWarnings("rawtypes") // a class literal has no type arguments
+	private static final AtomicIntegerFieldUpdater<CountedCall> STATE = AtomicIntegerFieldUpdater
+		.newUpdater(CountedCall.class, "state");
 
 	private final CallCounters counters;
 
 	private final CallMetrics.ClientVersion version;
 
-	@SuppressWarnings("unused") // accessed through STATE
 	private volatile int state = NEW;
 
 	private long begin;
@@ -124,7 +115,7 @@ class CountedCall<Q, S> extends ForwardingServerCall.SimpleForwardingServerCall<
 	 * call
 	 */
 	final void cancelled(@Nullable Status why) {
-		if ((int) STATE.getVolatile(this) == NEW) {
+		if (this.state == NEW) {
 			return;
 		}
 		receivedAll();

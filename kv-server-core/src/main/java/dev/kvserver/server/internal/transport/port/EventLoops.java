@@ -17,7 +17,6 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioChannelOption;
@@ -81,11 +80,6 @@ final class EventLoops {
 		return this.epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
 	}
 
-	/** The type of listening unix sockets; only for epoll. */
-	Class<? extends ServerChannel> unixChannelType() {
-		return EpollServerDomainSocketChannel.class;
-	}
-
 	/** The option that lets several processes share an address. */
 	ChannelOption<Boolean> reusePort() {
 		return this.epoll ? EpollChannelOption.SO_REUSEPORT : NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT);
@@ -113,17 +107,11 @@ final class EventLoops {
 	}
 
 	private static boolean useEpoll(PortTransport transport) {
-		return switch (transport) {
-			case AUTO -> Epoll.isAvailable();
-			case NIO -> false;
-			case EPOLL -> {
-				if (!Epoll.isAvailable()) {
-					throw new PortException("The epoll transport is not available on this machine; use auto or nio",
-							Epoll.unavailabilityCause());
-				}
-				yield true;
-			}
-		};
+		if (transport == PortTransport.EPOLL && !Epoll.isAvailable()) {
+			throw new PortException("The epoll transport is not available on this machine; use auto or nio",
+					Epoll.unavailabilityCause());
+		}
+		return transport != PortTransport.NIO && Epoll.isAvailable();
 	}
 
 	/**

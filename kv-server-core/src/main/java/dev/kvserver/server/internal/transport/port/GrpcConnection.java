@@ -22,48 +22,19 @@ import dev.kvserver.server.internal.transport.http2.Http2Stream;
 /**
  * Creates the streams for the requests of an HTTP/2 connection. Confined to its event
  * loop, except for attributes and limits.
+ *
+ * @param methods the gRPC methods
+ * @param messageBytesMax the maximum size of a message
+ * @param attributes the attributes of each call
+ * @param routes serves requests without the content type of gRPC; {@code null} to refuse
+ * them
+ * @param httpOptions the options of HTTP/1 connections
  */
-final class GrpcConnection implements Http2Requests {
+record GrpcConnection(GrpcMethods methods, int messageBytesMax, Attributes attributes, @Nullable HttpRoutes routes,
+		HttpOptions httpOptions) implements Http2Requests {
 
-	private final GrpcMethods methods;
-
-	private final int messageBytesMax;
-
-	private final Attributes attributes;
-
-	private final SecurityLevel securityLevel;
-
-	private @Nullable HttpRoutes routes;
-
-	private @Nullable HttpOptions httpOptions;
-
-	/**
-	 * Creates the handler for the requests of a connection.
-	 * @param methods the gRPC methods
-	 * @param messageBytesMax the maximum size of a message
-	 * @param channel the connection
-	 * @param session the TLS session, {@code null} without TLS
-	 */
-	GrpcConnection(GrpcMethods methods, int messageBytesMax, Channel channel, @Nullable SSLSession session) {
-		this.methods = methods;
-		this.messageBytesMax = messageBytesMax;
-		this.securityLevel = (session != null) ? SecurityLevel.PRIVACY_AND_INTEGRITY : SecurityLevel.NONE;
-		this.attributes = attributes(channel, session);
-	}
-
-	/**
-	 * Also serves HTTP routes, for requests without the content type of gRPC.
-	 * @param routes the routes
-	 * @param options the options of HTTP/1 connections
-	 * @return this
-	 */
-	GrpcConnection withEndpoints(HttpRoutes routes, HttpOptions options) {
-		this.routes = routes;
-		this.httpOptions = options;
-		return this;
-	}
-
-	private static Attributes attributes(Channel channel, @Nullable SSLSession session) {
+	/** The attributes of the calls of a connection. Without TLS, it has no session. */
+	static Attributes attributesOf(Channel channel, @Nullable SSLSession session) {
 		Attributes.Builder attributes = Attributes.newBuilder()
 			.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
 			.set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())
@@ -79,16 +50,9 @@ final class GrpcConnection implements Http2Requests {
 		return attributes.build();
 	}
 
-	Attributes attributes() {
-		return this.attributes;
-	}
-
 	SecurityLevel securityLevel() {
-		return this.securityLevel;
-	}
-
-	int messageBytesMax() {
-		return this.messageBytesMax;
+		boolean secure = this.attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null;
+		return secure ? SecurityLevel.PRIVACY_AND_INTEGRITY : SecurityLevel.NONE;
 	}
 
 	@Override
@@ -100,7 +64,7 @@ final class GrpcConnection implements Http2Requests {
 				head.setAttachment(call);
 			}
 		}
-		if (this.routes != null && this.httpOptions != null && !call.hasGrpcType()) {
+		if (this.routes != null && !call.hasGrpcType()) {
 			return new EndpointStream(connection, id, head, this.routes, this.httpOptions);
 		}
 		Status refusal = call.refusal();

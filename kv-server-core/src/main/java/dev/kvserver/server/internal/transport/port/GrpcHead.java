@@ -1,9 +1,8 @@
 package dev.kvserver.server.internal.transport.port;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
+import com.google.common.base.Utf8;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http2.HeaderField;
 import dev.kvserver.server.internal.transport.http2.HpackEncoder;
@@ -97,12 +96,7 @@ final class GrpcHead {
 	private void setVersion(String value, CallMetrics calls) {
 		byte[] bytes = value.getBytes(StandardCharsets.ISO_8859_1);
 		this.version = calls.version(bytes);
-		try {
-			StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-		}
-		catch (CharacterCodingException ex) {
-			this.versionIsText = false;
-		}
+		this.versionIsText = Utf8.isWellFormed(bytes);
 	}
 
 	private static @Nullable String malformed(HeaderField field) {

@@ -32,8 +32,6 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 
 	private final BooleanSupplier hanging;
 
-	private final Object lock = new Object();
-
 	/** The requested service by watcher; guarded by the lock. */
 	private final Map<StreamObserver<HealthCheckResponse>, String> watchers = new LinkedHashMap<>();
 
@@ -70,7 +68,7 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 	@Override
 	public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> responses) {
 		((ServerCallStreamObserver<HealthCheckResponse>) responses).setOnCancelHandler(() -> forget(responses));
-		synchronized (this.lock) {
+		synchronized (this) {
 			if (this.closed) {
 				responses.onError(EtcdError.STOPPED.status().asException());
 				return;
@@ -85,11 +83,9 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 	/**
 	 * Reports NOT_SERVING from now on, also to watchers.
 	 */
-	public void fail() {
-		synchronized (this.lock) {
-			this.failed = true;
-			update();
-		}
+	public synchronized void fail() {
+		this.failed = true;
+		update();
 	}
 
 	/** Under the lock. */
@@ -111,7 +107,7 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 		if (!this.scheduled && !this.watchers.isEmpty()) {
 			this.scheduled = true;
 			LATER.execute(() -> {
-				synchronized (this.lock) {
+				synchronized (this) {
 					this.scheduled = false;
 					update();
 					schedule();
@@ -124,33 +120,25 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 	 * Reports NOT_SERVING from now on, and ends all watches, so that they do not keep
 	 * their connections open.
 	 */
-	public void drain() {
-		synchronized (this.lock) {
-			this.closed = true;
-			update();
-			this.watchers.keySet().forEach((watcher) -> watcher.onError(EtcdError.STOPPED.status().asException()));
-			this.watchers.clear();
-		}
+	public synchronized void drain() {
+		this.closed = true;
+		update();
+		this.watchers.keySet().forEach((watcher) -> watcher.onError(EtcdError.STOPPED.status().asException()));
+		this.watchers.clear();
 	}
 
 	/** The number of open watches. */
-	int watchers() {
-		synchronized (this.lock) {
-			return this.watchers.size();
-		}
+	synchronized int watchers() {
+		return this.watchers.size();
 	}
 
-	private void forget(StreamObserver<HealthCheckResponse> watcher) {
-		synchronized (this.lock) {
-			this.watchers.remove(watcher);
-		}
+	private synchronized void forget(StreamObserver<HealthCheckResponse> watcher) {
+		this.watchers.remove(watcher);
 	}
 
-	private HealthCheckResponse respond() {
-		synchronized (this.lock) {
-			update();
-			return of(this.status);
-		}
+	private synchronized HealthCheckResponse respond() {
+		update();
+		return of(this.status);
 	}
 
 	private static HealthCheckResponse of(ServingStatus status) {

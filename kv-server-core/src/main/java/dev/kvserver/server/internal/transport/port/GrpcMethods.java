@@ -37,11 +37,7 @@ final class GrpcMethods {
 	}
 
 	void complete(List<ServerServiceDefinition> added) {
-		for (ServerServiceDefinition service : added) {
-			this.services.add(service);
-			service.getMethods().forEach(this::add);
-		}
-		this.services.complete();
+		this.services.complete(added, this::add);
 	}
 
 	private void add(ServerMethodDefinition<?, ?> method) {

@@ -43,12 +43,8 @@ final class InProcessMethods extends HandlerRegistry {
 	}
 
 	void complete(List<ServerServiceDefinition> added) {
-		for (ServerServiceDefinition service : added) {
-			this.services.add(service);
-			service.getMethods()
-				.forEach((method) -> this.byPath.put(method.getMethodDescriptor().getFullMethodName(), method));
-		}
-		this.services.complete();
+		this.services.complete(added,
+				(method) -> this.byPath.put(method.getMethodDescriptor().getFullMethodName(), method));
 	}
 
 	@Override
@@ -58,11 +54,9 @@ final class InProcessMethods extends HandlerRegistry {
 	}
 
 	private static ServerMethodDefinition<?, ?> refusing(String path, Status status) {
-		MethodDescriptor<InputStream, InputStream> descriptor = MethodDescriptor.<InputStream, InputStream>newBuilder()
+		MethodDescriptor<InputStream, InputStream> descriptor = MethodDescriptor.newBuilder(BYTES, BYTES)
 			.setType(MethodDescriptor.MethodType.UNKNOWN)
 			.setFullMethodName(path)
-			.setRequestMarshaller(BYTES)
-			.setResponseMarshaller(BYTES)
 			.build();
 		return ServerMethodDefinition.create(descriptor, (call, headers) -> Statuses.refuse(call, status));
 	}

@@ -1,8 +1,11 @@
 package dev.kvserver.server.internal.transport.port;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 
@@ -18,24 +21,25 @@ final class KnownServices {
 	/** Whether services will be added. */
 	private volatile boolean expectsMore;
 
-	/** Reports missing methods as unavailable until {@link #complete()} is called. */
+	/** Reports missing methods as unavailable until {@link #complete} is called. */
 	void expectMore() {
 		this.expectsMore = true;
 	}
 
 	/**
-	 * Adds a service.
+	 * Adds the remaining services.
+	 * @param added the services
+	 * @param methods gets each of their methods
 	 * @throws IllegalArgumentException if a service with the same name exists
 	 */
-	void add(ServerServiceDefinition service) {
-		String name = service.getServiceDescriptor().getName();
-		if (!this.names.add(name)) {
-			throw new IllegalArgumentException("Two gRPC services of one name: " + name);
+	void complete(List<ServerServiceDefinition> added, Consumer<ServerMethodDefinition<?, ?>> methods) {
+		for (ServerServiceDefinition service : added) {
+			String name = service.getServiceDescriptor().getName();
+			if (!this.names.add(name)) {
+				throw new IllegalArgumentException("Two gRPC services of one name: " + name);
+			}
+			service.getMethods().forEach(methods);
 		}
-	}
-
-	/** Called when all services have been added. */
-	void complete() {
 		this.expectsMore = false;
 	}
 

@@ -278,7 +278,11 @@ public final class KvPort implements AutoCloseable {
 	 * @throws IllegalStateException if the port is not open
 	 */
 	public List<SocketAddress> addresses(Serves serves) {
-		return running().sockets().addresses(serves);
+		Running current = this.running;
+		if (current == null) {
+			throw new IllegalStateException("The port is not open");
+		}
+		return current.sockets().addresses(serves);
 	}
 
 	/**
@@ -296,7 +300,7 @@ public final class KvPort implements AutoCloseable {
 	 */
 	public int openConnections() {
 		Running current = this.running;
-		return (current != null) ? current.connections().open() : 0;
+		return (current != null) ? current.connections().sockets().count() : 0;
 	}
 
 	/**
@@ -331,10 +335,7 @@ public final class KvPort implements AutoCloseable {
 	 */
 	public boolean awaitDrained(Duration timeout) throws InterruptedException {
 		Running current = this.running;
-		if (current == null) {
-			return true;
-		}
-		return current.connections().awaitClosed(timeout.toNanos());
+		return current == null || current.connections().awaitClosed(timeout.toNanos());
 	}
 
 	/**
@@ -365,14 +366,6 @@ public final class KvPort implements AutoCloseable {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
-	}
-
-	private Running running() {
-		Running current = this.running;
-		if (current == null) {
-			throw new IllegalStateException("The port is not open");
-		}
-		return current;
 	}
 
 	/**

@@ -69,12 +69,7 @@ final class MessageEncoder {
 			return part.isFirst() ? withPrefix(part) : part.bytes();
 		}
 		ByteArrayOutputStream target = new ByteArrayOutputStream();
-		try (InputStream stream = method.streamResponse(message)) {
-			add(stream, current, target);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
-		}
+		add(method.streamResponse(message), current, target);
 		return target.toByteArray();
 	}
 
@@ -92,10 +87,9 @@ final class MessageEncoder {
 				: ((byte[]) encoded).length;
 	}
 
-	private static void add(InputStream message, @Nullable Compressor compressor, ByteArrayOutputStream target)
-			throws IOException {
+	private static void add(InputStream message, @Nullable Compressor compressor, ByteArrayOutputStream target) {
 		Message buffer = new Message();
-		try (OutputStream out = (compressor != null) ? compressor.compress(buffer) : buffer) {
+		try (message; OutputStream out = (compressor != null) ? compressor.compress(buffer) : buffer) {
 			if (message instanceof Drainable drainable) {
 				drainable.drainTo(out);
 			}
@@ -103,22 +97,20 @@ final class MessageEncoder {
 				message.transferTo(out);
 			}
 		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		}
 		target.writeBytes(buffer.withPrefix(compressor != null));
 	}
 
 	private static byte[] compressed(EncodedMessages many, Compressor compressor) {
 		ByteArrayOutputStream target = new ByteArrayOutputStream();
 		byte[] bytes = many.bytes();
-		try {
-			for (int at = 0; at < bytes.length;) {
-				int length = ByteBuffer.wrap(bytes, at + 1, Integer.BYTES).getInt();
-				int from = at + EncodedMessages.PREFIX_BYTES;
-				add(new ByteArrayInputStream(bytes, from, length), compressor, target);
-				at = from + length;
-			}
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		for (int at = 0; at < bytes.length;) {
+			int length = ByteBuffer.wrap(bytes, at + 1, Integer.BYTES).getInt();
+			int from = at + EncodedMessages.PREFIX_BYTES;
+			add(new ByteArrayInputStream(bytes, from, length), compressor, target);
+			at = from + length;
 		}
 		return target.toByteArray();
 	}

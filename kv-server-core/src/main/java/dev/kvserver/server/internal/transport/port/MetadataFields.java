@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.transport.port;
 
 import java.util.List;
 
+import com.google.common.base.CharMatcher;
 import dev.kvserver.server.internal.transport.http2.HeaderField;
 import dev.kvserver.server.internal.transport.http2.HpackEncoder;
 import dev.kvserver.server.internal.transport.http2.Http2Head;
@@ -11,6 +12,9 @@ import io.grpc.Metadata;
 final class MetadataFields {
 
 	private static final Metadata.Key<String> TIMEOUT = text("grpc-timeout");
+
+	/** What gRPC allows in a name; HTTP allows more. Excludes pseudo-header fields. */
+	private static final CharMatcher NAME = CharMatcher.anyOf("abcdefghijklmnopqrstuvwxyz0123456789-_.").precomputed();
 
 	private MetadataFields() {
 	}
@@ -33,7 +37,7 @@ final class MetadataFields {
 		for (int i = 0; i < head.fieldCount(); i++) {
 			HeaderField field = head.field(i);
 			String name = field.name();
-			if (!isName(name) || name.equals("te")) {
+			if (!NAME.matchesAllOf(name) || name.equals("te")) {
 				continue;
 			}
 			if (isBinary(name)) {
@@ -44,19 +48,6 @@ final class MetadataFields {
 			}
 		}
 		return metadata;
-	}
-
-	/** Whether gRPC allows the name; HTTP allows more. Excludes pseudo-header fields. */
-	private static boolean isName(String name) {
-		for (int i = 0; i < name.length(); i++) {
-			char next = name.charAt(i);
-			boolean allowed = (next >= 'a' && next <= 'z') || (next >= '0' && next <= '9') || next == '-' || next == '_'
-					|| next == '.';
-			if (!allowed) {
-				return false;
-			}
-		}
-		return true;
 	}
 
 	static void addTimeout(Metadata metadata, String timeout) {

@@ -24,6 +24,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.Future;
@@ -71,7 +72,7 @@ record PortServer(EventLoops loops, Connections connections, PortOptions options
 		PortTls settings = this.options.acceptsTls(listenAddress) ? this.tls : null;
 		boolean plaintext = this.options.acceptsPlaintext(listenAddress);
 		ServerBootstrap bootstrap = new ServerBootstrap().group(this.loops.acceptor(), this.loops.workers())
-			.channel(unix ? this.loops.unixChannelType() : this.loops.channelType())
+			.channel(unix ? EpollServerDomainSocketChannel.class : this.loops.channelType())
 			.handler(this.connections.sockets())
 			.childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
 			.childHandler(new ChannelInitializer<>() {

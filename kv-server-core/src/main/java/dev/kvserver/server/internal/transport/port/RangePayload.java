@@ -131,9 +131,12 @@ final class RangePayload extends Payload {
 			bytes += size(last++);
 		}
 		boolean end = last == keys;
-		bytes += end ? endSize() : 0;
+		// The fields after the keys are encoded like a response that only has those.
+		RangeResponse rest = end
+				? RangeResponse.newBuilder().setMore(this.response.getMore()).setCount(this.response.getCount()).build()
+				: RangeResponse.getDefaultInstance();
 		try {
-			encode(newPart(bytes), last, end);
+			encode(newPart(bytes + rest.getSerializedSize()), last, rest);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
@@ -152,14 +155,7 @@ final class RangePayload extends Payload {
 				: 0;
 	}
 
-	private int endSize() {
-		return (this.response.getMore() ? CodedOutputStream.computeBoolSize(RangeResponse.MORE_FIELD_NUMBER, true) : 0)
-				+ ((this.response.getCount() != 0)
-						? CodedOutputStream.computeInt64Size(RangeResponse.COUNT_FIELD_NUMBER, this.response.getCount())
-						: 0);
-	}
-
-	private void encode(CodedOutputStream out, int last, boolean end) throws IOException {
+	private void encode(CodedOutputStream out, int last, RangeResponse rest) throws IOException {
 		for (int key = this.nextKey; key < last; key++) {
 			if (key >= 0) {
 				out.writeMessage(RangeResponse.KVS_FIELD_NUMBER, this.response.getKvs(key));
@@ -168,12 +164,7 @@ final class RangePayload extends Payload {
 				out.writeMessage(RangeResponse.HEADER_FIELD_NUMBER, this.response.getHeader());
 			}
 		}
-		if (end && this.response.getMore()) {
-			out.writeBool(RangeResponse.MORE_FIELD_NUMBER, true);
-		}
-		if (end && this.response.getCount() != 0) {
-			out.writeInt64(RangeResponse.COUNT_FIELD_NUMBER, this.response.getCount());
-		}
+		rest.writeTo(out);
 	}
 
 }
