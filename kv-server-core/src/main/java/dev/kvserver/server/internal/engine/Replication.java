@@ -27,6 +27,7 @@ import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.cluster.LeaderCalls;
+import dev.kvserver.server.internal.service.cluster.MemberChecks;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
@@ -72,8 +73,6 @@ final class Replication {
 
 	private final LeaderCalls leaderCalls;
 
-	private final LeaderAgent leaderAgent;
-
 	private final AgentRunner leaderRunner;
 
 	/**
@@ -112,10 +111,10 @@ final class Replication {
 		LeaderTerm term = new LeaderTerm(this.consensus);
 		this.tasks = log.tasks(new MemberTasks.Context(options, state, this.consensus, term, resources.scheduler(),
 				resources.workers().maintenance()));
-		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), state.membership(),
-				cluster.strictReconfigCheck(), cluster.maxLearners(), this.tasks, options.clock());
-		this.leaderAgent = new LeaderAgent(options, this.consensus, state, term, this.tasks);
-		this.leaderRunner = resources.scheduler().shared(this.leaderAgent);
+		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), new MemberChecks(state.membership(),
+				this.consensus, cluster.strictReconfigCheck(), cluster.maxLearners()), this.tasks, options.clock());
+		LeaderAgent leaderAgent = new LeaderAgent(options, this.consensus, state, term, this.tasks);
+		this.leaderRunner = resources.scheduler().shared(leaderAgent);
 	}
 
 	/** Breaks the circular dependency between the consensus and its call handler. */

@@ -58,6 +58,16 @@ public final class Futures {
 		}
 	}
 
+	/** Completes a future with a failure if there is one, and otherwise with a value. */
+	public static <T> void complete(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
+		if (failure != null) {
+			future.completeExceptionally(failure);
+		}
+		else {
+			future.complete(value);
+		}
+	}
+
 	/** Removes the wrappers that futures add. */
 	public static RuntimeException unwrap(Throwable failure) {
 		Throwable cause = failure;

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.embedded;
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
@@ -62,17 +63,7 @@ public record EmbeddedLeases(Lessor lessor, LeaseTimes times, Proposer proposer,
 		}
 		CompletableFuture<LeaseKeepAliveResponse> future = new CompletableFuture<>();
 		LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder().setHeader(header()).setID(id);
-		long ttl = this.times.renew(id, (lateTtl, failure) -> {
-			if (failure != null) {
-				future.completeExceptionally(failure);
-			}
-			else {
-				future.complete(response.setTTL(lateTtl).build());
-			}
-		});
-		if (ttl != Lessor.LATER) {
-			future.complete(response.setTTL(ttl).build());
-		}
+		this.times.renew(id, (ttl, failure) -> Futures.complete(future, response.setTTL(ttl).build(), failure));
 		return future;
 	}
 

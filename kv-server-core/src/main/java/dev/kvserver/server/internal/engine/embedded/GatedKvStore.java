@@ -7,11 +7,12 @@ import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
+import dev.kvserver.server.internal.service.rpc.LateWatch;
 import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The embedded store of a member that has not caught up after its start. Calls wait at
@@ -37,16 +38,8 @@ public final class GatedKvStore extends ForwardingKvStore {
 		return result;
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // only the action matters
 	private <T> void forward(Function<KvStore, CompletableFuture<T>> send, CompletableFuture<T> result) {
-		send.apply(this.store).whenComplete((response, failure) -> {
-			if (failure != null) {
-				result.completeExceptionally(failure);
-			}
-			else {
-				result.complete(response);
-			}
-		});
+		Futures.onDone(send.apply(this.store), (response, failure) -> Futures.complete(result, response, failure));
 	}
 
 	/** A watch has no timeout, since the other members can start at any later time. */
@@ -57,46 +50,19 @@ public final class GatedKvStore extends ForwardingKvStore {
 		return watch;
 	}
 
-	private final class WaitingWatch implements Watch {
+	private final class WaitingWatch extends LateWatch {
 
 		private final Reader call;
-
-		private volatile @Nullable Watch opened;
-
-		private volatile boolean closed;
 
 		WaitingWatch(WatchCreateRequest request, WatchListener listener) {
 			this.call = Reader.of(() -> opened(GatedKvStore.this.store.watch(request, listener)),
 					(failure) -> listener.onEnded(EtcdError.STOPPED.exception()));
 		}
 
-		private void opened(Watch watch) {
-			this.opened = watch;
-			if (this.closed) {
-				watch.close();
-			}
-			else {
-				// The listener may have become ready before the field was set.
-				watch.ready();
-			}
-		}
-
-		@Override
-		public void ready() {
-			Watch watch = this.opened;
-			if (watch != null) {
-				watch.ready();
-			}
-		}
-
 		@Override
 		public void close() {
-			this.closed = true;
+			super.close();
 			GatedKvStore.this.gate.remove(this.call);
-			Watch watch = this.opened;
-			if (watch != null) {
-				watch.close();
-			}
 		}
 
 	}

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 
 import com.google.common.util.concurrent.MoreExecutors;
 
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.KvHttpHandler;
@@ -92,14 +93,7 @@ final class ExtensionRoutes {
 			return CompletableFuture.completedFuture(KvHttpResponse.error(503, "Service Unavailable"));
 		}
 		PendingReply pending = new PendingReply(memory::take, true);
-		call(handler, request, memory).whenComplete((reply, failure) -> {
-			if (failure != null) {
-				pending.completeExceptionally(failure);
-			}
-			else {
-				pending.complete(reply);
-			}
-		});
+		call(handler, request, memory).whenComplete((reply, failure) -> Futures.complete(pending, reply, failure));
 		return pending;
 	}
 

@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.engine.serving;
 
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -16,7 +15,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -38,6 +36,7 @@ import dev.kvserver.server.internal.service.kv.RangeStreams;
 import dev.kvserver.server.internal.service.lease.LeaseService;
 import dev.kvserver.server.internal.service.maintenance.MaintenanceService;
 import dev.kvserver.server.internal.service.maintenance.SnapshotStreams;
+import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import dev.kvserver.server.internal.service.watch.grpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.grpc.WatchService;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
@@ -67,21 +66,17 @@ public final class Services {
 
 	private final WatchService watch;
 
-	private final ElectionService elections;
-
-	private final LockService locks;
+	private final OpenCalls coordination = new OpenCalls();
 
 	private Services(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
 		this.options = options;
 		this.engine = engine;
 		this.clientUrls = clientUrls;
 		this.cluster = new ClusterService(engine.headers(), engine.membership(), engine.consensus(), engine.barrier(),
-				engine.auth().authorizer(), InstantSource.system(), engine.largeResponses());
+				engine.auth().authorizer(), engine.largeResponses());
 		this.leases = new LeaseService(engine.lessor(), engine.proposer(), engine.headers(), engine.leaseTimes(),
 				engine.quota(), engine.workers().readers(), engine.memory(), engine.auth().authorizer());
 		this.watch = new WatchService(engine.watches(), CallWatchAuthorizer.of(engine.auth().authorizer()));
-		this.elections = new ElectionService(engine::callerStore, engine.requests());
-		this.locks = new LockService(engine::callerStore);
 	}
 
 	/** The client URLs are read when they are needed, since they can change. */
@@ -132,18 +127,13 @@ public final class Services {
 
 	/** Returns the services, without interceptors. */
 	public List<ServerServiceDefinition> bind() {
-		List<BindableService> services = new ArrayList<>();
-		services.add(kv());
-		services.add(this.watch);
-		services.add(this.leases);
-		services.add(this.engine.auth().service(this.engine));
-		services.add(maintenance());
-		services.add(this.cluster);
+		List<BindableService> services = new ArrayList<>(List.of(kv(), this.watch, this.leases,
+				this.engine.auth().service(this.engine), maintenance(), this.cluster));
 		if (this.options.services().election()) {
-			services.add(this.elections);
+			services.add(new ElectionService(this.engine::callerStore, this.engine.requests(), this.coordination));
 		}
 		if (this.options.services().lock()) {
-			services.add(this.locks);
+			services.add(new LockService(this.engine::callerStore, this.coordination));
 		}
 		return Stream.concat(services.stream().map(BindableService::bindService), this.others.stream()).toList();
 	}
@@ -211,10 +201,9 @@ public final class Services {
 
 	/** Ends all streams, and all later ones when they begin. */
 	public void endStreams() {
-		this.elections.drain();
-		this.locks.drain();
+		this.coordination.drain();
 		this.leases.drain();
-		this.watch.drain(EtcdError.STOPPED.status());
+		this.watch.drain();
 	}
 
 	/** Chooses one of two chains for each call. */

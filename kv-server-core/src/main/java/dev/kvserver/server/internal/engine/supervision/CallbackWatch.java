@@ -11,7 +11,7 @@ import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.server.internal.service.rpc.LateWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,9 +34,7 @@ final class CallbackWatch implements Watch, WatchListener {
 
 	private final AtomicLong waitingBytes = new AtomicLong();
 
-	private volatile @Nullable Watch source;
-
-	private volatile boolean closed;
+	private final LateWatch source = new LateWatch();
 
 	CallbackWatch(WatchListener listener, Executor callbacks) {
 		this.listener = listener;
@@ -44,15 +42,7 @@ final class CallbackWatch implements Watch, WatchListener {
 	}
 
 	void open(KvStore store, WatchCreateRequest request) {
-		Watch opened = store.watch(request, this);
-		this.source = opened;
-		// The listener may have been called before the field was set.
-		if (this.closed) {
-			opened.close();
-		}
-		else {
-			opened.ready();
-		}
+		this.source.opened(store.watch(request, this));
 	}
 
 	@Override
@@ -71,8 +61,8 @@ final class CallbackWatch implements Watch, WatchListener {
 	public void onEnded(RuntimeException cause) {
 		call(() -> {
 			deliver(true);
-			if (!this.closed) {
-				this.closed = true;
+			if (!this.source.isClosed()) {
+				close();
 				this.listener.onEnded(cause);
 			}
 		});
@@ -97,13 +87,12 @@ final class CallbackWatch implements Watch, WatchListener {
 
 	/** The listener learns that the watch was created, even if it is not ready. */
 	private void deliver(boolean all) {
-		for (WatchResponse next = this.waiting.peek(); next != null && !this.closed
+		for (WatchResponse next = this.waiting.peek(); next != null && !this.source.isClosed()
 				&& (all || next.getCreated() || this.listener.isReady()); next = this.waiting.peek()) {
 			this.waiting.remove();
 			boolean full = this.waitingBytes.getAndAdd(-next.getSerializedSize()) >= WAITING_BYTES_MAX;
-			Watch open = this.source;
-			if (full && open != null && isReady()) {
-				open.ready();
+			if (full && isReady()) {
+				this.source.ready();
 			}
 			this.listener.onResponse(next);
 		}
@@ -111,11 +100,7 @@ final class CallbackWatch implements Watch, WatchListener {
 
 	@Override
 	public void close() {
-		this.closed = true;
-		Watch open = this.source;
-		if (open != null) {
-			open.close();
-		}
+		this.source.close();
 	}
 
 }

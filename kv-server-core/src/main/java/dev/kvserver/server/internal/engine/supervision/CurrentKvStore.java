@@ -9,6 +9,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.MethodDescriptor;
 
@@ -45,14 +46,7 @@ public final class CurrentKvStore extends ForwardingKvStore {
 			return future;
 		}
 		CompletableFuture<T> result = new CompletableFuture<>();
-		future.whenCompleteAsync((response, failure) -> {
-			if (failure != null) {
-				result.completeExceptionally(failure);
-			}
-			else {
-				result.complete(response);
-			}
-		}, executor);
+		future.whenCompleteAsync((response, failure) -> Futures.complete(result, response, failure), executor);
 		return result;
 	}
 

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.service.auth;
 
 import java.util.List;
 
+import com.google.common.collect.FluentIterable;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -153,30 +154,18 @@ public final class Authorizer {
 	 * keys.
 	 */
 	public void checkLeases(Credentials credentials, Iterable<Lease> leases) {
-		AuthState state = this.auth.state();
-		AuthInfo info = limited(credentials, state);
-		if (info == null) {
-			return;
-		}
-		for (Lease lease : leases) {
-			checkRead(state, info, lease.keys());
-		}
-		this.auth.checkUnchanged(state.revision());
+		checkKeys(credentials, FluentIterable.from(leases).transformAndConcat(Lease::keys));
 	}
 
 	/** Checks the permission to read keys. */
-	public void checkKeys(Credentials credentials, List<byte[]> keys) {
+	public void checkKeys(Credentials credentials, Iterable<byte[]> keys) {
 		AuthState state = this.auth.state();
 		AuthInfo info = limited(credentials, state);
 		if (info != null) {
-			checkRead(state, info, keys);
+			for (byte[] key : keys) {
+				state.checkRead(info, KeyRange.single(key));
+			}
 			this.auth.checkUnchanged(state.revision());
-		}
-	}
-
-	private static void checkRead(AuthState state, AuthInfo info, List<byte[]> keys) {
-		for (byte[] key : keys) {
-			state.checkRead(info, KeyRange.single(key));
 		}
 	}
 

@@ -51,8 +51,6 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
 	private final Authorizer authorizer;
 
-	private final InstantSource time;
-
 	private final LargeResponses large;
 
 	private volatile Supplier<List<String>> clientUrls = List::of;
@@ -64,17 +62,15 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	 * @param consensus adds requests to the log and calls the leader
 	 * @param barrier makes lists linearizable
 	 * @param authorizer checks permissions
-	 * @param time part of the IDs of new members
 	 * @param large lets long lists wait for memory
 	 */
 	public ClusterService(ResponseHeaders headers, Membership membership, Consensus consensus, ReadBarrier barrier,
-			Authorizer authorizer, InstantSource time, LargeResponses large) {
+			Authorizer authorizer, LargeResponses large) {
 		this.headers = headers;
 		this.membership = membership;
 		this.consensus = consensus;
 		this.barrier = barrier;
 		this.authorizer = authorizer;
-		this.time = time;
 		this.large = large;
 	}
 
@@ -112,7 +108,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
 	private void add(List<String> urls, boolean learner, Completion completion) {
 		Member added = Member.newBuilder()
-			.setID(MemberIdentity.ofAddedMember(urls, this.time.instant().getEpochSecond()))
+			.setID(MemberIdentity.ofAddedMember(urls, InstantSource.system().instant().getEpochSecond()))
 			.addAllPeerURLs(urls)
 			.setIsLearner(learner)
 			.build();

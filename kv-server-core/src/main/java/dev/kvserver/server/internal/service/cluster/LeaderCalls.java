@@ -8,7 +8,6 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
-import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
@@ -16,43 +15,19 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.service.lease.LeaseTimes;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.store.lease.Lessor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the calls of other members for which only the leader has the necessary state:
  * how long leases last, and which members are connected.
+ *
+ * @param consensus knows the leader and the state of other members
+ * @param lessor the leases
+ * @param members checks changes of members
+ * @param others completes the calls about members
+ * @param clock measures the time of leases
  */
-public final class LeaderCalls implements LeaderCallHandler {
-
-	private final Consensus consensus;
-
-	private final Lessor lessor;
-
-	private final MemberChecks members;
-
-	private final LeaderCallHandler others;
-
-	private final Clock clock;
-
-	/**
-	 * Creates the handler.
-	 * @param consensus knows the leader and the state of other members
-	 * @param lessor the leases
-	 * @param membership the members
-	 * @param strictReconfigCheck whether to reject changes of members that could cost the
-	 * majority
-	 * @param learnersMax the maximum number of learners
-	 * @param others completes the calls about members
-	 * @param clock measures the time of leases
-	 */
-	public LeaderCalls(Consensus consensus, Lessor lessor, Membership membership, boolean strictReconfigCheck,
-			int learnersMax, LeaderCallHandler others, Clock clock) {
-		this.consensus = consensus;
-		this.lessor = lessor;
-		this.members = new MemberChecks(membership, consensus, strictReconfigCheck, learnersMax);
-		this.others = others;
-		this.clock = clock;
-	}
+public record LeaderCalls(Consensus consensus, Lessor lessor, MemberChecks members, LeaderCallHandler others,
+		Clock clock) implements LeaderCallHandler {
 
 	/**
 	 * Confirms the leadership first, since this member may have been replaced without
@@ -77,20 +52,14 @@ public final class LeaderCalls implements LeaderCallHandler {
 	}
 
 	private void renewLocally(long id, Completion completion) {
-		long ttl = this.lessor.renew(id, this.clock.nanoTime(),
-				(lateTtl, failure) -> renewed(id, lateTtl, failure, completion));
-		if (ttl != Lessor.LATER) {
-			renewed(id, ttl, null, completion);
-		}
-	}
-
-	private static void renewed(long id, long ttl, @Nullable Throwable failure, Completion completion) {
-		if (failure != null) {
-			completion.failed(failure);
-		}
-		else {
-			completion.done(LeaseKeepAliveResponse.newBuilder().setID(id).setTTL(ttl).build());
-		}
+		LeaseTimes.renewLocally(this.lessor, id, this.clock.nanoTime(), (ttl, failure) -> {
+			if (failure != null) {
+				completion.failed(failure);
+			}
+			else {
+				completion.done(LeaseKeepAliveResponse.newBuilder().setID(id).setTTL(ttl).build());
+			}
+		});
 	}
 
 	private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request) {

@@ -14,7 +14,7 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
  * valid is checked when it is applied. Corresponds to etcd's {@code mayAddMember},
  * {@code mayRemoveMember} and {@code mayPromoteMember}.
  */
-record MemberChecks(Membership membership, Consensus consensus, boolean strict, int learnersMax) {
+public record MemberChecks(Membership membership, Consensus consensus, boolean strict, int learnersMax) {
 
 	/** The part of the log that a learner must have to be promoted. */
 	private static final double READY = 0.9;

@@ -14,6 +14,7 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.proto.v3electionpb.CampaignRequest;
 import dev.kvserver.proto.v3electionpb.CampaignResponse;
 import dev.kvserver.proto.v3electionpb.LeaderKey;
+import dev.kvserver.server.internal.service.rpc.OpenCalls;
 
 /**
  * Creates a key below the name of the election, with the proposal as its value, and waits

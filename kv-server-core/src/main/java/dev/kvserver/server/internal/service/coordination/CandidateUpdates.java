@@ -21,7 +21,7 @@ final class CandidateUpdates {
 				Requests.putOp(own.getKey(), value, own.getLease()));
 		return store.txn(txn).thenApply((response) -> {
 			if (!response.getSucceeded()) {
-				throw CoordinationException.notLeader();
+				throw new CoordinationException("election: not leader");
 			}
 			return response.getHeader();
 		});

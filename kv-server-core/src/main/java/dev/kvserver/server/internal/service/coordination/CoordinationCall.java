@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.service.coordination;
 
-import dev.kvserver.api.internal.Futures;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -8,14 +7,14 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
-
-import static java.util.Objects.requireNonNull;
 
 /**
  * A unary call that may wait for other clients, and stops waiting when it is cancelled.
@@ -74,9 +73,8 @@ abstract class CoordinationCall<T> {
 		if (this.cancelled) {
 			abort(waiting);
 		}
-		Runnable stop = () -> waiting.abort(EtcdError.STOPPED.exception());
-		this.calls.add(stop);
-		return outcome.whenComplete((turn, failure) -> this.calls.remove(stop));
+		this.calls.add(waiting, () -> waiting.abort(EtcdError.STOPPED.exception()));
+		return outcome.whenComplete((turn, failure) -> this.calls.remove(waiting));
 	}
 
 	private void cancel() {
@@ -100,22 +98,13 @@ abstract class CoordinationCall<T> {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		Futures.onDone(outcome, (value, failure) -> {
 			if (needed.test(failure)) {
-				Futures.onDone(undo.get(), (undone, ignored) -> complete(result, value, failure));
+				Futures.onDone(undo.get(), (undone, ignored) -> Futures.complete(result, value, failure));
 			}
 			else {
-				complete(result, value, failure);
+				Futures.complete(result, value, failure);
 			}
 		});
 		return result;
-	}
-
-	private static <T> void complete(CompletableFuture<T> result, @Nullable T value, @Nullable Throwable failure) {
-		if (failure != null) {
-			result.completeExceptionally(failure);
-		}
-		else {
-			result.complete(requireNonNull(value));
-		}
 	}
 
 	final boolean isCancelled() {

@@ -12,20 +12,4 @@ final class CoordinationException extends RuntimeException {
 		super(message, null, false, false);
 	}
 
-	static CoordinationException notLeader() {
-		return new CoordinationException("election: not leader");
-	}
-
-	static CoordinationException noLeader() {
-		return new CoordinationException("election: no leader");
-	}
-
-	static CoordinationException noLeaderKey() {
-		return new CoordinationException("\"leader\" field must be provided");
-	}
-
-	static CoordinationException expired() {
-		return new CoordinationException("mutex: session is expired");
-	}
-
 }

@@ -17,6 +17,7 @@ import dev.kvserver.proto.v3electionpb.ProclaimResponse;
 import dev.kvserver.proto.v3electionpb.ResignRequest;
 import dev.kvserver.proto.v3electionpb.ResignResponse;
 import dev.kvserver.server.internal.service.kv.KvRequests;
+import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
@@ -27,7 +28,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
 	private final KvRequests requests;
 
-	private final OpenCalls calls = new OpenCalls();
+	private final OpenCalls calls;
 
 	/**
 	 * Creates the service.
@@ -35,18 +36,12 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	 * at the start of each call
 	 * @param requests reads leaders. Unlike the store, it passes the memory of a response
 	 * on, and stops waiting for memory when the client leaves
+	 * @param calls ends the waiting calls when the server stops
 	 */
-	public ElectionService(Supplier<KvStore> stores, KvRequests requests) {
+	public ElectionService(Supplier<KvStore> stores, KvRequests requests, OpenCalls calls) {
 		this.stores = stores;
 		this.requests = requests;
-	}
-
-	/**
-	 * Ends all waiting and observing calls with {@code STOPPED}, also later ones. Any
-	 * thread.
-	 */
-	public void drain() {
-		this.calls.drain();
+		this.calls = calls;
 	}
 
 	@Override
@@ -88,7 +83,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 		return given
 				? CoordinationCall.session(store, key.getLease())
 					.thenApply((lease) -> key.toBuilder().setLease(lease).build())
-				: CompletableFuture.failedFuture(CoordinationException.noLeaderKey());
+				: CompletableFuture.failedFuture(new CoordinationException("\"leader\" field must be provided"));
 	}
 
 }

@@ -37,7 +37,7 @@ final class LeaderCompletion implements Completion {
 	/** A read passes what this throws to {@link #failed}, and releases its memory. */
 	private static LeaderResponse leader(RangeResponse found) {
 		if (found.getKvsCount() == 0) {
-			throw CoordinationException.noLeader();
+			throw new CoordinationException("election: no leader");
 		}
 		return LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(found.getKvs(0)).build();
 	}

@@ -16,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.proto.v3lockpb.LockResponse;
+import dev.kvserver.server.internal.service.rpc.OpenCalls;
 
 /**
  * Creates a key below the name of the lock, and waits until it is the oldest one, which
@@ -69,7 +70,7 @@ final class LockCall extends CoordinationCall<LockResponse> {
 	private CompletableFuture<LockResponse> verifyOwnership(ByteString key) {
 		return store().range(keysOnly(Requests.range(key))).thenApply((found) -> {
 			if (found.getKvsCount() == 0) {
-				throw CoordinationException.expired();
+				throw new CoordinationException("mutex: session is expired");
 			}
 			return response(found.getHeader(), key);
 		});

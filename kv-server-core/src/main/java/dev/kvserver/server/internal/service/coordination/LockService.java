@@ -10,6 +10,7 @@ import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.proto.v3lockpb.LockResponse;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
 import dev.kvserver.proto.v3lockpb.UnlockResponse;
+import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import io.grpc.stub.StreamObserver;
 
 /** {@code v3lockpb.Lock}. */
@@ -17,22 +18,17 @@ public final class LockService extends LockGrpc.LockImplBase {
 
 	private final Supplier<KvStore> stores;
 
-	private final OpenCalls calls = new OpenCalls();
+	private final OpenCalls calls;
 
 	/**
 	 * Creates the service.
 	 * @param stores returns the store with the permissions of the current caller; called
 	 * at the start of each call
+	 * @param calls ends the waiting calls when the server stops
 	 */
-	public LockService(Supplier<KvStore> stores) {
+	public LockService(Supplier<KvStore> stores, OpenCalls calls) {
 		this.stores = stores;
-	}
-
-	/**
-	 * Ends all waiting calls with {@code STOPPED}, also later ones. Any thread.
-	 */
-	public void drain() {
-		this.calls.drain();
+		this.calls = calls;
 	}
 
 	@Override

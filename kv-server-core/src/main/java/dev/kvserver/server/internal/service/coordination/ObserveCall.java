@@ -17,6 +17,8 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.proto.v3electionpb.LeaderResponse;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.service.kv.KvRequests;
+import dev.kvserver.server.internal.service.rpc.LateWatch;
+import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -44,8 +46,6 @@ final class ObserveCall {
 	private final KvRequests requests;
 
 	private final OpenCalls calls;
-
-	private final Runnable stop = this::stop;
 
 	private final ByteString prefix;
 
@@ -79,7 +79,7 @@ final class ObserveCall {
 		this.observer.setOnReadyThreshold(READY_BYTES);
 		this.observer.setOnCancelHandler(this::cancel);
 		this.observer.setOnReadyHandler(this::ready);
-		this.calls.add(this.stop);
+		this.calls.add(this, () -> fail(EtcdError.STOPPED.exception()));
 		readLeader();
 	}
 
@@ -91,18 +91,14 @@ final class ObserveCall {
 		}
 	}
 
-	private void stop() {
-		fail(EtcdError.STOPPED.exception());
-	}
-
 	/** Ends the observation; returns false if it had ended before. */
 	private synchronized boolean finish() {
 		boolean first = !this.ended;
 		this.ended = true;
-		this.calls.remove(this.stop);
+		this.calls.remove(this);
 		Step watching = this.step;
 		if (watching != null) {
-			watching.end();
+			watching.close();
 		}
 		return first;
 	}
@@ -149,9 +145,9 @@ final class ObserveCall {
 
 	private void watch(Step next, WatchCreateRequest.Builder request) {
 		this.step = next;
-		next.watch(request.build());
+		next.opened(this.store.watch(request.build(), next));
 		if (this.ended) {
-			next.end();
+			next.close();
 		}
 	}
 
@@ -206,39 +202,7 @@ final class ObserveCall {
 	}
 
 	/** A watch that ends with the next step. */
-	private abstract class Step implements KvStore.WatchListener {
-
-		private volatile boolean over;
-
-		private volatile KvStore.@Nullable Watch watch;
-
-		final void watch(WatchCreateRequest request) {
-			KvStore.Watch opened = ObserveCall.this.store.watch(request, this);
-			this.watch = opened;
-			// The stream may have become ready before.
-			opened.ready();
-			if (this.over) {
-				end();
-			}
-		}
-
-		/**
-		 * Closes the watch. If it is not assigned yet, it is closed after the assignment.
-		 */
-		final void end() {
-			this.over = true;
-			KvStore.Watch open = this.watch;
-			if (open != null) {
-				open.close();
-			}
-		}
-
-		final void ready() {
-			KvStore.Watch open = this.watch;
-			if (open != null) {
-				open.ready();
-			}
-		}
+	private abstract class Step extends LateWatch implements KvStore.WatchListener {
 
 		@Override
 		public final boolean isReady() {
@@ -248,7 +212,7 @@ final class ObserveCall {
 		@Override
 		public final void onResponse(WatchResponse response) {
 			if (response.getCanceled()) {
-				end();
+				close();
 				if (response.getCreated()) {
 					fail(new CoordinationException(response.getCancelReason()));
 				}
@@ -257,15 +221,15 @@ final class ObserveCall {
 				}
 				return;
 			}
-			for (int i = 0; i < response.getEventsCount() && !this.over; i++) {
+			for (int i = 0; i < response.getEventsCount() && !isClosed(); i++) {
 				onEvent(response.getHeader(), response.getEvents(i));
 			}
 		}
 
 		@Override
 		public final void onEnded(RuntimeException cause) {
-			if (!this.over) {
-				this.over = true;
+			if (!isClosed()) {
+				close();
 				fail(cause);
 			}
 		}
@@ -280,7 +244,7 @@ final class ObserveCall {
 		@Override
 		void onEvent(ResponseHeader header, Event event) {
 			if (event.getType() == Event.EventType.PUT) {
-				end();
+				close();
 				follow(header.toBuilder().setRevision(event.getKv().getModRevision()).build(), event.getKv());
 			}
 		}
@@ -293,7 +257,7 @@ final class ObserveCall {
 		@Override
 		void onEvent(ResponseHeader header, Event event) {
 			if (event.getType() == Event.EventType.DELETE) {
-				end();
+				close();
 				readLeader();
 			}
 			else {

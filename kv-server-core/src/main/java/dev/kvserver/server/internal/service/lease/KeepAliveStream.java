@@ -97,25 +97,22 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 		Lease lease = this.lessor.find(request.getID());
 		if (lease != null && lease.keyCount() > LeaseService.SMALL_RESPONSE_MAX && this.authorizer.state().enabled()) {
 			try {
-				this.readers.execute(() -> renew(lease, request.getID(), header, lateResponse));
+				this.readers.execute(() -> renew(lease, lateResponse));
 			}
 			catch (RejectedExecutionException ex) {
 				refuse(EtcdError.STOPPED.exception());
 			}
 		}
 		else {
-			renew(lease, request.getID(), header, lateResponse);
+			renew(lease, lateResponse);
 		}
 	}
 
 	/** Checks the permission for all keys of the lease before the renewal. */
-	private void renew(@Nullable Lease lease, long id, ResponseHeader header, LateResponse lateResponse) {
+	private void renew(@Nullable Lease lease, LateResponse lateResponse) {
 		try {
 			this.authorizer.checkRenew(this.credentials, lease);
-			long ttl = this.times.renew(id, lateResponse);
-			if (ttl != Lessor.LATER) {
-				respond(id, header, ttl);
-			}
+			this.times.renew(lateResponse.id, lateResponse);
 		}
 		catch (Throwable ex) {
 			refuse(ex);

@@ -1,8 +1,6 @@
 package dev.kvserver.server.internal.service.lease;
 
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -28,6 +26,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.service.auth.Authorizer;
 import dev.kvserver.server.internal.service.rpc.LargeResponses;
+import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
@@ -71,9 +70,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	private final Authorizer authorizer;
 
 	/** The open keep-alive streams. */
-	private final Set<KeepAliveStream> streams = ConcurrentHashMap.newKeySet();
-
-	private volatile boolean draining;
+	private final OpenCalls streams = new OpenCalls();
 
 	/**
 	 * Creates the service.
@@ -103,10 +100,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	 * clients renew their leases elsewhere. Any thread.
 	 */
 	public void drain() {
-		this.draining = true;
-		for (KeepAliveStream stream : this.streams) {
-			stream.drain();
-		}
+		this.streams.drain();
 	}
 
 	/** The number of open keep-alive streams. */
@@ -165,11 +159,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		KeepAliveStream stream = new KeepAliveStream(this.lessor, this.headers, this.times,
 				(ServerCallStreamObserver<LeaseKeepAliveResponse>) observer, this.streams::remove, this.authorizer,
 				this.readers);
-		this.streams.add(stream);
+		this.streams.add(stream, stream::drain);
 		stream.open();
-		if (this.draining) {
-			stream.drain();
-		}
 		return stream;
 	}
 

@@ -16,6 +16,8 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.lease.RenewalCallback;
 import org.jspecify.annotations.Nullable;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * The remaining time of leases. A standalone server knows it; in a cluster, it is
  * requested from the leader, which may be this member. Any thread; no method blocks.
@@ -43,18 +45,25 @@ public final class LeaseTimes {
 	/**
 	 * Renews a lease.
 	 * @param id the lease ID
-	 * @param late receives the result if this method returns {@link Lessor#LATER}
-	 * @return as {@link Lessor#renew}
+	 * @param callback receives the result, now or later
 	 */
-	public long renew(long id, RenewalCallback late) {
+	public void renew(long id, RenewalCallback callback) {
 		if (this.cluster == null) {
-			return this.lessor.renew(id, this.clock.nanoTime(), late);
+			renewLocally(this.lessor, id, nanoTime(), callback);
+			return;
 		}
 		LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
 		this.cluster.callLeader(LeaderCall.RENEW, request,
-				Completion.of((response) -> late.renewed(((LeaseKeepAliveResponse) response).getTTL(), null),
-						(failure) -> late.renewed(0, failure)));
-		return Lessor.LATER;
+				Completion.of((response) -> callback.renewed(((LeaseKeepAliveResponse) response).getTTL(), null),
+						(failure) -> callback.renewed(0, failure)));
+	}
+
+	/** Renews a lease on the leader. The callback receives the result, now or later. */
+	public static void renewLocally(Lessor lessor, long id, long nowNanos, RenewalCallback callback) {
+		long ttl = lessor.renew(id, nowNanos, callback);
+		if (ttl != Lessor.LATER) {
+			callback.renewed(ttl, null);
+		}
 	}
 
 	/**
@@ -87,15 +96,10 @@ public final class LeaseTimes {
 
 	/**
 	 * Runs a step when this member knows all leases that were granted anywhere before
-	 * this call.
+	 * this call. Only used in a cluster.
 	 */
 	void whenFresh(Completion completion, Runnable next) {
-		if (this.cluster == null) {
-			next.run();
-		}
-		else {
-			this.cluster.readIndex(RequestStep.afterBarrier(completion, next));
-		}
+		requireNonNull(this.cluster).readIndex(RequestStep.afterBarrier(completion, next));
 	}
 
 	/** The current time of the clock. */

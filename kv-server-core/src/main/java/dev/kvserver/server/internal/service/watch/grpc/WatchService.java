@@ -1,12 +1,12 @@
 package dev.kvserver.server.internal.service.watch.grpc;
 
 import java.io.InputStream;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.WatchLoop;
 import io.grpc.BindableService;
@@ -15,8 +15,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code etcdserverpb.Watch}. The watch loop encodes the responses, so the response type
@@ -43,9 +41,7 @@ public final class WatchService implements BindableService {
 
 	private final Supplier<WatchAuthorizer> authorizers;
 
-	private final Set<WatchCall> calls = ConcurrentHashMap.newKeySet();
-
-	private volatile @Nullable Status drained;
+	private final OpenCalls calls = new OpenCalls();
 
 	/**
 	 * Creates the service.
@@ -65,25 +61,16 @@ public final class WatchService implements BindableService {
 
 	private ServerCall.Listener<WatchRequest> start(ServerCall<WatchRequest, InputStream> call, Metadata headers) {
 		WatchCall started = new WatchCall(call, headers, this, this.loop, this.authorizers.get());
-		this.calls.add(started);
-		Status status = this.drained;
-		if (status != null) {
-			started.end(status);
-		}
+		this.calls.add(started, () -> started.end(EtcdError.STOPPED.status()));
 		return started;
 	}
 
 	/**
 	 * Ends all current and future calls. Needed for a graceful stop, since watches do not
 	 * end by themselves. Any thread; does not wait.
-	 * @param status the status for the clients, such as
-	 * {@code EtcdError.STOPPED.status()}
 	 */
-	public void drain(Status status) {
-		this.drained = status;
-		for (WatchCall call : this.calls) {
-			call.end(status);
-		}
+	public void drain() {
+		this.calls.drain();
 	}
 
 	/** The number of open calls. Any thread. */

@@ -94,7 +94,7 @@ class WatchServiceTests {
 		try (WatchServer server = transport.open()) {
 			WatchClient client = server.client();
 			client.create(WatchClient.watch("a"));
-			server.service.drain(EtcdError.STOPPED.status());
+			server.service.drain();
 			assertStopped(client.status());
 			assertStopped(server.client().status());
 			await("all calls have ended")
