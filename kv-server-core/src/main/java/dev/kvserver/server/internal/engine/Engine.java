@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.engine;
 
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +27,7 @@ import dev.kvserver.server.internal.replication.compact.RevisionTimes;
 import dev.kvserver.server.internal.replication.compact.TimesFile;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
+import dev.kvserver.server.internal.replication.journal.BackupJournal;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.auth.Authorizer;
@@ -50,7 +50,6 @@ import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
-import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
@@ -78,7 +77,9 @@ public final class Engine implements AutoCloseable {
 	private final ReplicatedState state;
 
 	/** None without backups. */
-	private final @Nullable MemberBackup backup;
+	private final @Nullable BackupJournal journal;
+
+	private volatile KvBackup.@Nullable Running backups;
 
 	private final Replication replication;
 
@@ -107,17 +108,10 @@ public final class Engine implements AutoCloseable {
 	private Engine(KvServerOptions options, DataOpener opener, LogSource log, EngineResources resources) {
 		this.resources = resources;
 		this.data = opener.open(options, log, resources.closer());
-		Executor background = resources.closer()
-			.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX))
-			.executor();
-		this.state = new StateLoader(options, this.data, resources).load(background,
-				() -> log.members(options, this.data));
-		this.backup = MemberBackup.open(options, this.data, this.state.store());
-		if (this.backup != null) {
-			resources.closer().add(this.backup);
-		}
-		this.replication = new Replication(options, opener, log, this.data, this.state, resources,
-				(this.backup != null) ? this.backup.journal() : null);
+		this.state = new StateLoader(options, this.data, resources).load(() -> log.members(options, this.data));
+		this.journal = MemberBackup.openJournal(options, this.data, this.state.store());
+		resources.closer().add(this::closeBackups);
+		this.replication = new Replication(options, opener, log, this.data, this.state, resources, this.journal);
 
 		MvccStore store = this.state.store();
 		Consensus consensus = this.replication.consensus();
@@ -148,13 +142,13 @@ public final class Engine implements AutoCloseable {
 	 * allocate memory. Another thread has to call {@link #shutDown} then
 	 */
 	public static Engine open(KvServerOptions options, DataOpener opener, LogSource log, Runnable onFailure) {
-		EngineResources resources = new EngineResources(options, new EngineFailure(onFailure));
+		EngineResources resources = EngineResources.of(options, new EngineFailure(onFailure));
 		try {
 			Engine engine = new Engine(options, opener, log, resources);
 			engine.replication.start(engine::published, engine.watches::sentRevision, engine.space,
 					engine.revisionTimes);
-			if (engine.backup != null) {
-				engine.backup.start(engine);
+			if (engine.journal != null) {
+				engine.backups = MemberBackup.start(options, engine, engine.journal);
 			}
 			return engine;
 		}
@@ -165,6 +159,13 @@ public final class Engine implements AutoCloseable {
 		catch (Throwable ex) {
 			resources.close();
 			throw ex;
+		}
+	}
+
+	private void closeBackups() {
+		KvBackup.Running started = this.backups;
+		if (started != null) {
+			started.close();
 		}
 	}
 
@@ -232,12 +233,13 @@ public final class Engine implements AutoCloseable {
 	 * Returns the state of the backups, {@code null} if there are none. Does not block.
 	 */
 	public @Nullable KvBackupStatus backupStatus() {
-		return (this.backup != null) ? this.backup.status() : null;
+		KvBackup.Running started = this.backups;
+		return (started != null) ? started.status() : null;
 	}
 
 	/** Returns the backups, {@code null} if there are none. */
 	public KvBackup.@Nullable Running backups() {
-		return (this.backup != null) ? this.backup.running() : null;
+		return this.backups;
 	}
 
 	/** Returns the writes that this engine has applied. */

@@ -12,61 +12,24 @@ import dev.kvserver.server.options.MemoryShare;
 /**
  * What all parts of an engine share: its threads, its memory, its failure, and the list
  * of what has to be closed.
+ *
+ * @param clock the time of the server
+ * @param failure receives the failures of threads
+ * @param memory the budget for requests and responses in transit
+ * @param heap the limit for keys, leases and watchers
+ * @param workers the pools for jobs
+ * @param closer closes all other parts
+ * @param scheduler runs the agents
  */
-final class EngineResources {
+record EngineResources(Clock clock, EngineFailure failure, MemoryBudget memory, HeapQuota heap, Workers workers,
+		Closer closer, Scheduler scheduler) {
 
-	private final Clock clock;
-
-	private final EngineFailure failure;
-
-	private final MemoryBudget memory;
-
-	private final Workers workers;
-
-	private final HeapQuota heap;
-
-	private final Closer closer = new Closer();
-
-	private final Scheduler scheduler;
-
-	EngineResources(KvServerOptions options, EngineFailure failure) {
-		this.clock = options.clock();
-		this.failure = failure;
+	static EngineResources of(KvServerOptions options, EngineFailure failure) {
 		MemoryPlan plan = MemoryPlan.of(options);
-		this.heap = new HeapQuota(plan.bytes(MemoryShare.DATA));
-		this.memory = new MemoryBudget(plan.bytes(MemoryShare.RESPONSES));
-		this.workers = new Workers(plan, this.memory);
-		this.scheduler = new Scheduler(this.clock, this.closer, failure::report);
-	}
-
-	Scheduler scheduler() {
-		return this.scheduler;
-	}
-
-	Clock clock() {
-		return this.clock;
-	}
-
-	EngineFailure failure() {
-		return this.failure;
-	}
-
-	/** Returns the budget for requests and responses in transit. */
-	MemoryBudget memory() {
-		return this.memory;
-	}
-
-	/** Returns the limit for keys, leases and watchers. */
-	HeapQuota heap() {
-		return this.heap;
-	}
-
-	Workers workers() {
-		return this.workers;
-	}
-
-	Closer closer() {
-		return this.closer;
+		MemoryBudget memory = new MemoryBudget(plan.bytes(MemoryShare.RESPONSES));
+		Closer closer = new Closer();
+		return new EngineResources(options.clock(), failure, memory, new HeapQuota(plan.bytes(MemoryShare.DATA)),
+				new Workers(plan, memory), closer, new Scheduler(options.clock(), closer, failure::report));
 	}
 
 	/** Ends the jobs of the workers first, since they use all other parts. */

@@ -12,145 +12,89 @@ import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
-import dev.kvserver.server.internal.replication.apply.CommitListener;
 import dev.kvserver.server.internal.replication.journal.BackupJournal;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
-import dev.kvserver.server.report.KvBackupStatus;
 
 import static java.util.Objects.requireNonNull;
 
-/** Connects an engine with the backups of its server. */
-final class MemberBackup implements AutoCloseable {
-
-	private final KvServerOptions options;
-
-	private final OpenedData data;
-
-	private final BackupOwner owner;
-
-	private final BackupJournal journal;
-
-	private volatile KvBackup.@Nullable Running running;
-
-	private MemberBackup(KvServerOptions options, OpenedData data, MvccStore store, BackupOwner owner) {
-		this.options = options;
-		this.data = data;
-		this.owner = owner;
-		this.journal = BackupJournal.open(data.storage(), store, options);
-	}
+/** Connects an engine with the backups of its server: it is the engine as they see it. */
+record MemberBackup(KvServerOptions options, Engine engine, BackupOwner owner,
+		BackupJournal journal) implements BackupSource {
 
 	/** Opens the journal before the replay. Returns {@code null} without backups. */
-	static @Nullable MemberBackup open(KvServerOptions options, OpenedData data, MvccStore store) {
+	static @Nullable BackupJournal openJournal(KvServerOptions options, OpenedData data, MvccStore store) {
 		KvBackup backup = options.store().backup();
 		if (backup == null || backup.readOnly()) {
 			BackupJournal.delete(data.storage());
 			return null;
 		}
-		return new MemberBackup(options, data, store, DataOpener.backupOwner(options));
+		return BackupJournal.open(data.storage(), store, options);
 	}
 
-	CommitListener journal() {
-		return this.journal;
-	}
-
-	void start(Engine engine) {
-		this.journal.liveWhile(engine::hasCaughtUp);
-		this.running = requireNonNull(this.options.store().backup()).start(new Source(engine));
-	}
-
-	@Nullable KvBackupStatus status() {
-		KvBackup.Running started = this.running;
-		return (started != null) ? started.status() : null;
-	}
-
-	KvBackup.@Nullable Running running() {
-		return this.running;
+	static KvBackup.Running start(KvServerOptions options, Engine engine, BackupJournal journal) {
+		journal.liveWhile(engine::hasCaughtUp);
+		MemberBackup source = new MemberBackup(options, engine, DataOpener.backupOwner(options), journal);
+		return requireNonNull(options.store().backup()).start(source);
 	}
 
 	@Override
-	public void close() {
-		KvBackup.Running started = this.running;
-		if (started != null) {
-			started.close();
+	public @Nullable String restoredFrom() {
+		RestoreOptions restore = this.engine.data().start().restore();
+		return (restore != null) ? restore.backup() : null;
+	}
+
+	@Override
+	public @Nullable EpochHistory history() {
+		EpochHistory history = this.engine.history();
+		return (this.engine.hasCaughtUp() && history.id() != 0) ? history : null;
+	}
+
+	@Override
+	public void catchUp() {
+		try {
+			RecoveryProposer.catchUp(this.engine.consensus());
+		}
+		catch (CompletionException ex) {
+			throw new CancellationException(ex.getMessage());
 		}
 	}
 
-	/** The engine as the backups see it. */
-	private final class Source implements BackupSource {
+	@Override
+	public long leadingTerm() {
+		return this.engine.failure().isBroken() ? 0 : this.engine.consensus().leadership().leadingTerm();
+	}
 
-		private final Engine engine;
+	@Override
+	public int formatLevel() {
+		return this.engine.data().format().active();
+	}
 
-		private final BackupJournal journal = MemberBackup.this.journal;
+	@Override
+	public StorePosition position() {
+		return this.journal.position();
+	}
 
-		Source(Engine engine) {
-			this.engine = engine;
-		}
+	@Override
+	public @Nullable Backlog backlog(StorePosition after) {
+		return this.journal.backlog(after);
+	}
 
-		@Override
-		public BackupOwner owner() {
-			return MemberBackup.this.owner;
-		}
+	@Override
+	public @Nullable Changes changes(StorePosition after, long bytesMax) {
+		return this.journal.changes(after, bytesMax);
+	}
 
-		@Override
-		public @Nullable String restoredFrom() {
-			RestoreOptions restore = MemberBackup.this.data.start().restore();
-			return (restore != null) ? restore.backup() : null;
-		}
+	@Override
+	public void release(StorePosition archived) {
+		this.journal.release(archived);
+	}
 
-		@Override
-		public @Nullable EpochHistory history() {
-			EpochHistory history = this.engine.history();
-			return (this.engine.hasCaughtUp() && history.id() != 0) ? history : null;
-		}
-
-		@Override
-		public void catchUp() {
-			try {
-				RecoveryProposer.catchUp(this.engine.consensus());
-			}
-			catch (CompletionException ex) {
-				throw new CancellationException(ex.getMessage());
-			}
-		}
-
-		@Override
-		public long leadingTerm() {
-			return this.engine.failure().isBroken() ? 0 : this.engine.consensus().leadership().leadingTerm();
-		}
-
-		@Override
-		public int formatLevel() {
-			return MemberBackup.this.data.format().active();
-		}
-
-		@Override
-		public StorePosition position() {
-			return this.journal.position();
-		}
-
-		@Override
-		public @Nullable Backlog backlog(StorePosition after) {
-			return this.journal.backlog(after);
-		}
-
-		@Override
-		public @Nullable Changes changes(StorePosition after, long bytesMax) {
-			return this.journal.changes(after, bytesMax);
-		}
-
-		@Override
-		public void release(StorePosition archived) {
-			this.journal.release(archived);
-		}
-
-		@Override
-		public State pin() {
-			return PinnedState.of(MemberBackup.this.data.storage(), this.journal,
-					this.engine.snapshotMember(MemberBackup.this.options, MemberBackup.this.options.advertisedUrls()));
-		}
-
+	@Override
+	public State pin() {
+		return PinnedState.of(this.engine.data().storage(), this.journal,
+				this.engine.snapshotMember(this.options, this.options.advertisedUrls()));
 	}
 
 }

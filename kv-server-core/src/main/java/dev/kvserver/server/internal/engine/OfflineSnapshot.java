@@ -5,7 +5,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Executor;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -42,7 +41,6 @@ import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.UnsyncedDisk;
 import dev.kvserver.server.internal.support.loop.Closer;
-import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 
@@ -92,15 +90,11 @@ public final class OfflineSnapshot {
 
 	private static long saveCopy(Path copy, Path target) throws IOException {
 		KvServerOptions options = KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build();
-		EngineResources resources = new EngineResources(options, new EngineFailure(() -> {
+		EngineResources resources = EngineResources.of(options, new EngineFailure(() -> {
 		}));
 		try {
 			OpenedData data = open(copy, resources.closer());
-			Executor background = resources.closer()
-				.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX))
-				.executor();
-			ReplicatedState state = new StateLoader(options, data, resources).load(background,
-					() -> members(options, data));
+			ReplicatedState state = new StateLoader(options, data, resources).load(() -> members(options, data));
 			replay(data, state);
 			SnapshotMember member = new SnapshotMember(data.memberId(), options.name(), options.cluster().peerUrls(),
 					List.of(), state.membership().version().now().toString(), Build.CURRENT);

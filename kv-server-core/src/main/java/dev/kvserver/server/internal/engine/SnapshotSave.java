@@ -68,10 +68,8 @@ public final class SnapshotSave {
 			throws IOException {
 		try (SnapshotFile snapshot = SnapshotFile.open(pin, member, stopped)) {
 			HashingOutputStream hashed = new HashingOutputStream(Hashing.sha256(), file);
-			byte[] part = snapshot.read();
-			while (part.length > 0) {
+			for (byte[] part = snapshot.read(); part.length > 0; part = snapshot.read()) {
 				hashed.write(part);
-				part = snapshot.read();
 			}
 			file.write(hashed.hash().asBytes());
 		}

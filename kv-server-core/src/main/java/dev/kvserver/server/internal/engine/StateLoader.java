@@ -17,6 +17,7 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.Closer;
+import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
@@ -29,16 +30,18 @@ record StateLoader(KvServerOptions options, OpenedData data, EngineResources res
 	private static final Pattern BEFORE_3_6 = Pattern.compile("([0-2]|3\\.[0-5])\\..*");
 
 	/** Blocks on the disk. */
-	ReplicatedState load(Executor background, Supplier<Membership> members) {
-		MvccStore store = openStore(background);
+	ReplicatedState load(Supplier<Membership> members) {
+		MvccStore store = openStore();
 		return ReplicatedState.load(this.data.storage(), this.data.format(), store, loadLeases(store), members.get(),
 				loadUsers());
 	}
 
-	private MvccStore openStore(Executor background) {
+	private MvccStore openStore() {
 		Closer closer = this.resources.closer();
 		EngineFailure failure = this.resources.failure();
-		MvccStore store = MvccStore.open(this.data.storage(), mvccOptions(), background, this.data.checkpoint());
+		Executor background = closer.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX)).executor();
+		MvccOptions limits = new MvccOptions(this.resources.heap().bytesMax(), this.options.compaction().batchLimit());
+		MvccStore store = MvccStore.open(this.data.storage(), limits, background, this.data.checkpoint());
 		closer.add(() -> {
 			if (failure.isBroken()) {
 				store.abandon();
@@ -51,10 +54,6 @@ record StateLoader(KvServerOptions options, OpenedData data, EngineResources res
 		store.limitValues(this.resources.heap()::free);
 		store.metrics().slowReads().limit(this.options.requestLog().slowApply());
 		return store;
-	}
-
-	private MvccOptions mvccOptions() {
-		return new MvccOptions(this.resources.heap().bytesMax(), this.options.compaction().batchLimit());
 	}
 
 	private Lessor loadLeases(MvccStore store) {

@@ -20,54 +20,41 @@ import dev.kvserver.server.internal.transport.http.VersionRoute;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 
-/** The HTTP routes besides the JSON gateway. */
-final class Endpoints {
-
-	private final KvServerOptions options;
-
-	private final Engine engine;
-
-	private final BooleanSupplier starting;
-
-	private final List<HttpRoute> routes = new ArrayList<>();
-
-	/**
-	 * Creates the routes.
-	 * @param options the options
-	 * @param engine the engine
-	 * @param starting whether the application is still starting
-	 */
-	Endpoints(KvServerOptions options, Engine engine, BooleanSupplier starting) {
-		this.options = options;
-		this.engine = engine;
-		this.starting = starting;
-	}
+/**
+ * The HTTP routes besides the JSON gateway.
+ *
+ * @param options the options
+ * @param engine the engine
+ * @param starting whether the application is still starting
+ */
+record Endpoints(KvServerOptions options, Engine engine, BooleanSupplier starting) {
 
 	List<HttpRoute> routes() {
+		List<HttpRoute> routes = new ArrayList<>();
 		HttpEndpoints wanted = this.options.endpoints();
 		if (wanted.version()) {
-			this.routes.add(VersionRoute.of(this::versions));
+			routes.add(VersionRoute.of(this::versions));
 		}
 		if (wanted.health()) {
 			EngineHealth health = new EngineHealth(this.engine, this.starting);
-			this.routes.addAll(ProbeRoutes.of(health, this.engine.metrics().health()));
-			this.routes.add(HealthRoute.of(health, this.engine.metrics().health()));
+			routes.addAll(ProbeRoutes.of(health, this.engine.metrics().health()));
+			routes.add(HealthRoute.of(health, this.engine.metrics().health()));
 		}
 		if (wanted.metrics()) {
-			this.routes.add(MetricsRoute.of(this.engine.metrics().registry(), this.engine.metrics().scrapes(),
+			routes.add(MetricsRoute.of(this.engine.metrics().registry(), this.engine.metrics().scrapes(),
 					wanted.openMetrics(), this.engine.workers().scrapes()));
 		}
 		if (wanted.debugVars()) {
-			this.routes.add(DebugVarsRoute.of(this::raftStatus));
+			routes.add(DebugVarsRoute.of(this::raftStatus));
 		}
 		if (wanted.pprof()) {
-			this.routes.addAll(ProfileRoutes.of(this.engine.workers().readers()));
+			routes.addAll(ProfileRoutes.of(this.engine.workers().readers()));
 		}
 		Consumer<String> levels = wanted.logLevels();
 		if (levels != null) {
-			this.routes.add(LogLevelRoute.of(levels));
+			routes.add(LogLevelRoute.of(levels));
 		}
-		return this.routes;
+		return routes;
 	}
 
 	/** The version of the storage is always that of the cluster. */

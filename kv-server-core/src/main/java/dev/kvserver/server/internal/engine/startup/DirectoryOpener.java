@@ -162,25 +162,18 @@ public class DirectoryOpener {
 				this.options.version());
 		try (Log log = SegmentLog.open(this.disk, directory.logDirectory(), this.segmentBytes, true)) {
 			log.append(TermStart.entries(log, self, this.options.name(), this.options.cluster().peerUrls(), 0));
-			int from = 0;
+			List<LogEntry> batch = new ArrayList<>();
 			long bytes = 0;
 			for (int i = 0; i < requests.size(); i++) {
+				batch.add(new LogEntry(log.lastIndex() + 1 + batch.size(), log.term(), requests.get(i), null));
 				bytes += requests.get(i).getSerializedSize();
 				if (bytes >= BATCH_BYTES || i == requests.size() - 1) {
-					log.append(entries(requests.subList(from, i + 1), log));
-					from = i + 1;
+					log.append(batch);
+					batch = new ArrayList<>();
 					bytes = 0;
 				}
 			}
 		}
-	}
-
-	private static List<LogEntry> entries(List<InternalRaftRequest> requests, Log log) {
-		List<LogEntry> entries = new ArrayList<>();
-		for (InternalRaftRequest request : requests) {
-			entries.add(new LogEntry(log.lastIndex() + 1 + entries.size(), log.term(), request, null));
-		}
-		return entries;
 	}
 
 	protected Storage openStorage(DataDirectory directory) {

@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.service.kv;
 
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,12 +13,9 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RangeStreamResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.service.auth.Authorizer;
-import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.Credentials;
-import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.RangeChunk;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -46,15 +42,7 @@ final class RangeStream implements ReadBarrier.Reader {
 
 	private static final ByteString ZERO = ByteString.copyFrom(new byte[] { 0 });
 
-	private final MvccStore store;
-
-	private final ResponseHeaders headers;
-
-	private final Executor readers;
-
-	private final int chunkBytes;
-
-	private final MemoryBudget memory;
+	private final RangeStreams shared;
 
 	/** The memory that is reserved for a chunk before it is read. */
 	private final long turnBytes;
@@ -65,8 +53,6 @@ final class RangeStream implements ReadBarrier.Reader {
 	private final ServerCallStreamObserver<RangeStreamResponse> observer;
 
 	private final RangeRequest request;
-
-	private final Authorizer authorizer;
 
 	private final Credentials credentials;
 
@@ -96,17 +82,11 @@ final class RangeStream implements ReadBarrier.Reader {
 
 	private long chunkKeys = FIRST_CHUNK_KEYS;
 
-	RangeStream(MvccStore store, ResponseHeaders headers, Executor readers, int chunkBytes, MemoryBudget memory,
-			RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> observer, Authorizer authorizer) {
-		this.store = store;
-		this.headers = headers;
-		this.readers = readers;
-		this.chunkBytes = chunkBytes;
-		this.memory = memory;
-		this.turnBytes = Math.min(2L * chunkBytes, memory.bytesMax());
+	RangeStream(RangeStreams shared, RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> observer) {
+		this.shared = shared;
+		this.turnBytes = Math.min(2L * shared.chunkBytes(), shared.memory().bytesMax());
 		this.request = request;
-		this.authorizer = authorizer;
-		this.credentials = authorizer.ofCall();
+		this.credentials = shared.authorizer().ofCall();
 		this.observer = observer;
 		this.position = request.getKey();
 	}
@@ -115,13 +95,13 @@ final class RangeStream implements ReadBarrier.Reader {
 	@Override
 	public void ready() {
 		try {
-			this.caller = this.authorizer.checkRead(this.credentials, this.request);
+			this.caller = this.shared.authorizer().checkRead(this.credentials, this.request);
 		}
 		catch (EtcdException ex) {
 			failed(ex);
 			return;
 		}
-		this.pinned = this.store.view();
+		this.pinned = this.shared.store().view();
 		readLater(this::sendFirst);
 	}
 
@@ -131,10 +111,10 @@ final class RangeStream implements ReadBarrier.Reader {
 	 */
 	private void readLater(Runnable turn) {
 		release();
-		this.waiter = this.memory.whenFree(this.turnBytes, () -> {
+		this.waiter = this.shared.memory().whenFree(this.turnBytes, () -> {
 			count(this.turnBytes);
 			try {
-				this.readers.execute(turn);
+				this.shared.readers().execute(turn);
 			}
 			catch (RejectedExecutionException ex) {
 				failed(EtcdError.STOPPED.exception());
@@ -152,17 +132,17 @@ final class RangeStream implements ReadBarrier.Reader {
 	}
 
 	private void release() {
-		this.memory.release(this.taken.getAndSet(0));
+		this.shared.memory().release(this.taken.getAndSet(0));
 	}
 
 	private void sendFirst() {
 		try {
 			if (this.request.getCountOnly()) {
 				RangeResponse counted = timed(
-						() -> this.store.read((txn) -> txn.range(this.request, ResponseMemory.uncounted(0))))
+						() -> this.shared.store().read((txn) -> txn.range(this.request, ResponseMemory.uncounted(0))))
 					.build();
 				send(RangeResponse.newBuilder()
-					.setHeader(this.headers.complete(counted.getHeader().toBuilder()))
+					.setHeader(this.shared.headers().complete(counted.getHeader().toBuilder()))
 					.setCount(counted.getCount()));
 				end();
 				return;
@@ -219,12 +199,13 @@ final class RangeStream implements ReadBarrier.Reader {
 			.setKey(this.position)
 			.setLimit((limit < 0) ? limit : Math.min(this.chunkKeys, left))
 			.build();
-		RangeChunk chunk = timed(() -> this.store.chunk(view, next, 2L * this.chunkBytes));
+		RangeChunk chunk = timed(() -> this.shared.store().chunk(view, next, 2L * this.shared.chunkBytes()));
 		RangeResponse.Builder response = chunk.response();
 		this.sent += response.getKvsCount();
 		boolean last = !response.getMore() || this.sent == limit;
 		if (last) {
-			response.setHeader(this.headers.complete(ResponseHeader.newBuilder().setRevision(view.revision())));
+			response
+				.setHeader(this.shared.headers().complete(ResponseHeader.newBuilder().setRevision(view.revision())));
 			response.setCount(this.sent + countRemaining(chunk));
 		}
 		else {
@@ -235,11 +216,11 @@ final class RangeStream implements ReadBarrier.Reader {
 		if (last) {
 			end();
 		}
-		else if (size < this.chunkBytes / 2) {
+		else if (size < this.shared.chunkBytes() / 2) {
 			// The size of a chunk is also limited by values that are not sent.
 			this.chunkKeys = Math.min(2 * this.chunkKeys, CHUNK_KEYS_MAX);
 		}
-		else if (size > 2 * this.chunkBytes) {
+		else if (size > 2 * this.shared.chunkBytes()) {
 			this.chunkKeys = Math.max(1, this.chunkKeys / 2);
 		}
 	}
@@ -249,7 +230,7 @@ final class RangeStream implements ReadBarrier.Reader {
 		if (!chunk.response().getMore()) {
 			return 0;
 		}
-		this.store.metrics().operations().ranges().increment();
+		this.shared.store().metrics().operations().ranges().increment();
 		return timed(chunk::countRemaining);
 	}
 
@@ -257,18 +238,18 @@ final class RangeStream implements ReadBarrier.Reader {
 		long begin = Histogram.begin();
 		try {
 			T made = read.get();
-			this.store.metrics().ranges().of(0, true).end(begin);
+			this.shared.store().metrics().ranges().of(0, true).end(begin);
 			return made;
 		}
 		catch (RuntimeException ex) {
-			this.store.metrics().ranges().of(0, false).end(begin);
+			this.shared.store().metrics().ranges().of(0, false).end(begin);
 			throw ex;
 		}
 	}
 
 	private int send(RangeResponse.Builder response) {
 		long objectBytes = (long) response.getKvsCount() * RangeChunk.KEY_BYTES;
-		this.memory.take(objectBytes);
+		this.shared.memory().take(objectBytes);
 		count(objectBytes);
 		RangeStreamResponse message = RangeStreamResponse.newBuilder().setRangeResponse(response).build();
 		this.observer.onNext(message);
@@ -279,7 +260,7 @@ final class RangeStream implements ReadBarrier.Reader {
 	 * As in etcd, the call fails at its end if permissions have changed since it started.
 	 */
 	private void end() {
-		this.authorizer.checkUnchanged(this.caller);
+		this.shared.authorizer().checkUnchanged(this.caller);
 		this.ended = true;
 		this.observer.onCompleted();
 	}

@@ -17,50 +17,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the RangeStream calls (etcd-contract section 2.4).
+ *
+ * @param store the store to read
+ * @param barrier makes reads linearizable
+ * @param headers creates response headers
+ * @param readers reads all chunks
+ * @param chunkBytes the maximum size of a request, on which the size of chunks depends
+ * @param memory the limit for the size of responses
+ * @param authorizer checks permissions
  */
-public final class RangeStreams {
+public record RangeStreams(MvccStore store, ReadBarrier barrier, ResponseHeaders headers, Executor readers,
+		int chunkBytes, MemoryBudget memory, Authorizer authorizer) {
 
 	private static final Status NO_SORT = Status.UNIMPLEMENTED
 		.withDescription("RangeStream does not support custom sort orders");
 
 	private static final Status NO_FILTERS = Status.UNIMPLEMENTED
 		.withDescription("RangeStream does not support revision filters");
-
-	private final MvccStore store;
-
-	private final ReadBarrier barrier;
-
-	private final ResponseHeaders headers;
-
-	private final Executor readers;
-
-	private final int chunkBytes;
-
-	private final MemoryBudget memory;
-
-	private final Authorizer authorizer;
-
-	/**
-	 * Creates an instance.
-	 * @param store the store to read
-	 * @param barrier makes reads linearizable
-	 * @param headers creates response headers
-	 * @param readers reads all chunks
-	 * @param requestBytesMax the maximum size of a request, on which the size of chunks
-	 * depends
-	 * @param memory the limit for the size of responses
-	 * @param authorizer checks permissions
-	 */
-	public RangeStreams(MvccStore store, ReadBarrier barrier, ResponseHeaders headers, Executor readers,
-			int requestBytesMax, MemoryBudget memory, Authorizer authorizer) {
-		this.store = store;
-		this.barrier = barrier;
-		this.headers = headers;
-		this.readers = readers;
-		this.chunkBytes = requestBytesMax;
-		this.memory = memory;
-		this.authorizer = authorizer;
-	}
 
 	void start(RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> observer) {
 		try {
@@ -76,8 +49,7 @@ public final class RangeStreams {
 			observer.onError(unsupported.asRuntimeException());
 			return;
 		}
-		RangeStream stream = new RangeStream(this.store, this.headers, this.readers, this.chunkBytes, this.memory,
-				request, observer, this.authorizer);
+		RangeStream stream = new RangeStream(this, request, observer);
 		observer.setOnReadyHandler(stream::onReady);
 		observer.setOnCancelHandler(stream::onCancel);
 		observer.setOnCloseHandler(stream::onClose);

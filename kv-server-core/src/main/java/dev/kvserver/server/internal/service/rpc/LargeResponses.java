@@ -15,21 +15,14 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 /**
  * Delays requests until there is enough memory for their responses. Any thread; no method
  * blocks.
+ *
+ * @param budget provides the memory
+ * @param readers the threads that run reads
  */
-public final class LargeResponses {
+public record LargeResponses(MemoryBudget budget, Executor readers) {
 
 	/** The allowance for heap regions that a single large value leaves partly unused. */
 	private static final long UNUSED_BYTES_MAX = 2 << 20;
-
-	private final MemoryBudget budget;
-
-	private final Executor readers;
-
-	/** Takes the memory from a budget, and runs reads on the given threads. */
-	public LargeResponses(MemoryBudget budget, Executor readers) {
-		this.budget = budget;
-		this.readers = readers;
-	}
 
 	/**
 	 * Runs a step of a request when there is enough memory for its response.
