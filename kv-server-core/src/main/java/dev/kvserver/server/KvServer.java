@@ -46,7 +46,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvFormatStatus;
@@ -147,7 +146,7 @@ public final class KvServer implements AutoCloseable {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 		PortOptions port = PortOptions.builder().addresses(List.of(address)).build();
 		// Loading the classes makes the put slow, which is no reason for a warning.
-		options.requestLog(RequestLogOptions.DEFAULTS.withSlowApply(Duration.ofDays(1)));
+		options.slowApply(Duration.ofDays(1));
 		try (KvServer server = open(options.port(port).memoryBytes(MemoryPlan.SMALL_BYTES).build())) {
 			server.listen();
 			server.store().put("key", ByteString.EMPTY, PRELOAD_TIMEOUT);

@@ -45,7 +45,8 @@ final class AuthServer implements AutoCloseable {
 	}
 
 	static AuthServer open() {
-		return open(new AuthOptions("simple", AuthOptions.DEFAULTS.tokenTtl(), 4));
+		return open(
+				AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build());
 	}
 
 	static AuthServer open(AuthOptions auth) {
@@ -57,7 +58,9 @@ final class AuthServer implements AutoCloseable {
 	}
 
 	static AuthServer open(KvServerExtensions added) {
-		return new AuthServer(options(new AuthOptions("simple", AuthOptions.DEFAULTS.tokenTtl(), 4)), added);
+		return new AuthServer(options(
+				AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build()),
+				added);
 	}
 
 	private static KvServerOptions options(AuthOptions auth) {

@@ -179,7 +179,8 @@ class AuthServerTests {
 	@Test
 	@Tag("integration")
 	void unusedTokenExpires() throws Exception {
-		try (AuthServer server = AuthServer.open(new AuthOptions("simple", Duration.ofSeconds(1), 4))) {
+		try (AuthServer server = AuthServer
+			.open(AuthOptions.builder().token("simple").tokenTtl(Duration.ofSeconds(1)).bcryptCost(4).build())) {
 			server.enable();
 			Deque<String> tokens = new ArrayDeque<>();
 			for (int i = 0; i < 300; i++) {
@@ -319,14 +320,15 @@ class AuthServerTests {
 		return KvServerOptions.builder()
 			.dataDirectory(directory)
 			.port(Loopback.PORT)
-			.auth(new AuthOptions("simple", Duration.ofMinutes(5), 4));
+			.auth(AuthOptions.builder().token("simple").tokenTtl(Duration.ofMinutes(5)).bcryptCost(4).build());
 	}
 
 	@Test
 	void jsonWebTokenIsRejectedAfterAChangeOfUsers(@TempDir Path directory) throws Exception {
 		Path secret = Files.writeString(directory.resolve("secret"), "secret");
 		String option = "jwt,sign-method=HS256,priv-key=" + secret;
-		try (AuthServer server = AuthServer.open(new AuthOptions(option, Duration.ofMinutes(5), 4))) {
+		try (AuthServer server = AuthServer
+			.open(AuthOptions.builder().token(option).tokenTtl(Duration.ofMinutes(5)).bcryptCost(4).build())) {
 			server.addUser("alice");
 			server.grant("alice", Permission.Type.READ, "k", "");
 			server.enable();
@@ -346,7 +348,8 @@ class AuthServerTests {
 	void anOldJsonWebTokenOfRootStillManages(@TempDir Path directory) throws Exception {
 		Path secret = Files.writeString(directory.resolve("secret"), "secret");
 		String option = "jwt,sign-method=HS256,priv-key=" + secret;
-		try (AuthServer server = AuthServer.open(new AuthOptions(option, Duration.ofMinutes(5), 4))) {
+		try (AuthServer server = AuthServer
+			.open(AuthOptions.builder().token(option).tokenTtl(Duration.ofMinutes(5)).bcryptCost(4).build())) {
 			server.enable();
 			Channel old = server.login("root");
 			AuthGrpc.newBlockingStub(old)

@@ -198,15 +198,15 @@ class BlockingCallbackTests {
 	}
 
 	private void listen(KvServerInterceptor interceptor) {
-		this.server.listen(new KvServerExtensions(List.of(), List.of(), List.of(interceptor)));
+		this.server.listen(KvServerExtensions.builder().interceptors(List.of(interceptor)).build());
 	}
 
 	@Test
 	void authenticator() throws InterruptedException {
-		this.server.listen(new KvServerExtensions(List.of(), List.of(), List.of(), (call, headers) -> {
+		this.server.listen(KvServerExtensions.builder().authenticator((call, headers) -> {
 			block();
 			return null;
-		}, false));
+		}).build());
 		try (ClosableChannel channel = new ClosableChannel(this.server.port())) {
 			TestCall<?, WatchResponse> watch = watch(channel);
 			assertOthersAreServed(channel);
@@ -228,7 +228,7 @@ class BlockingCallbackTests {
 				observer.onCompleted();
 			}))
 			.build();
-		this.server.listen(new KvServerExtensions(List.of(), List.of(slow), List.of()));
+		this.server.listen(KvServerExtensions.builder().services(List.of(slow)).build());
 		try (ClosableChannel channel = new ClosableChannel(this.server.port())) {
 			Iterator<PutResponse> responses = ClientCalls.blockingServerStreamingCall(channel, method,
 					CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT), PUT);
@@ -240,7 +240,7 @@ class BlockingCallbackTests {
 
 	@Test
 	void httpHandlerAndItsStreamRunOnOtherThreads() throws Exception {
-		this.server.listen(new KvServerExtensions(List.of(new ThreadNames()), List.of(), List.of()));
+		this.server.listen(KvServerExtensions.builder().httpHandlers(List.of(new ThreadNames())).build());
 		HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + this.server.port() + "/threads"))
 			.version(HttpClient.Version.HTTP_1_1)
 			.build();

@@ -32,7 +32,6 @@ import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
-import dev.kvserver.server.options.PortLimits;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -149,7 +148,7 @@ class ClientMemoryTests {
 		Server(int memoryBytes) {
 			KvServerOptions options = KvServerOptions.builder()
 				.maxTxnOps(SMALL_KEYS)
-				.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(memoryBytes)).build())
+				.port(Loopback.port().maxBufferedBytes(memoryBytes).build())
 				.build();
 			this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 			});

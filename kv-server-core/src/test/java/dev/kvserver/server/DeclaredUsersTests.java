@@ -205,11 +205,10 @@ class DeclaredUsersTests {
 		assertThat(Files.readString(file, StandardCharsets.ISO_8859_1) + server.server().options())
 			.doesNotContain("plain-secret");
 		stop();
-		this.running = AuthServer
-			.open(options(APP.withUser("app", user("changed")))
-				.store(StoreOptions.DEFAULTS.withDirectories(this.directory.resolve("restored"), null)
-					.withRestore(RestoreOptions.of(file)))
-				.build());
+		this.running = AuthServer.open(options(APP.withUser("app", user("changed"))).store(StoreOptions.builder()
+			.dataDirectory(this.directory.resolve("restored"))
+			.restore(RestoreOptions.of(file))
+			.build()).build());
 		assertThat(login(this.running, "old", "plain-secret")).isEqualTo(FAILED);
 		assertThat(login(this.running, "app", "changed")).isEqualTo(OK);
 	}
@@ -223,7 +222,7 @@ class DeclaredUsersTests {
 	private static KvServerOptions.Builder options(@Nullable AuthDeclaration declaration) {
 		return KvServerOptions.builder()
 			.port(Loopback.PORT)
-			.auth(AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(declaration));
+			.auth(AuthOptions.builder().bcryptCost(4).declaration(declaration).build());
 	}
 
 	private static DeclaredUser user(String password, String... roles) {

@@ -21,10 +21,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.internal.support.loop.ManualClock;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.LeaseOptions;
-import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.MetricSample;
@@ -67,7 +64,8 @@ class DurabilityOptionsTests {
 	@Tag("integration")
 	void remainingTimeOfLeasesSurvivesARestart(String version, boolean persist, long expected) throws Exception {
 		KvServerOptions.Builder options = options().version(version)
-			.lease(LeaseOptions.DEFAULTS.withCheckpoint(true).withCheckpointPersist(persist));
+			.leaseCheckpoint(true)
+			.leaseCheckpointPersist(persist);
 		Path snapshot = this.directory.resolve("snapshot.db");
 		try (AuthServer server = AuthServer.open(options.build())) {
 			server.server()
@@ -113,7 +111,8 @@ class DurabilityOptionsTests {
 
 	@Test
 	void persistentCheckpointsRequireCheckpoints() {
-		assertThatIllegalArgumentException().isThrownBy(() -> LeaseOptions.DEFAULTS.withCheckpointPersist(true))
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> KvServerOptions.builder().leaseCheckpointPersist(true).build())
 			.withMessageContaining("checkpointPersist");
 	}
 
@@ -152,7 +151,7 @@ class DurabilityOptionsTests {
 
 	private KvServer open(FaultyDisk disk, int writesMax) {
 		SyncPolicy policy = new SyncPolicy.Interval(Duration.ofMillis(100), writesMax);
-		return KvServer.open(options().log(LogOptions.of(policy)).build(), new DiskOptions(disk, 64 << 10));
+		return KvServer.open(options().sync(policy).build(), new DiskOptions(disk, 64 << 10));
 	}
 
 	/** Returns the failure, if there is one. */
@@ -164,7 +163,7 @@ class DurabilityOptionsTests {
 	/** RocksDB has no tables before the first flush. */
 	@Test
 	void storeIsFlushedAfterTheConfiguredNumberOfEntries() throws Exception {
-		try (KvServer server = KvServer.open(options().log(new LogOptions(SyncPolicy.ALWAYS, 40, 0)).build())) {
+		try (KvServer server = KvServer.open(options().logEntriesMax(40).logFilesMax(0).build())) {
 			assertThat(tablesAfterPuts(server, 20)).isZero();
 			assertThat(tablesAfterPuts(server, 20)).isPositive();
 		}
@@ -182,9 +181,7 @@ class DurabilityOptionsTests {
 
 	@Test
 	void compactionPausesBetweenItsSteps() {
-		KvServerOptions options = options()
-			.compaction(CompactionOptions.DEFAULTS.withBatchLimit(2).withPause(Duration.ofSeconds(1)))
-			.build();
+		KvServerOptions options = options().compactionBatchLimit(2).compactionPause(Duration.ofSeconds(1)).build();
 		try (KvServer server = KvServer.open(options)) {
 			for (int i = 0; i < 7; i++) {
 				put(server);
@@ -204,9 +201,7 @@ class DurabilityOptionsTests {
 
 	@Test
 	void closeFailsWaitingPhysicalCompaction() {
-		KvServerOptions options = options()
-			.compaction(CompactionOptions.DEFAULTS.withBatchLimit(1).withPause(Duration.ofHours(1)))
-			.build();
+		KvServerOptions options = options().compactionBatchLimit(1).compactionPause(Duration.ofHours(1)).build();
 		CompletableFuture<CompactionResponse> compacted;
 		try (KvServer server = KvServer.open(options)) {
 			put(server);

@@ -154,8 +154,9 @@ class EffectTests {
 		ManagedChannel channel = InProcessChannelBuilder.forName(name).build();
 		try (KvServer server = KvServer
 			.open(KvServerOptions.builder().port(Loopback.PORT).inProcessName(name).build())) {
-			server.listen(new KvServerExtensions(List.of(), List.of(),
-					List.of(KvInterceptors.guard((effect) -> !effect.writes("")))));
+			server.listen(KvServerExtensions.builder()
+				.interceptors(List.of(KvInterceptors.guard((effect) -> !effect.writes(""))))
+				.build());
 			assertThat(call(channel, LeaseGrpc.getLeaseGrantMethod(), "ID: 7 TTL: 600")).isEqualTo("OK");
 			var streamed = LeaseGrpc.getLeaseRevokeMethod()
 				.toBuilder()
@@ -269,7 +270,7 @@ class EffectTests {
 	}
 
 	private static AuthServer open(ServerInterceptor... interceptors) {
-		AuthServer server = AuthServer.open(new KvServerExtensions(List.of(), List.of(), List.of(interceptors)));
+		AuthServer server = AuthServer.open(KvServerExtensions.builder().interceptors(List.of(interceptors)).build());
 		server.server().store().leaseGrant(parse(LeaseGrpc.getLeaseGrantMethod(), "ID: 7 TTL: 600")).join();
 		put(server, "s/7", 7);
 		return server;

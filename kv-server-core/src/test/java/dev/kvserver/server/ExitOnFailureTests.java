@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * With {@link FailurePolicy.Action#EXIT}, a failure of the server ends the application,
- * and its shutdown hooks run.
+ * With {@link FailurePolicy#EXIT}, a failure of the server ends the application, and its
+ * shutdown hooks run.
  */
 @Tag("integration")
 class ExitOnFailureTests {
@@ -52,7 +52,8 @@ class ExitOnFailureTests {
 		public static void main(String[] args) throws InterruptedException {
 			FailingClock clock = new FailingClock();
 			KvServer server = KvServer.open(KvServerOptions.builder()
-				.onFailure(new FailurePolicy(FailurePolicy.Action.EXIT, Duration.ofMinutes(1)))
+				.onFailure(FailurePolicy.EXIT)
+				.recoveryTimeout(Duration.ofMinutes(1))
 				.clock(clock)
 				.build());
 			Runtime.getRuntime().addShutdownHook(new Thread(() -> close(server, Path.of(args[0]))));

@@ -127,7 +127,9 @@ class FailedStartTests {
 	}
 
 	private static KvServer open(Path data, @Nullable Path wal) {
-		return KvServer.open(KvServerOptions.builder().store(StoreOptions.DEFAULTS.withDirectories(data, wal)).build());
+		return KvServer.open(KvServerOptions.builder()
+			.store(StoreOptions.builder().dataDirectory(data).walDirectory(wal).build())
+			.build());
 	}
 
 }

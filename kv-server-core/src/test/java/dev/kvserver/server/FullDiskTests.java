@@ -24,7 +24,6 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
-import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +59,7 @@ class FullDiskTests {
 	@SuppressWarnings("NullAway.Init")
 	Path directory;
 
-	private FailurePolicy policy = FailurePolicy.DEFAULT;
+	private Duration recoveryTimeout = Duration.ofMinutes(5);
 
 	@SuppressWarnings("NullAway.Init")
 	private HttpClient http;
@@ -131,7 +130,7 @@ class FullDiskTests {
 
 	@Test
 	void serverStaysLiveWhileItWaitsForSpace() throws Exception {
-		this.policy = new FailurePolicy(FailurePolicy.Action.REOPEN, Duration.ofMillis(1));
+		this.recoveryTimeout = Duration.ofMillis(1);
 		try (KvServer server = open()) {
 			server.listen();
 			this.disk.reportFreeSpace(2 * SEGMENT_BYTES - 1);
@@ -199,7 +198,7 @@ class FullDiskTests {
 	private KvServer open() {
 		return KvServer.open(KvServerOptions.builder()
 			.port(Loopback.PORT)
-			.onFailure(this.policy)
+			.recoveryTimeout(this.recoveryTimeout)
 			.dataDirectory(this.directory)
 			.build(), new DiskOptions(this.disk, SEGMENT_BYTES));
 	}

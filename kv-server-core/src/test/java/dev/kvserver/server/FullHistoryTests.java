@@ -12,7 +12,6 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.internal.support.loop.ManualClock;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -37,10 +36,6 @@ class FullHistoryTests {
 
 	private static final ByteString TENTH = ByteString.copyFrom(new byte[QUOTA_BYTES / 10]);
 
-	private static final CompactionOptions COMPACTING = CompactionOptions.DEFAULTS
-		.withPolicy(new CompactionPolicy.Periodic(Duration.ofHours(1)))
-		.withEarly(true);
-
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
 	Path directory;
@@ -61,7 +56,8 @@ class FullHistoryTests {
 
 	@Test
 	void storeThatHistoryHasFilledRecoversAtTheStart() {
-		try (KvServer server = KvServer.open(durable().compaction(CompactionOptions.DEFAULTS).build())) {
+		try (KvServer server = KvServer
+			.open(durable().compactionPolicy(new CompactionPolicy.None()).earlyCompaction(false).build())) {
 			fill(server, false);
 		}
 		try (KvServer server = KvServer.open(durable().build())) {
@@ -109,17 +105,17 @@ class FullHistoryTests {
 	@Test
 	void retentionBeginsAgainWithoutEarlyCompactions() {
 		for (int minute : new int[] { 0, 80, 160 }) {
-			assertThat(restartAt(minute, COMPACTING.withEarly(false))).isNotPositive();
+			assertThat(restartAt(minute, false)).isNotPositive();
 		}
 	}
 
 	private long restartAt(int minute) {
-		return restartAt(minute, COMPACTING);
+		return restartAt(minute, true);
 	}
 
 	/** Starts a server that writes one revision, and returns its compact revision. */
-	private long restartAt(int minute, CompactionOptions compaction) {
-		try (KvServer server = KvServer.open(durable().compaction(compaction)
+	private long restartAt(int minute, boolean early) {
+		try (KvServer server = KvServer.open(durable().earlyCompaction(early)
 			.clock(new StoppedClock(Instant.EPOCH.plusSeconds(60L * minute)))
 			.build())) {
 			server.store().put("key", ByteString.EMPTY, TIMEOUT);
@@ -145,8 +141,9 @@ class FullHistoryTests {
 		return KvServerOptions.builder()
 			.clock(new ManualClock(0))
 			.port(Loopback.PORT)
-			.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
-			.compaction(COMPACTING);
+			.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())
+			.compactionPolicy(new CompactionPolicy.Periodic(Duration.ofHours(1)))
+			.earlyCompaction(true);
 	}
 
 	private record StoppedClock(Instant now) implements Clock {

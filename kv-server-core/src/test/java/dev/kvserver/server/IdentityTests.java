@@ -15,7 +15,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /** The ids of cluster and member, and their persistence in the data directory. */
 class IdentityTests {
 
-	private static final ClusterOptions OTHER = new ClusterOptions(List.of("http://b:2380", "http://a:2380"), "other");
+	private static final ClusterOptions OTHER = ClusterOptions.builder()
+		.peerUrls(List.of("http://b:2380", "http://a:2380"))
+		.token("other")
+		.build();
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
@@ -88,7 +91,8 @@ class IdentityTests {
 	@Test
 	void invalidUrlsAreRejected() {
 		for (List<String> urls : List.of(List.<String>of(), List.of("a:2380"), List.of("http://a:2380/path"))) {
-			assertThatIllegalArgumentException().isThrownBy(() -> new ClusterOptions(urls, "t"))
+			assertThatIllegalArgumentException()
+				.isThrownBy(() -> ClusterOptions.builder().peerUrls(urls).token("t").build())
 				.withMessageContaining("peerUrls: " + urls);
 		}
 	}

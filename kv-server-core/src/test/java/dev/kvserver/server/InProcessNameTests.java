@@ -69,7 +69,7 @@ class InProcessNameTests {
 		return KvServerOptions.builder()
 			.port(port.build())
 			.inProcessName(NAME)
-			.auth(new AuthOptions("simple", AuthOptions.DEFAULTS.tokenTtl(), 4))
+			.auth(AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build())
 			.build();
 	}
 
@@ -93,7 +93,8 @@ class InProcessNameTests {
 
 		};
 		ServerServiceDefinition added = ServerServiceDefinition.builder("example.Added").build();
-		this.server.listen(new KvServerExtensions(List.of(), List.of(added), List.of(interceptor)));
+		this.server
+			.listen(KvServerExtensions.builder().services(List.of(added)).interceptors(List.of(interceptor)).build());
 		KVGrpc.newBlockingStub(this.channel).put(PUT);
 		assertThat(this.server.status().revision()).isEqualTo(2);
 		assertThat(HealthGrpc.newBlockingStub(this.channel).check(HealthCheckRequest.getDefaultInstance()).getStatus())

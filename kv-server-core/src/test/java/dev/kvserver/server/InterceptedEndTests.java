@@ -87,7 +87,7 @@ class InterceptedEndTests {
 	}
 
 	private AuthServer open() {
-		return AuthServer.open(new KvServerExtensions(List.of(), List.of(), List.of(this.recorder)));
+		return AuthServer.open(KvServerExtensions.builder().interceptors(List.of(this.recorder)).build());
 	}
 
 	private static LockRequest lock(AuthServer server) {

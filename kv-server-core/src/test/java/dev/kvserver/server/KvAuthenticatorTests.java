@@ -1,7 +1,5 @@
 package dev.kvserver.server;
 
-import java.util.List;
-
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -26,14 +24,13 @@ class KvAuthenticatorTests {
 
 	private static final Metadata.Key<String> OWN_TOKEN = Metadata.Key.of("ownToken", Metadata.ASCII_STRING_MARSHALLER);
 
-	private final AuthServer server = AuthServer
-		.open(new KvServerExtensions(List.of(), List.of(), List.of(), (call, headers) -> {
-			String ownToken = headers.get(OWN_TOKEN);
-			if ("damaged".equals(ownToken)) {
-				throw new IllegalStateException("cannot be read");
-			}
-			return ownToken;
-		}, false));
+	private final AuthServer server = AuthServer.open(KvServerExtensions.builder().authenticator((call, headers) -> {
+		String ownToken = headers.get(OWN_TOKEN);
+		if ("damaged".equals(ownToken)) {
+			throw new IllegalStateException("cannot be read");
+		}
+		return ownToken;
+	}).build());
 
 	@BeforeEach
 	void enable() {

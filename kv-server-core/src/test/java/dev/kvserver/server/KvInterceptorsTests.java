@@ -132,7 +132,7 @@ class KvInterceptorsTests {
 	}
 
 	private static AuthServer open(ServerInterceptor interceptor) {
-		return AuthServer.open(new KvServerExtensions(List.of(), List.of(), List.of(interceptor)));
+		return AuthServer.open(KvServerExtensions.builder().interceptors(List.of(interceptor)).build());
 	}
 
 	/** Returns the number of calls before the first limited one. */

@@ -1,6 +1,5 @@
 package dev.kvserver.server;
 
-import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -40,8 +39,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 @Timeout(300)
 class KvServerBrokenTests {
-
-	private static final FailurePolicy STAY = new FailurePolicy(FailurePolicy.Action.STAY, Duration.ofMinutes(1));
 
 	private static final String STOPPED = "UNAVAILABLE: etcdserver: server stopped";
 
@@ -119,8 +116,11 @@ class KvServerBrokenTests {
 	}
 
 	private KvServer open() {
-		return KvServer
-			.open(KvServerOptions.builder().port(Loopback.PORT).onFailure(STAY).clock(this::nanoTime).build());
+		return KvServer.open(KvServerOptions.builder()
+			.port(Loopback.PORT)
+			.onFailure(FailurePolicy.STAY)
+			.clock(this::nanoTime)
+			.build());
 	}
 
 	private long nanoTime() {

@@ -3,7 +3,6 @@ package dev.kvserver.server;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -55,8 +54,6 @@ class KvServerDiskFailureTests {
 	private static final long SEGMENT_BYTES = 64 << 10;
 
 	private static final int CONCURRENT = 64;
-
-	private static final FailurePolicy STAY = new FailurePolicy(FailurePolicy.Action.STAY, Duration.ofMinutes(1));
 
 	private static final String STOPPED = "UNAVAILABLE: etcdserver: server stopped";
 
@@ -202,9 +199,11 @@ class KvServerDiskFailureTests {
 	}
 
 	private KvServer open(DiskOptions use) {
-		return KvServer.open(
-				KvServerOptions.builder().port(Loopback.PORT).onFailure(STAY).dataDirectory(this.directory).build(),
-				use);
+		return KvServer.open(KvServerOptions.builder()
+			.port(Loopback.PORT)
+			.onFailure(FailurePolicy.STAY)
+			.dataDirectory(this.directory)
+			.build(), use);
 	}
 
 	private static ByteString utf8(String text) {

@@ -139,7 +139,7 @@ class KvServerExtensionsTests {
 
 	@Test
 	void extensionsAreUnavailableUntilTheApplicationHasStarted() throws Exception {
-		this.server.listen(new KvServerExtensions(List.of(), List.of(), List.of(), null, true));
+		this.server.listen(KvServerExtensions.builder().starting(true).build());
 		try (ClosableChannel channel = new ClosableChannel(this.server.port());
 				ClosableChannel inProcess = new ClosableChannel(InProcessChannelBuilder.forName(NAME).build())) {
 			PutRequest request = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
@@ -150,8 +150,10 @@ class KvServerExtensionsTests {
 					.withMessage("UNAVAILABLE: the application is starting");
 			}
 			assertThat(send("GET", "/app").statusCode()).isEqualTo(503);
-			KvServerExtensions all = new KvServerExtensions(List.of(new Endpoint("/app", Set.of("GET"), "")),
-					List.of(echo()), List.of());
+			KvServerExtensions all = KvServerExtensions.builder()
+				.httpHandlers(List.of(new Endpoint("/app", Set.of("GET"), "")))
+				.services(List.of(echo()))
+				.build();
 			this.server.listen(all);
 			for (Channel each : List.of(channel, inProcess)) {
 				assertThat(ClientCalls.blockingUnaryCall(each, ECHO, CallOptions.DEFAULT, request).getKey())
@@ -166,8 +168,10 @@ class KvServerExtensionsTests {
 	@Test
 	void interceptorsAreCalledInTheirOrderForAllCallsOfTheOwnServices() throws Exception {
 		List<String> seen = Collections.synchronizedList(new ArrayList<>());
-		this.server.listen(new KvServerExtensions(List.of(), List.of(echo()),
-				List.of(new RecordingInterceptor("first", seen), new RecordingInterceptor("second", seen))));
+		this.server.listen(KvServerExtensions.builder()
+			.services(List.of(echo()))
+			.interceptors(List.of(new RecordingInterceptor("first", seen), new RecordingInterceptor("second", seen)))
+			.build());
 		try (ClosableChannel channel = new ClosableChannel(this.server.port())) {
 			ClientCalls.blockingUnaryCall(channel, ECHO, CallOptions.DEFAULT, PutRequest.getDefaultInstance());
 			assertThat(seen).isEmpty();
@@ -206,11 +210,11 @@ class KvServerExtensionsTests {
 	}
 
 	private static KvServerExtensions handlers(KvHttpHandler... handlers) {
-		return new KvServerExtensions(List.of(handlers), List.of(), List.of());
+		return KvServerExtensions.builder().httpHandlers(List.of(handlers)).build();
 	}
 
 	private static KvServerExtensions services(ServerServiceDefinition service) {
-		return new KvServerExtensions(List.of(), List.of(service), List.of());
+		return KvServerExtensions.builder().services(List.of(service)).build();
 	}
 
 	private static ServerServiceDefinition echo() {

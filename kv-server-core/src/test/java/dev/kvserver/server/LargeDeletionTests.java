@@ -24,7 +24,6 @@ import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 
@@ -41,7 +40,7 @@ class LargeDeletionTests {
 	void theCompactionThatADeletionCausesWaitsForItsWatcher() {
 		KvServerOptions options = KvServerOptions.builder()
 			.memoryBytes(MemoryPlan.SMALL_BYTES)
-			.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+			.earlyCompaction(true)
 			.clock(() -> 0)
 			.port(Loopback.PORT)
 			.build();
@@ -72,7 +71,7 @@ class LargeDeletionTests {
 	void writesReturnAfterTheKeysThatFilledTheHeapAreDeletedAtOnce(boolean onDisk, @TempDir Path directory) {
 		KvServerOptions.Builder options = KvServerOptions.builder()
 			.memoryBytes(MemoryPlan.SMALL_BYTES)
-			.compaction(CompactionOptions.DEFAULTS.withEarly(true));
+			.earlyCompaction(true);
 		try (KvServer server = KvServer.open((onDisk ? options.dataDirectory(directory) : options).build())) {
 			KvStore store = server.store();
 			store.leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build()).join();

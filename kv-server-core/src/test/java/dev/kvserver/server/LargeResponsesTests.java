@@ -17,7 +17,6 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortLimits;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -49,9 +48,8 @@ class LargeResponsesTests {
 		.setRequestPut(PutRequest.newBuilder().setKey(utf8("written")))
 		.build();
 
-	private final KvServer server = KvServer.open(KvServerOptions.builder()
-		.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(MEMORY_BYTES)).build())
-		.build());
+	private final KvServer server = KvServer
+		.open(KvServerOptions.builder().port(Loopback.port().maxBufferedBytes(MEMORY_BYTES).build()).build());
 
 	private final KvStore store = this.server.store();
 

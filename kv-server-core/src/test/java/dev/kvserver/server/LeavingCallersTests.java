@@ -20,7 +20,6 @@ import dev.kvserver.server.internal.engine.serving.EngineBackend;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.OwnLog;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import io.grpc.CallOptions;
@@ -53,7 +52,7 @@ class LeavingCallersTests {
 
 	private final KvServerOptions options = KvServerOptions.builder()
 		.port(Loopback.PORT)
-		.compaction(CompactionOptions.DEFAULTS.withBatchLimit(10))
+		.compactionBatchLimit(10)
 		.build();
 
 	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE,

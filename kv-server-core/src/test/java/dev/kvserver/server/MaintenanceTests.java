@@ -72,7 +72,7 @@ class MaintenanceTests {
 		this.server = KvServer.open(KvServerOptions.builder()
 			.port(Loopback.PORT)
 			.dataDirectory(this.directory)
-			.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
+			.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())
 			.build());
 		this.server.listen();
 		this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", this.server.port()).usePlaintext().build();

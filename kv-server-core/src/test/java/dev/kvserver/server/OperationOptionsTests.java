@@ -42,9 +42,6 @@ import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.LogOptions;
-import dev.kvserver.server.options.OptionalServices;
-import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.MetricFamily;
 
@@ -55,14 +52,13 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 @Timeout(300)
 class OperationOptionsTests {
 
-	private static final RequestLogOptions ALL_SLOW = new RequestLogOptions(Duration.ofNanos(1), Duration.ofNanos(1));
-
-	private static final KvServerExtensions AUDITED = new KvServerExtensions(List.of(), List.of(),
-			List.of(KvInterceptors.audit()));
+	private static final KvServerExtensions AUDITED = KvServerExtensions.builder()
+		.interceptors(List.of(KvInterceptors.audit()))
+		.build();
 
 	private static KvServerOptions.Builder options() {
 		return KvServerOptions.builder()
-			.auth(new AuthOptions("simple", AuthOptions.DEFAULTS.tokenTtl(), 4))
+			.auth(AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build())
 			.port(Loopback.PORT);
 	}
 
@@ -76,8 +72,8 @@ class OperationOptionsTests {
 
 	@Test
 	void disabledServicesAreUnknown() {
-		OptionalServices none = OptionalServices.ALL.withHealth(false).withElection(false).withLock(false);
-		try (AuthServer server = AuthServer.open(options().services(none).build())) {
+		KvServerOptions none = options().healthService(false).electionService(false).lockService(false).build();
+		try (AuthServer server = AuthServer.open(none)) {
 			assertThat(AuthServer.call(server.anonymous(), HealthGrpc.getCheckMethod(),
 					HealthCheckRequest.getDefaultInstance()))
 				.satisfies((status) -> assertUnknown(status, "grpc.health.v1.Health"));
@@ -100,7 +96,7 @@ class OperationOptionsTests {
 	void writesAreSyncedUnlessDisabled(boolean sync, @TempDir Path directory) {
 		FaultyDisk disk = new FaultyDisk();
 		KvServerOptions durable = options().dataDirectory(directory.resolve("data"))
-			.log(LogOptions.of(sync ? SyncPolicy.ALWAYS : SyncPolicy.NEVER))
+			.sync(sync ? SyncPolicy.ALWAYS : SyncPolicy.NEVER)
 			.build();
 		KvServer server = KvServer.open(durable, new DiskOptions(disk, 64 << 10));
 		try (server) {
@@ -113,8 +109,7 @@ class OperationOptionsTests {
 	@Test
 	void slowRequestsAreCountedAndLogged() {
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
-				AuthServer server = AuthServer.open(
-						options().requestLog(RequestLogOptions.DEFAULTS.withSlowApply(Duration.ofNanos(1))).build())) {
+				AuthServer server = AuthServer.open(options().slowApply(Duration.ofNanos(1)).build())) {
 			AuthServer.call(server.anonymous(), KVGrpc.getPutMethod(), put("a", "secret"));
 			assertThat(logged.lines()).first()
 				.asString()
@@ -126,16 +121,19 @@ class OperationOptionsTests {
 	@Test
 	void preloadingLogsNoSlowRequest() {
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics")) {
-			KvServer.preload(KvServerOptions.builder().requestLog(ALL_SLOW));
+			KvServer.preload(KvServerOptions.builder().slowApply(Duration.ofNanos(1)).slowCall(Duration.ofNanos(1)));
 			assertThat(logged.lines()).isEmpty();
 		}
 	}
 
 	@Test
 	void ownRequestsOfTheServerAreCountedButNotLogged() {
-		AuthOptions declared = AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(AuthDeclaration.ENABLED);
+		AuthOptions declared = AuthOptions.builder().bcryptCost(4).declaration(AuthDeclaration.ENABLED).build();
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
-				AuthServer server = AuthServer.open(options().auth(declared).requestLog(ALL_SLOW).build())) {
+				AuthServer server = AuthServer.open(options().auth(declared)
+					.slowApply(Duration.ofNanos(1))
+					.slowCall(Duration.ofNanos(1))
+					.build())) {
 			assertThat(slow(server)).isPositive();
 			assertThat(logged.lines()).isEmpty();
 		}
@@ -144,8 +142,7 @@ class OperationOptionsTests {
 	@Test
 	void slowCallsAreLoggedWithTheirRequest() {
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
-				AuthServer server = AuthServer
-					.open(options().requestLog(RequestLogOptions.DEFAULTS.withSlowCall(Duration.ofNanos(1))).build())) {
+				AuthServer server = AuthServer.open(options().slowCall(Duration.ofNanos(1)).build())) {
 			AuthServer.call(server.anonymous(), KVGrpc.getPutMethod(), put("a", "secret"));
 			assertThat(logged.lines()).singleElement()
 				.asString()
@@ -158,8 +155,8 @@ class OperationOptionsTests {
 	@Test
 	void putPassesInterceptorsAndServiceWithoutAuthAndExtensions() {
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
-				AuthServer server = AuthServer.open(options()
-					.requestLog(new RequestLogOptions(RequestLogOptions.DEFAULTS.slowApply(), Duration.ofNanos(1)))
+				AuthServer server = AuthServer.open(options().slowApply(KvServerOptions.builder().build().slowApply())
+					.slowCall(Duration.ofNanos(1))
 					.build())) {
 			assertThatRuntimeException()
 				.isThrownBy(() -> KVGrpc.newBlockingStub(server.anonymous()).put(put("", "no key")))
@@ -171,8 +168,7 @@ class OperationOptionsTests {
 
 	@Test
 	void fastRequestsAreNotSlow() {
-		try (AuthServer server = AuthServer
-			.open(options().requestLog(RequestLogOptions.DEFAULTS.withSlowApply(Duration.ofDays(1))).build())) {
+		try (AuthServer server = AuthServer.open(options().slowApply(Duration.ofDays(1)).build())) {
 			AuthServer.call(server.anonymous(), KVGrpc.getPutMethod(), put("a", "b"));
 			assertThat(slow(server)).isZero();
 		}

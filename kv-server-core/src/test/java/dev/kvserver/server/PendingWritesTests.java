@@ -30,7 +30,6 @@ import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.StoreOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -82,7 +81,7 @@ class PendingWritesTests {
 	void aTransactionFailsIfItsValuesGrowAfterItsAdmission(@TempDir Path directory) {
 		KvServerOptions options = KvServerOptions.builder()
 			.dataDirectory(directory)
-			.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(8 << 20)).build())
+			.port(Loopback.port().maxBufferedBytes(8 << 20).build())
 			.build();
 		try (Engine engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 		})) {
@@ -112,7 +111,7 @@ class PendingWritesTests {
 	}
 
 	private static KvServerOptions.Builder options() {
-		return KvServerOptions.builder().store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES));
+		return KvServerOptions.builder().store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build());
 	}
 
 	private static List<String> outcomes(int count, Supplier<CompletableFuture<?>> write) {

@@ -184,7 +184,8 @@ class RestoreTests {
 	@Test
 	void increasedRevisionIsAboveThoseThatClientsKnow() throws Exception {
 		Path snapshot = snapshot();
-		KvServerOptions raising = options("data").restore(new RestoreOptions(snapshot, 1_000)).build();
+		KvServerOptions raising = options("data").restore(RestoreOptions.builder(snapshot).bumpRevision(1_000).build())
+			.build();
 		try (KvServer server = KvServer.open(raising)) {
 			assertThat(server.status().revision()).isEqualTo(1_006);
 			assertThat(server.status().compactRevision()).isEqualTo(1_006);
@@ -207,11 +208,12 @@ class RestoreTests {
 	@Test
 	void revisionCannotBeIncreasedBeyondTheMaximum() throws Exception {
 		Path snapshot = snapshot();
-		assertThatExceptionOfType(RestoreException.class).isThrownBy(
-				() -> KvServer.open(options("data").restore(new RestoreOptions(snapshot, Long.MAX_VALUE - 5)).build()))
+		assertThatExceptionOfType(RestoreException.class).isThrownBy(() -> KvServer
+			.open(options("data").restore(RestoreOptions.builder(snapshot).bumpRevision(Long.MAX_VALUE - 5).build())
+				.build()))
 			.withMessageContaining("revision 6 cannot be increased");
 		assertThat(this.directory.resolve("data")).doesNotExist();
-		assertThatIllegalArgumentException().isThrownBy(() -> new RestoreOptions(snapshot, -1))
+		assertThatIllegalArgumentException().isThrownBy(() -> RestoreOptions.builder(snapshot).bumpRevision(-1).build())
 			.withMessageContaining("bumpRevision: -1");
 	}
 

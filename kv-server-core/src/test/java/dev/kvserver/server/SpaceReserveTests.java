@@ -16,7 +16,6 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.spacepb.SpaceLimit;
 import dev.kvserver.proto.spacepb.SpaceReport;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -104,8 +103,8 @@ class SpaceReserveTests {
 
 	private static KvServer open() {
 		return KvServer.open(KvServerOptions.builder()
-			.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
-			.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+			.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())
+			.earlyCompaction(true)
 			.build());
 	}
 

@@ -44,7 +44,7 @@ public final class Fixtures {
 			List<ServerInterceptor> interceptors) {
 		return new KvPort(options, routes, KvPort.intercept(services, interceptors), new CallMetrics(false),
 				Http2Memory.ofClients(PLAN, new MemoryBudget(PLAN.bytes(MemoryShare.RESPONSES))),
-				new ClientMemoryLimiter(PLAN.bytes(MemoryShare.OPEN), options.limits().maxConnections(), () -> false));
+				new ClientMemoryLimiter(PLAN.bytes(MemoryShare.OPEN), options.maxConnections(), () -> false));
 	}
 
 }

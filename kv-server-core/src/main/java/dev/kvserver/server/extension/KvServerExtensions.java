@@ -1,5 +1,6 @@
 package dev.kvserver.server.extension;
 
+import java.util.Arrays;
 import java.util.List;
 
 import dev.kvserver.api.KvSpi;
@@ -7,90 +8,156 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvOptions;
+
 /**
  * Extensions of the application for the client port. Immutable.
  * <p>
  * Interceptors, the authenticator, the web UI and the HTTP APIs must be known when the
  * port is opened, since they apply from the first call on. Handlers and services can be
  * added later.
- *
- * @param httpHandlers HTTP handlers with different paths
- * @param services further gRPC services, like etcd's {@code ServiceRegister}, each with
- * the interceptors that it needs. They may block, on the threads of
- * {@link KvServerInterceptor}s. The server does not authenticate their callers. None may
- * have the name of a service of the server
- * @param interceptors interceptors for all calls of the server's own services, called in
- * this order; see {@link KvServerInterceptor} for their threads
- * @param authenticator determines the users of calls, {@code null} to use only tokens and
- * certificates as in etcd
- * @param starting whether the application is still starting and will add handlers and
- * services; until then, calls of unknown services fail with UNAVAILABLE, and unknown
- * paths get status 503
- * @param webUi web pages that call the server's own services, {@code null} for none
- * @param httpApis further HTTP protocols for the store, with different paths
  */
-public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
-		List<ServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting,
-		@KvSpi @Nullable KvWebUi webUi, @KvSpi List<KvHttpApi> httpApis) {
+public final class KvServerExtensions extends KvOptions<KvServerExtensions.Builder> {
 
 	/** No extensions. */
-	public static final KvServerExtensions NONE = new KvServerExtensions(List.of(), List.of(), List.of());
+	public static final KvServerExtensions NONE = builder().build();
+
+	private KvServerExtensions(Builder builder) {
+		super(builder);
+	}
+
+	/** Returns a builder with the defaults. */
+	public static Builder builder() {
+		return new Builder();
+	}
+
+	/** HTTP handlers with different paths. */
+	public List<KvHttpHandler> httpHandlers() {
+		return this.values.httpHandlers;
+	}
 
 	/**
-	 * Copies the lists.
+	 * Further gRPC services, like etcd's {@code ServiceRegister}, each with the
+	 * interceptors that it needs. They may block, on the threads of
+	 * {@link KvServerInterceptor}s. The server does not authenticate their callers. None
+	 * may have the name of a service of the server.
 	 */
+	public List<ServerServiceDefinition> services() {
+		return this.values.services;
+	}
+
+	/**
+	 * Interceptors for all calls of the server's own services, called in this order; see
+	 * {@link KvServerInterceptor} for their threads.
+	 */
+	public List<ServerInterceptor> interceptors() {
+		return this.values.interceptors;
+	}
+
+	/**
+	 * Determines the users of calls, {@code null} to use only tokens and certificates as
+	 * in etcd.
+	 */
+	public @Nullable KvAuthenticator authenticator() {
+		return this.values.authenticator;
+	}
+
+	/**
+	 * Whether the application is still starting and will add handlers and services; until
+	 * then, calls of unknown services fail with UNAVAILABLE, and unknown paths get status
+	 * 503.
+	 */
+	public boolean starting() {
+		return this.values.starting;
+	}
+
+	/** Web pages that call the server's own services, {@code null} for none. */
 	@KvSpi
-	public KvServerExtensions {
-		httpHandlers = List.copyOf(httpHandlers);
-		services = List.copyOf(services);
-		httpApis = List.copyOf(httpApis);
-		interceptors = List.copyOf(interceptors);
+	public @Nullable KvWebUi webUi() {
+		return this.values.webUi;
 	}
 
-	/**
-	 * Creates extensions without a web UI and HTTP APIs.
-	 * @param httpHandlers see {@link #httpHandlers()}
-	 * @param services see {@link #services()}
-	 * @param interceptors see {@link #interceptors()}
-	 * @param authenticator see {@link #authenticator()}
-	 * @param starting see {@link #starting()}
-	 */
-	public KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
-			List<ServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting) {
-		this(httpHandlers, services, interceptors, authenticator, starting, null, List.of());
-	}
-
-	/**
-	 * Creates extensions without an authenticator and a web UI.
-	 * @param httpHandlers see {@link #httpHandlers()}
-	 * @param services see {@link #services()}
-	 * @param interceptors see {@link #interceptors()}
-	 */
-	public KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
-			List<? extends ServerInterceptor> interceptors) {
-		this(httpHandlers, services, List.copyOf(interceptors), null, false);
-	}
-
-	/**
-	 * Returns these extensions with another web UI.
-	 * @param other see {@link #webUi()}
-	 * @return a copy
-	 */
+	/** Further HTTP protocols for the store, with different paths. */
 	@KvSpi
-	public KvServerExtensions withWebUi(@Nullable KvWebUi other) {
-		return new KvServerExtensions(this.httpHandlers, this.services, this.interceptors, this.authenticator,
-				this.starting, other, this.httpApis);
+	public List<KvHttpApi> httpApis() {
+		return this.values.httpApis;
 	}
 
-	/**
-	 * Returns these extensions with other HTTP APIs.
-	 * @param others see {@link #httpApis()}
-	 * @return a copy
-	 */
-	@KvSpi
-	public KvServerExtensions withHttpApis(List<KvHttpApi> others) {
-		return new KvServerExtensions(this.httpHandlers, this.services, this.interceptors, this.authenticator,
-				this.starting, this.webUi, others);
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("httpHandlers", httpHandlers(), "services", services(), "interceptors", interceptors(),
+				"authenticator", authenticator(), "starting", starting(), "webUi", webUi(), "httpApis", httpApis());
+	}
+
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
+
+		private List<KvHttpHandler> httpHandlers = List.of();
+
+		private List<ServerServiceDefinition> services = List.of();
+
+		private List<ServerInterceptor> interceptors = List.of();
+
+		private @Nullable KvAuthenticator authenticator;
+
+		private boolean starting;
+
+		private @Nullable KvWebUi webUi;
+
+		private List<KvHttpApi> httpApis = List.of();
+
+		private Builder() {
+		}
+
+		/** Sets {@link KvServerExtensions#httpHandlers()}. */
+		public Builder httpHandlers(List<KvHttpHandler> value) {
+			this.httpHandlers = List.copyOf(value);
+			return this;
+		}
+
+		/** Sets {@link KvServerExtensions#services()}. */
+		public Builder services(List<ServerServiceDefinition> value) {
+			this.services = List.copyOf(value);
+			return this;
+		}
+
+		/** Sets {@link KvServerExtensions#interceptors()}. */
+		public Builder interceptors(List<? extends ServerInterceptor> value) {
+			this.interceptors = List.copyOf(value);
+			return this;
+		}
+
+		/** Sets {@link KvServerExtensions#authenticator()}. */
+		public Builder authenticator(@Nullable KvAuthenticator value) {
+			this.authenticator = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerExtensions#starting()}. */
+		public Builder starting(boolean value) {
+			this.starting = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerExtensions#webUi()}. */
+		@KvSpi
+		public Builder webUi(@Nullable KvWebUi value) {
+			this.webUi = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerExtensions#httpApis()}. */
+		@KvSpi
+		public Builder httpApis(List<KvHttpApi> value) {
+			this.httpApis = List.copyOf(value);
+			return this;
+		}
+
+		@Override
+		public KvServerExtensions build() {
+			return new KvServerExtensions(this);
+		}
+
 	}
 
 }

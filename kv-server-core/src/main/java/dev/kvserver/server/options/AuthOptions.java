@@ -1,64 +1,116 @@
 package dev.kvserver.server.options;
 
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvOptions;
+
 /**
  * How users are authenticated, and which users and roles the server declares.
- *
- * @param token the type of tokens, as in etcd's {@code --auth-token}: {@code simple}, or
- * {@code jwt} with the options {@code sign-method}, {@code priv-key}, {@code pub-key} and
- * {@code ttl}, separated by commas
- * @param tokenTtl the time after which an unused simple token expires; at least a second
- * @param bcryptCost the cost of hashing passwords, 4 to 31
- * @param declaration the users and roles, and whether auth is enabled; {@code null} to
- * leave all that to clients, as in etcd
  */
-public record AuthOptions(String token, Duration tokenTtl, int bcryptCost, @Nullable AuthDeclaration declaration) {
+public final class AuthOptions extends KvOptions<AuthOptions.Builder> {
 
 	/** etcd's defaults. */
-	public static final AuthOptions DEFAULTS = new AuthOptions("simple", Duration.ofMinutes(5), 10);
+	public static final AuthOptions DEFAULTS = builder().build();
 
-	/**
-	 * Checks all values, but does not read the key files.
-	 */
-	public AuthOptions {
-		String type = token.split(",", -1)[0];
-		Checks.require(type.equals("jwt") || token.equals("simple"), "auth.token", type, "simple or jwt,...");
-		Checks.require(tokenTtl.toSeconds() >= 1 && tokenTtl.toSeconds() <= Integer.MAX_VALUE / 2, "auth.tokenTtl",
-				tokenTtl, "a second or more");
-		Checks.require(bcryptCost >= 4 && bcryptCost <= 31, "auth.bcryptCost", bcryptCost, "4 to 31");
+	private AuthOptions(Builder builder) {
+		super(builder);
+		String type = token().split(",", -1)[0];
+		Checks.require(type.equals("jwt") || token().equals("simple"), "auth.token", type, "simple or jwt,...");
+		Checks.require(tokenTtl().toSeconds() >= 1 && tokenTtl().toSeconds() <= Integer.MAX_VALUE / 2, "auth.tokenTtl",
+				tokenTtl(), "a second or more");
+		Checks.require(bcryptCost() >= 4 && bcryptCost() <= 31, "auth.bcryptCost", bcryptCost(), "4 to 31");
 	}
 
-	/** Creates options without a {@link #declaration()}. */
-	public AuthOptions(String token, Duration tokenTtl, int bcryptCost) {
-		this(token, tokenTtl, bcryptCost, null);
+	/** Returns a builder with the defaults. */
+	public static Builder builder() {
+		return new Builder();
+	}
+
+	/**
+	 * The type of tokens, as in etcd's {@code --auth-token}: {@code simple}, or
+	 * {@code jwt} with the options {@code sign-method}, {@code priv-key}, {@code pub-key}
+	 * and {@code ttl}, separated by commas.
+	 */
+	public String token() {
+		return this.values.token;
+	}
+
+	/** The time after which an unused simple token expires; at least a second. */
+	public Duration tokenTtl() {
+		return this.values.tokenTtl;
+	}
+
+	/** The cost of hashing passwords, 4 to 31. */
+	public int bcryptCost() {
+		return this.values.bcryptCost;
+	}
+
+	/**
+	 * The users and roles, and whether auth is enabled; {@code null} to leave all that to
+	 * clients, as in etcd.
+	 */
+	public @Nullable AuthDeclaration declaration() {
+		return this.values.declaration;
 	}
 
 	/** Whether auth is declared as enabled. */
 	public boolean requiresAuth() {
-		return this.declaration != null && this.declaration.enabled();
+		return declaration() != null && declaration().enabled();
 	}
 
-	/** Returns a copy with another {@link #token()}. */
-	public AuthOptions withToken(String value) {
-		return new AuthOptions(value, this.tokenTtl, this.bcryptCost, this.declaration);
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("token", token(), "tokenTtl", tokenTtl(), "bcryptCost", bcryptCost(), "declaration",
+				declaration());
 	}
 
-	/** Returns a copy with another {@link #tokenTtl()}. */
-	public AuthOptions withTokenTtl(Duration value) {
-		return new AuthOptions(this.token, value, this.bcryptCost, this.declaration);
-	}
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
 
-	/** Returns a copy with another {@link #bcryptCost()}. */
-	public AuthOptions withBcryptCost(int value) {
-		return new AuthOptions(this.token, this.tokenTtl, value, this.declaration);
-	}
+		private String token = "simple";
 
-	/** Returns a copy with another {@link #declaration()}. */
-	public AuthOptions withDeclaration(@Nullable AuthDeclaration value) {
-		return new AuthOptions(this.token, this.tokenTtl, this.bcryptCost, value);
+		private Duration tokenTtl = Duration.ofMinutes(5);
+
+		private int bcryptCost = 10;
+
+		private @Nullable AuthDeclaration declaration;
+
+		private Builder() {
+		}
+
+		/** Sets {@link AuthOptions#token()}. */
+		public Builder token(String value) {
+			this.token = value;
+			return this;
+		}
+
+		/** Sets {@link AuthOptions#tokenTtl()}. */
+		public Builder tokenTtl(Duration value) {
+			this.tokenTtl = value;
+			return this;
+		}
+
+		/** Sets {@link AuthOptions#bcryptCost()}. */
+		public Builder bcryptCost(int value) {
+			this.bcryptCost = value;
+			return this;
+		}
+
+		/** Sets {@link AuthOptions#declaration()}. */
+		public Builder declaration(@Nullable AuthDeclaration value) {
+			this.declaration = value;
+			return this;
+		}
+
+		@Override
+		public AuthOptions build() {
+			return new AuthOptions(this);
+		}
+
 	}
 
 }

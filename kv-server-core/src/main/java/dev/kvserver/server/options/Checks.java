@@ -1,10 +1,14 @@
 package dev.kvserver.server.options;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 import org.jspecify.annotations.Nullable;
 
-/** Checks the values of options. */
+/** Checks and copies the values of options. */
 final class Checks {
 
 	/** Durations are converted to nanoseconds, which must not overflow. */
@@ -17,6 +21,13 @@ final class Checks {
 		if (!valid) {
 			throw new IllegalArgumentException(option + ": " + value + " (expected: " + expected + ")");
 		}
+	}
+
+	/** Copies the URLs of members, in the order of their names. */
+	static Map<String, List<String>> copy(Map<String, List<String>> members) {
+		Map<String, List<String>> copy = new TreeMap<>(members);
+		copy.replaceAll((name, urls) -> List.copyOf(urls));
+		return Collections.unmodifiableMap(copy);
 	}
 
 	static void notNegative(long value, String option) {

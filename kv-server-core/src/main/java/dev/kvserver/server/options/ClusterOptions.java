@@ -1,9 +1,11 @@
 package dev.kvserver.server.options;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvOptions;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import org.jspecify.annotations.Nullable;
 
@@ -11,75 +13,80 @@ import org.jspecify.annotations.Nullable;
  * The cluster that the server belongs to. At the first start, the ids of the cluster and
  * of its members are computed from the URLs and the token, as in etcd. Afterwards they
  * are kept in the data directory.
- *
- * @param peerUrls the member's peer URLs, at least one
- * @param token distinguishes clusters with the same URLs
- * @param port the port for other members; has no address by default, so that it is not
- * opened
- * @param peers the options of a member of a cluster, {@code null} for a single server.
- * Requires a port, a data directory and the module {@code kv-server-raft}
- * @param maxLearners the maximum number of learners, above which this member refuses to
- * add others while it leads. Default is 1
- * @param growth the options of the cluster of which a single server becomes the first
- * member when another one joins, {@code null} if it only lists added members. Requires
- * the same as {@code peers}
- * @param authAllowed whether clients may enable authentication. Set it to {@code false}
- * if anyone could bypass the users through {@code port}. Default is {@code true}, as in
- * etcd
  */
-public record ClusterOptions(List<String> peerUrls, String token, PortOptions port, @Nullable PeerOptions peers,
-		int maxLearners, @Nullable PeerOptions growth, boolean authAllowed) {
-
-	private static final int LEARNERS_MAX = 1;
+public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 
 	private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
 	private static final PortOptions NOWHERE = PortOptions.builder().listenAddresses(List.of()).build();
 
 	/** etcd's defaults, but without a port. */
-	public static final ClusterOptions DEFAULTS = new ClusterOptions(List.of("http://localhost:2380"), "etcd-cluster");
+	public static final ClusterOptions DEFAULTS = builder().build();
 
-	/**
-	 * Checks the URLs.
-	 */
-	public ClusterOptions {
+	private ClusterOptions(Builder builder) {
+		super(builder);
 		try {
-			peerUrls = List.copyOf(PeerUrls.parse(peerUrls));
+			this.values.peerUrls = List.copyOf(PeerUrls.parse(peerUrls()));
 		}
 		catch (EtcdException ex) {
 			throw new IllegalArgumentException(
-					"peerUrls: " + peerUrls + " (expected: scheme, host and port, such as http://10.0.0.1:2380)", ex);
+					"peerUrls: " + peerUrls() + " (expected: scheme, host and port, such as http://10.0.0.1:2380)", ex);
 		}
 	}
 
-	/**
-	 * Creates the options of a single server without a port for other members.
-	 * @param peerUrls the member's peer URLs, at least one
-	 * @param token distinguishes clusters with the same URLs
-	 */
-	public ClusterOptions(List<String> peerUrls, String token) {
-		this(peerUrls, token, NOWHERE);
+	/** Returns a builder with the defaults. */
+	public static Builder builder() {
+		return new Builder();
+	}
+
+	/** The member's peer URLs, at least one. */
+	public List<String> peerUrls() {
+		return this.values.peerUrls;
+	}
+
+	/** Distinguishes clusters with the same URLs. */
+	public String token() {
+		return this.values.token;
 	}
 
 	/**
-	 * Creates the options of a single server with a port for other members.
-	 * @param peerUrls the member's peer URLs, at least one
-	 * @param token distinguishes clusters with the same URLs
-	 * @param port the port
+	 * The port for other members; has no address by default, so that it is not opened.
 	 */
-	public ClusterOptions(List<String> peerUrls, String token, PortOptions port) {
-		this(peerUrls, token, port, null);
+	public PortOptions port() {
+		return this.values.port;
 	}
 
 	/**
-	 * Creates the options of a member of a cluster.
-	 * @param peerUrls the member's peer URLs, at least one
-	 * @param token distinguishes clusters with the same URLs
-	 * @param port the port for other members
-	 * @param peers the options of the cluster, {@code null} for a single server
+	 * The options of a member of a cluster, {@code null} for a single server. Requires a
+	 * port, a data directory and the module {@code kv-server-raft}.
 	 */
-	public ClusterOptions(List<String> peerUrls, String token, PortOptions port, @Nullable PeerOptions peers) {
-		this(peerUrls, token, port, peers, LEARNERS_MAX, null, true);
+	public @Nullable PeerOptions peers() {
+		return this.values.peers;
+	}
+
+	/**
+	 * The maximum number of learners, above which this member refuses to add others while
+	 * it leads. Default is 1.
+	 */
+	public int maxLearners() {
+		return this.values.maxLearners;
+	}
+
+	/**
+	 * The options of the cluster of which a single server becomes the first member when
+	 * another one joins, {@code null} if it only lists added members. Requires the same
+	 * as {@code peers}.
+	 */
+	public @Nullable PeerOptions growth() {
+		return this.values.growth;
+	}
+
+	/**
+	 * Whether clients may enable authentication. Set it to {@code false} if anyone could
+	 * bypass the users through {@code port}. Default is {@code true}, as in etcd.
+	 */
+	public boolean authAllowed() {
+		return this.values.authAllowed;
 	}
 
 	/**
@@ -87,8 +94,7 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 	 * @return options with {@link #growth()} as {@link #peers()}
 	 */
 	public ClusterOptions grown() {
-		return new ClusterOptions(this.peerUrls, this.token, this.port, this.growth, this.maxLearners, null,
-				this.authAllowed);
+		return toBuilder().peers(growth()).growth(null).build();
 	}
 
 	/**
@@ -96,7 +102,7 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 	 * @return the timeout; 1 second for a single server
 	 */
 	public Duration electionTimeout() {
-		return (this.peers != null) ? this.peers.electionTimeout() : ELECTION_TIMEOUT;
+		return (peers() != null) ? peers().electionTimeout() : ELECTION_TIMEOUT;
 	}
 
 	/**
@@ -104,13 +110,7 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 	 * @return {@code null} for a single server, and for a cluster without autopilot
 	 */
 	public @Nullable AutopilotOptions autopilot() {
-		return (this.peers != null) ? this.peers.autopilot() : null;
-	}
-
-	/** Returns a copy with other {@link #peers()}. */
-	public ClusterOptions withPeers(@Nullable PeerOptions value) {
-		return new ClusterOptions(this.peerUrls, this.token, this.port, value, this.maxLearners, this.growth,
-				this.authAllowed);
+		return (peers() != null) ? peers().autopilot() : null;
 	}
 
 	/**
@@ -118,7 +118,7 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 	 * @return {@code true} for a single server
 	 */
 	public boolean strictReconfigCheck() {
-		return this.peers == null || this.peers.strictReconfigCheck();
+		return peers() == null || peers().strictReconfigCheck();
 	}
 
 	/**
@@ -130,22 +130,79 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 		return (3 * electionTimeout().toMillis() / 2 + 999) / 1_000;
 	}
 
-	/** Returns a copy with another {@link #maxLearners()}. */
-	public ClusterOptions withMaxLearners(int value) {
-		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, value, this.growth,
-				this.authAllowed);
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("peerUrls", peerUrls(), "token", token(), "port", port(), "peers", peers(), "maxLearners",
+				maxLearners(), "growth", growth(), "authAllowed", authAllowed());
 	}
 
-	/** Returns a copy with another {@link #growth()}. */
-	public ClusterOptions withGrowth(@Nullable PeerOptions value) {
-		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, this.maxLearners, value,
-				this.authAllowed);
-	}
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
 
-	/** Returns a copy with another {@link #authAllowed()}. */
-	public ClusterOptions withAuthAllowed(boolean value) {
-		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, this.maxLearners, this.growth,
-				value);
+		private List<String> peerUrls = List.of("http://localhost:2380");
+
+		private String token = "etcd-cluster";
+
+		private PortOptions port = NOWHERE;
+
+		private @Nullable PeerOptions peers;
+
+		private int maxLearners = 1;
+
+		private @Nullable PeerOptions growth;
+
+		private boolean authAllowed = true;
+
+		private Builder() {
+		}
+
+		/** Sets {@link ClusterOptions#peerUrls()}. */
+		public Builder peerUrls(List<String> value) {
+			this.peerUrls = List.copyOf(value);
+			return this;
+		}
+
+		/** Sets {@link ClusterOptions#token()}. */
+		public Builder token(String value) {
+			this.token = value;
+			return this;
+		}
+
+		/** Sets {@link ClusterOptions#port()}. */
+		public Builder port(PortOptions value) {
+			this.port = value;
+			return this;
+		}
+
+		/** Sets {@link ClusterOptions#peers()}. */
+		public Builder peers(@Nullable PeerOptions value) {
+			this.peers = value;
+			return this;
+		}
+
+		/** Sets {@link ClusterOptions#maxLearners()}. */
+		public Builder maxLearners(int value) {
+			this.maxLearners = value;
+			return this;
+		}
+
+		/** Sets {@link ClusterOptions#growth()}. */
+		public Builder growth(@Nullable PeerOptions value) {
+			this.growth = value;
+			return this;
+		}
+
+		/** Sets {@link ClusterOptions#authAllowed()}. */
+		public Builder authAllowed(boolean value) {
+			this.authAllowed = value;
+			return this;
+		}
+
+		@Override
+		public ClusterOptions build() {
+			return new ClusterOptions(this);
+		}
+
 	}
 
 }

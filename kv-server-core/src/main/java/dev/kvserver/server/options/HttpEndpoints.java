@@ -1,42 +1,90 @@
 package dev.kvserver.server.options;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvOptions;
+
 /**
  * Which paths are served over HTTP; others get status 404.
- *
- * @param gateway the JSON gateway below {@code /v3/}
- * @param version {@code /version}
- * @param health {@code /health}, {@code /livez} and {@code /readyz}
- * @param metrics {@code /metrics}
- * @param metricsLevel which metrics are available
- * @param openMetrics whether clients can request the format OpenMetrics, which etcd does
- * not support
- * @param debugVars {@code /debug/vars}
- * @param pprof the paths below {@code /debug/pprof/}
- * @param logLevels sets the level of the root logger ({@code TRACE} to {@code ERROR}), on
- * any thread and without blocking, for {@code /config/local/log}; {@code null} to disable
- * this path
  */
-public record HttpEndpoints(boolean gateway, boolean version, boolean health, boolean metrics,
-		MetricsLevel metricsLevel, boolean openMetrics, boolean debugVars, boolean pprof,
-		@Nullable Consumer<String> logLevels) {
+public final class HttpEndpoints extends KvOptions<HttpEndpoints.Builder> {
 
 	/** The defaults of etcd. */
 	public static final HttpEndpoints DEFAULTS = builder().build();
 
-	/**
-	 * Creates a builder with the defaults of etcd.
-	 * @return a new builder
-	 */
+	private HttpEndpoints(Builder builder) {
+		super(builder);
+	}
+
+	/** Returns a builder with the defaults. */
 	public static Builder builder() {
 		return new Builder();
 	}
 
-	/** Collects options. Not thread-safe. */
-	public static final class Builder {
+	/** The JSON gateway below {@code /v3/}. */
+	public boolean gateway() {
+		return this.values.gateway;
+	}
+
+	/** {@code /version}. */
+	public boolean version() {
+		return this.values.version;
+	}
+
+	/** {@code /health}, {@code /livez} and {@code /readyz}. */
+	public boolean health() {
+		return this.values.health;
+	}
+
+	/** {@code /metrics}. */
+	public boolean metrics() {
+		return this.values.metrics;
+	}
+
+	/** Which metrics are available. */
+	public MetricsLevel metricsLevel() {
+		return this.values.metricsLevel;
+	}
+
+	/**
+	 * Whether clients can request the format OpenMetrics, which etcd does not support.
+	 */
+	public boolean openMetrics() {
+		return this.values.openMetrics;
+	}
+
+	/** {@code /debug/vars}. */
+	public boolean debugVars() {
+		return this.values.debugVars;
+	}
+
+	/** The paths below {@code /debug/pprof/}. */
+	public boolean pprof() {
+		return this.values.pprof;
+	}
+
+	/**
+	 * Sets the level of the root logger ({@code TRACE} to {@code ERROR}), on any thread
+	 * and without blocking, for {@code /config/local/log}; {@code null} to disable this
+	 * path.
+	 */
+	public @Nullable Consumer<String> logLevels() {
+		return this.values.logLevels;
+	}
+
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("gateway", gateway(), "version", version(), "health", health(), "metrics", metrics(),
+				"metricsLevel", metricsLevel(), "openMetrics", openMetrics(), "debugVars", debugVars(), "pprof",
+				pprof(), "logLevels", logLevels());
+	}
+
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
 
 		private boolean gateway = true;
 
@@ -113,13 +161,9 @@ public record HttpEndpoints(boolean gateway, boolean version, boolean health, bo
 			return this;
 		}
 
-		/**
-		 * Creates the options.
-		 * @return the options
-		 */
+		@Override
 		public HttpEndpoints build() {
-			return new HttpEndpoints(this.gateway, this.version, this.health, this.metrics, this.metricsLevel,
-					this.openMetrics, this.debugVars, this.pprof, this.logLevels);
+			return new HttpEndpoints(this);
 		}
 
 	}

@@ -2,137 +2,291 @@ package dev.kvserver.server.options;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.KvOptions;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.options.PortAddress.Serves;
 
 /**
  * Options of a server, with etcd's defaults where etcd has the option. Immutable.
- *
- * @param name the name of the member
- * @param version the version of etcd to report, as {@code major.minor.patch}
- * @param cluster determines the ids of cluster and member
- * @param port where and how to listen; its limit for requests also applies to embedded
- * use
- * @param inProcessName the name by which gRPC channels in the same JVM reach the services
- * while the port is open, {@code null} for none
- * @param advertisedUrls the client URLs to advertise; empty for the addresses of the port
- * @param store where the data is stored
- * @param log when writes reach the disk
- * @param compaction how history is compacted
- * @param lease what remains of leases after a restart
- * @param endpoints which paths are served over HTTP
- * @param services which of the optional gRPC services are available
- * @param maxTxnOps the largest number of operations in a transaction; above 0
- * @param watchProgressNotifyInterval interval at which idle watchers receive the current
- * revision; above 0, at most 100 years
- * @param onFailure what to do when a thread of the server or its disk has failed
- * @param requestLog which requests are logged
- * @param shutdownGrace how long a drain waits for unary calls; at most 100 years
- * @param auth how users are authenticated once auth is enabled
- * @param clock the source of time
- * @param memoryBytes the heap that the server may use, which its {@link MemoryPlan}
- * divides; by default half of the heap
- * @param maxFormatLevel the highest format level that this member lets its cluster
- * activate; 0, the default, for no limit. It does not lower a level that is active
  */
-public record KvServerOptions(String name, String version, ClusterOptions cluster, PortOptions port,
-		@Nullable String inProcessName, List<String> advertisedUrls, StoreOptions store, LogOptions log,
-		CompactionOptions compaction, LeaseOptions lease, HttpEndpoints endpoints, OptionalServices services,
-		int maxTxnOps, Duration watchProgressNotifyInterval, FailurePolicy onFailure, RequestLogOptions requestLog,
-		Duration shutdownGrace, AuthOptions auth, Clock clock, long memoryBytes, int maxFormatLevel) {
+public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 
 	private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
-	/**
-	 * Checks every value.
-	 * @throws IllegalArgumentException naming the option and the value
-	 */
-	public KvServerOptions {
-		Checks.require(!name.isEmpty(), "name", name, "not empty");
-		Checks.require(VERSION.matcher(version).matches(), "version", version, "major.minor.patch");
-		Checks.require(inProcessName == null || !inProcessName.isBlank(), "inProcessName", inProcessName, "not empty");
+	private static final Duration COMPACTION_PAUSE_MAX = Duration.ofHours(1);
+
+	private KvServerOptions(Builder builder) {
+		super(builder);
+		Checks.require(!name().isEmpty(), "name", name(), "not empty");
+		Checks.require(VERSION.matcher(version()).matches(), "version", version(), "major.minor.patch");
+		Checks.require(inProcessName() == null || !inProcessName().isBlank(), "inProcessName", inProcessName(),
+				"not empty");
 		Checks.require(
-				inProcessName != null || cluster.autopilot() != null
-						|| port.listenAddresses().stream().anyMatch((address) -> address.serves() == Serves.ALL),
-				"addresses", port.listenAddresses(), "at least one for gRPC");
-		PeerOptions peers = cluster.peers();
-		boolean member = (peers != null) ? (peers.autopilot() == null || peers.initialMembers().containsKey(name))
-				: cluster.growth() != null;
-		Checks.require(!member || store.dataDirectory() != null, "cluster", cluster.peerUrls(),
+				inProcessName() != null || cluster().autopilot() != null
+						|| port().listenAddresses().stream().anyMatch((address) -> address.serves() == Serves.ALL),
+				"addresses", port().listenAddresses(), "at least one for gRPC");
+		PeerOptions peers = cluster().peers();
+		boolean member = (peers != null) ? (peers.autopilot() == null || peers.initialMembers().containsKey(name()))
+				: cluster().growth() != null;
+		Checks.require(!member || store().dataDirectory() != null, "cluster", cluster().peerUrls(),
 				"members only together with dataDirectory");
-		KvBackup backup = store.backup();
+		KvBackup backup = store().backup();
 		Checks.require(backup == null || !backup.restoresIfEmpty() || peers == null || peers.autopilot() != null,
 				"backup", backup, "an automatic restore only for a single server, or with the autopilot");
 		if (backup != null && backup.restoresIfEmpty() && peers == null) {
 			// Disable growth: after a data loss, it would restore unaware of its peers.
-			cluster = cluster.withGrowth(null);
+			this.values.cluster = cluster().toBuilder().growth(null).build();
 		}
-		Checks.require(memoryBytes > 0, "memoryBytes", memoryBytes, "above 0");
-		Checks.notNegative(maxFormatLevel, "maxFormatLevel");
-		Checks.require(maxTxnOps > 0, "maxTxnOps", maxTxnOps, "above 0");
-		Checks.positive(watchProgressNotifyInterval, "watchProgressNotifyInterval");
-		Checks.notNegative(shutdownGrace, "shutdownGrace");
-		advertisedUrls = List.copyOf(advertisedUrls);
+		Checks.require(memoryBytes() > 0, "memoryBytes", memoryBytes(), "above 0");
+		Checks.notNegative(maxFormatLevel(), "maxFormatLevel");
+		Checks.require(maxTxnOps() > 0, "maxTxnOps", maxTxnOps(), "above 0");
+		Checks.positive(watchProgressNotifyInterval(), "watchProgressNotifyInterval");
+		Checks.notNegative(shutdownGrace(), "shutdownGrace");
+		Checks.require(logEntriesMax() >= 0, "entriesMax", logEntriesMax(), ">= 0");
+		Checks.require(logFilesMax() >= 0, "filesMax", logFilesMax(), ">= 0");
+		Checks.require(compactionBatchLimit() > 0, "compaction.batchLimit", compactionBatchLimit(), "above 0");
+		Checks.require(!compactionPause().isNegative() && compactionPause().compareTo(COMPACTION_PAUSE_MAX) <= 0,
+				"compaction.pause", compactionPause(), "0 to an hour");
+		Checks.require(leaseCheckpoint() || !leaseCheckpointPersist(), "checkpointPersist", true,
+				"only together with checkpoint");
+		Checks.positive(recoveryTimeout(), "recoveryTimeout");
+		Checks.positive(slowApply(), "slowApply");
+		Checks.positive(slowCall(), "slowCall");
 	}
 
-	/**
-	 * Returns the same options with another cluster.
-	 * @param value the cluster
-	 * @return the options
-	 */
-	public KvServerOptions withCluster(ClusterOptions value) {
-		return with(value, this.store);
-	}
-
-	/**
-	 * Returns the same options without restoring a snapshot.
-	 * @return the options
-	 */
-	public KvServerOptions withoutRestore() {
-		return withRestore(null);
-	}
-
-	/**
-	 * Returns the same options with another snapshot to restore.
-	 * @param value the snapshot, {@code null} for none
-	 * @return the options
-	 */
-	public KvServerOptions withRestore(@Nullable RestoreOptions value) {
-		return with(this.cluster, this.store.withRestore(value));
-	}
-
-	/**
-	 * Returns the same options with other backups.
-	 * @param value makes the backups, {@code null} for none
-	 * @return the options
-	 */
-	public KvServerOptions withBackup(@Nullable KvBackup value) {
-		return with(this.cluster, this.store.withBackup(value));
-	}
-
-	private KvServerOptions with(ClusterOptions nextCluster, StoreOptions nextStore) {
-		return new KvServerOptions(this.name, this.version, nextCluster, this.port, this.inProcessName,
-				this.advertisedUrls, nextStore, this.log, this.compaction, this.lease, this.endpoints, this.services,
-				this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure, this.requestLog, this.shutdownGrace,
-				this.auth, this.clock, this.memoryBytes, this.maxFormatLevel);
-	}
-
-	/**
-	 * Creates a builder with the defaults.
-	 * @return a new builder
-	 */
+	/** Returns a builder with the defaults. */
 	public static Builder builder() {
 		return new Builder();
 	}
 
-	/** Collects options. Not thread-safe; {@link #build()} checks the values. */
-	public static final class Builder {
+	/** The name of the member. */
+	public String name() {
+		return this.values.name;
+	}
+
+	/** The version of etcd to report, as {@code major.minor.patch}. */
+	public String version() {
+		return this.values.version;
+	}
+
+	/** Determines the ids of cluster and member. */
+	public ClusterOptions cluster() {
+		return this.values.cluster;
+	}
+
+	/** Where and how to listen; its limit for requests also applies to embedded use. */
+	public PortOptions port() {
+		return this.values.port;
+	}
+
+	/**
+	 * The name by which gRPC channels in the same JVM reach the services while the port
+	 * is open, {@code null} for none.
+	 */
+	public @Nullable String inProcessName() {
+		return this.values.inProcessName;
+	}
+
+	/** The client URLs to advertise; empty for the addresses of the port. */
+	public List<String> advertisedUrls() {
+		return this.values.advertisedUrls;
+	}
+
+	/** Where the data is stored. */
+	public StoreOptions store() {
+		return this.values.store;
+	}
+
+	/** When the write-ahead log is synced to the disk. By default for each write. */
+	public SyncPolicy sync() {
+		return this.values.sync;
+	}
+
+	/**
+	 * The number of log entries after which the store is flushed, so that the log before
+	 * can be deleted; 0, the default, for no limit. The store is always flushed after 64
+	 * MiB of log, which a start replays in seconds. Small numbers, even etcd's 10,000,
+	 * create many small files under load, which the store has to merge.
+	 */
+	public int logEntriesMax() {
+		return this.values.logEntriesMax;
+	}
+
+	/**
+	 * The number of log files above which the store is flushed, 0 for no limit. The
+	 * default of 5 is only reached if the disk is too slow.
+	 */
+	public int logFilesMax() {
+		return this.values.logFilesMax;
+	}
+
+	/** Which revisions are compacted automatically. By default none. */
+	public CompactionPolicy compactionPolicy() {
+		return this.values.compactionPolicy;
+	}
+
+	/**
+	 * The number of revisions that a compaction removes in one step; above 0. Default
+	 * 1,000.
+	 */
+	public int compactionBatchLimit() {
+		return this.values.compactionBatchLimit;
+	}
+
+	/** The pause after each step of a compaction; at most an hour. By default none. */
+	public Duration compactionPause() {
+		return this.values.compactionPause;
+	}
+
+	/**
+	 * Whether history is also compacted when it fills the quota or the heap. The quota
+	 * then only limits the current keys and values, the database is defragmented as
+	 * needed, and the alarm NOSPACE ends when there is space again.
+	 */
+	public boolean earlyCompaction() {
+		return this.values.earlyCompaction;
+	}
+
+	/**
+	 * Whether the remaining time of long leases is written to the log from time to time.
+	 * Otherwise each lease has its full time to live after a restart.
+	 */
+	public boolean leaseCheckpoint() {
+		return this.values.leaseCheckpoint;
+	}
+
+	/**
+	 * Whether the remaining time of leases is also stored with the data. Otherwise it is
+	 * lost when the log is truncated. Always the case if the reported version is 3.6 or
+	 * later, as in etcd. Requires {@link #leaseCheckpoint()}.
+	 */
+	public boolean leaseCheckpointPersist() {
+		return this.values.leaseCheckpointPersist;
+	}
+
+	/** Which paths are served over HTTP. */
+	public HttpEndpoints endpoints() {
+		return this.values.endpoints;
+	}
+
+	/**
+	 * Whether {@code grpc.health.v1.Health} is available, as it is by default. Calls of a
+	 * disabled service fail with UNIMPLEMENTED over gRPC, and with status 404 over the
+	 * JSON gateway.
+	 */
+	public boolean healthService() {
+		return this.values.healthService;
+	}
+
+	/** Whether {@code v3electionpb.Election} is available, as it is by default. */
+	public boolean electionService() {
+		return this.values.electionService;
+	}
+
+	/** Whether {@code v3lockpb.Lock} is available, as it is by default. */
+	public boolean lockService() {
+		return this.values.lockService;
+	}
+
+	/** The largest number of operations in a transaction; above 0. */
+	public int maxTxnOps() {
+		return this.values.maxTxnOps;
+	}
+
+	/**
+	 * Interval at which idle watchers receive the current revision; above 0, at most 100
+	 * years.
+	 */
+	public Duration watchProgressNotifyInterval() {
+		return this.values.watchProgressNotifyInterval;
+	}
+
+	/**
+	 * What to do when a thread of the server or its disk has failed. By default, the
+	 * server is reopened.
+	 */
+	public FailurePolicy onFailure() {
+		return this.values.onFailure;
+	}
+
+	/**
+	 * With {@link FailurePolicy#REOPEN}, how long the server can be down before it is
+	 * reported as not live; above 0, at most 100 years. Attempts to reopen it continue
+	 * after that. Default 5 minutes.
+	 */
+	public Duration recoveryTimeout() {
+		return this.values.recoveryTimeout;
+	}
+
+	/**
+	 * How long it can take to apply a request before it is counted and logged as slow;
+	 * above 0. Only reads, logins and writes of keys and leases are logged, by the member
+	 * that has received them. Default 100 ms.
+	 */
+	public Duration slowApply() {
+		return this.values.slowApply;
+	}
+
+	/** How long a unary call can take before it is logged; above 0. Default 300 ms. */
+	public Duration slowCall() {
+		return this.values.slowCall;
+	}
+
+	/** How long a drain waits for unary calls; at most 100 years. */
+	public Duration shutdownGrace() {
+		return this.values.shutdownGrace;
+	}
+
+	/** How users are authenticated once auth is enabled. */
+	public AuthOptions auth() {
+		return this.values.auth;
+	}
+
+	/** The source of time. */
+	public Clock clock() {
+		return this.values.clock;
+	}
+
+	/**
+	 * The heap that the server may use, which its {@link MemoryPlan} divides; by default
+	 * half of the heap.
+	 */
+	public long memoryBytes() {
+		return this.values.memoryBytes;
+	}
+
+	/**
+	 * The highest format level that this member lets its cluster activate; 0, the
+	 * default, for no limit. It does not lower a level that is active.
+	 */
+	public int maxFormatLevel() {
+		return this.values.maxFormatLevel;
+	}
+
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("name", name(), "version", version(), "cluster", cluster(), "port", port(),
+				"inProcessName", inProcessName(), "advertisedUrls", advertisedUrls(), "store", store(), "sync", sync(),
+				"logEntriesMax", logEntriesMax(), "logFilesMax", logFilesMax(), "compactionPolicy", compactionPolicy(),
+				"compactionBatchLimit", compactionBatchLimit(), "compactionPause", compactionPause(), "earlyCompaction",
+				earlyCompaction(), "leaseCheckpoint", leaseCheckpoint(), "leaseCheckpointPersist",
+				leaseCheckpointPersist(), "endpoints", endpoints(), "healthService", healthService(), "electionService",
+				electionService(), "lockService", lockService(), "maxTxnOps", maxTxnOps(),
+				"watchProgressNotifyInterval", watchProgressNotifyInterval(), "onFailure", onFailure(),
+				"recoveryTimeout", recoveryTimeout(), "slowApply", slowApply(), "slowCall", slowCall(), "shutdownGrace",
+				shutdownGrace(), "auth", auth(), "clock", clock(), "memoryBytes", memoryBytes(), "maxFormatLevel",
+				maxFormatLevel());
+	}
+
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
 
 		private String name = "default";
 
@@ -148,23 +302,43 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 
 		private StoreOptions store = StoreOptions.DEFAULTS;
 
-		private LogOptions log = LogOptions.DEFAULTS;
+		private SyncPolicy sync = SyncPolicy.ALWAYS;
 
-		private CompactionOptions compaction = CompactionOptions.DEFAULTS;
+		private int logEntriesMax;
 
-		private LeaseOptions lease = LeaseOptions.DEFAULTS;
+		private int logFilesMax = 5;
+
+		private CompactionPolicy compactionPolicy = new CompactionPolicy.None();
+
+		private int compactionBatchLimit = 1_000;
+
+		private Duration compactionPause = Duration.ZERO;
+
+		private boolean earlyCompaction;
+
+		private boolean leaseCheckpoint;
+
+		private boolean leaseCheckpointPersist;
 
 		private HttpEndpoints endpoints = HttpEndpoints.DEFAULTS;
 
-		private OptionalServices services = OptionalServices.ALL;
+		private boolean healthService = true;
+
+		private boolean electionService = true;
+
+		private boolean lockService = true;
 
 		private int maxTxnOps = 128;
 
 		private Duration watchProgressNotifyInterval = Duration.ofMinutes(10);
 
-		private FailurePolicy onFailure = FailurePolicy.DEFAULT;
+		private FailurePolicy onFailure = FailurePolicy.REOPEN;
 
-		private RequestLogOptions requestLog = RequestLogOptions.DEFAULTS;
+		private Duration recoveryTimeout = Duration.ofMinutes(5);
+
+		private Duration slowApply = Duration.ofMillis(100);
+
+		private Duration slowCall = Duration.ofMillis(300);
 
 		private Duration shutdownGrace = Duration.ofSeconds(5);
 
@@ -203,11 +377,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 			return this;
 		}
 
-		/**
-		 * Sets {@link KvServerOptions#inProcessName()}.
-		 * @param value the name, {@code null} for none
-		 * @return this builder
-		 */
+		/** Sets {@link KvServerOptions#inProcessName()}. */
 		public Builder inProcessName(@Nullable String value) {
 			this.inProcessName = value;
 			return this;
@@ -215,39 +385,61 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 
 		/** Sets {@link KvServerOptions#advertisedUrls()}. */
 		public Builder advertisedUrls(List<String> value) {
-			this.advertisedUrls = value;
+			this.advertisedUrls = List.copyOf(value);
 			return this;
 		}
 
-		/**
-		 * Sets {@link KvServerOptions#store()}. Options without a data directory leave
-		 * the one that was set before, and its snapshot.
-		 * @param value the options
-		 * @return this builder
-		 */
-		public Builder store(StoreOptions value) {
-			StoreOptions before = this.store;
-			this.store = (value.dataDirectory() != null || before.dataDirectory() == null) ? value
-					: value.withDirectories(before.dataDirectory(), before.walDirectory())
-						.withRestore(before.restore());
+		/** Sets {@link KvServerOptions#sync()}. */
+		public Builder sync(SyncPolicy value) {
+			this.sync = value;
 			return this;
 		}
 
-		/** Sets {@link KvServerOptions#log()}. */
-		public Builder log(LogOptions value) {
-			this.log = value;
+		/** Sets {@link KvServerOptions#logEntriesMax()}. */
+		public Builder logEntriesMax(int value) {
+			this.logEntriesMax = value;
 			return this;
 		}
 
-		/** Sets {@link KvServerOptions#compaction()}. */
-		public Builder compaction(CompactionOptions value) {
-			this.compaction = value;
+		/** Sets {@link KvServerOptions#logFilesMax()}. */
+		public Builder logFilesMax(int value) {
+			this.logFilesMax = value;
 			return this;
 		}
 
-		/** Sets {@link KvServerOptions#lease()}. */
-		public Builder lease(LeaseOptions value) {
-			this.lease = value;
+		/** Sets {@link KvServerOptions#compactionPolicy()}. */
+		public Builder compactionPolicy(CompactionPolicy value) {
+			this.compactionPolicy = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#compactionBatchLimit()}. */
+		public Builder compactionBatchLimit(int value) {
+			this.compactionBatchLimit = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#compactionPause()}. */
+		public Builder compactionPause(Duration value) {
+			this.compactionPause = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#earlyCompaction()}. */
+		public Builder earlyCompaction(boolean value) {
+			this.earlyCompaction = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#leaseCheckpoint()}. */
+		public Builder leaseCheckpoint(boolean value) {
+			this.leaseCheckpoint = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#leaseCheckpointPersist()}. */
+		public Builder leaseCheckpointPersist(boolean value) {
+			this.leaseCheckpointPersist = value;
 			return this;
 		}
 
@@ -257,9 +449,21 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 			return this;
 		}
 
-		/** Sets {@link KvServerOptions#services()}. */
-		public Builder services(OptionalServices value) {
-			this.services = value;
+		/** Sets {@link KvServerOptions#healthService()}. */
+		public Builder healthService(boolean value) {
+			this.healthService = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#electionService()}. */
+		public Builder electionService(boolean value) {
+			this.electionService = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#lockService()}. */
+		public Builder lockService(boolean value) {
+			this.lockService = value;
 			return this;
 		}
 
@@ -281,9 +485,21 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 			return this;
 		}
 
-		/** Sets {@link KvServerOptions#requestLog()}. */
-		public Builder requestLog(RequestLogOptions value) {
-			this.requestLog = value;
+		/** Sets {@link KvServerOptions#recoveryTimeout()}. */
+		public Builder recoveryTimeout(Duration value) {
+			this.recoveryTimeout = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#slowApply()}. */
+		public Builder slowApply(Duration value) {
+			this.slowApply = value;
+			return this;
+		}
+
+		/** Sets {@link KvServerOptions#slowCall()}. */
+		public Builder slowCall(Duration value) {
+			this.slowCall = value;
 			return this;
 		}
 
@@ -318,12 +534,32 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		}
 
 		/**
+		 * Sets {@link KvServerOptions#store()}. Options without a data directory leave
+		 * the one that was set before, and its snapshot.
+		 * @param value the options
+		 * @return this builder
+		 */
+		public Builder store(StoreOptions value) {
+			StoreOptions before = this.store;
+			this.store = (value.dataDirectory() != null || before.dataDirectory() == null) ? value
+					: value.toBuilder()
+						.dataDirectory(before.dataDirectory())
+						.walDirectory(before.walDirectory())
+						.restore(before.restore())
+						.build();
+			return this;
+		}
+
+		/**
 		 * Stores the data in a directory; shorthand for the option of {@link #store}.
 		 * @param value the data directory, {@code null} for memory
 		 * @return this builder
 		 */
 		public Builder dataDirectory(@Nullable Path value) {
-			this.store = this.store.withDirectories(value, (value != null) ? this.store.walDirectory() : null);
+			this.store = this.store.toBuilder()
+				.dataDirectory(value)
+				.walDirectory((value != null) ? this.store.walDirectory() : null)
+				.build();
 			return this;
 		}
 
@@ -334,20 +570,23 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		 * @return this builder
 		 */
 		public Builder restore(@Nullable RestoreOptions value) {
-			this.store = this.store.withRestore(value);
+			this.store = this.store.toBuilder().restore(value).build();
 			return this;
 		}
 
 		/**
-		 * Creates the options.
-		 * @return the options
-		 * @throws IllegalArgumentException naming the option and the value
+		 * Makes backups; shorthand for the option of {@link #store}.
+		 * @param value makes the backups, {@code null} for none
+		 * @return this builder
 		 */
+		public Builder backup(@Nullable KvBackup value) {
+			this.store = this.store.toBuilder().backup(value).build();
+			return this;
+		}
+
+		@Override
 		public KvServerOptions build() {
-			return new KvServerOptions(this.name, this.version, this.cluster, this.port, this.inProcessName,
-					this.advertisedUrls, this.store, this.log, this.compaction, this.lease, this.endpoints,
-					this.services, this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure, this.requestLog,
-					this.shutdownGrace, this.auth, this.clock, this.memoryBytes, this.maxFormatLevel);
+			return new KvServerOptions(this);
 		}
 
 	}

@@ -47,8 +47,8 @@ public final class MemoryPlan {
 	private MemoryPlan(KvServerOptions options, long totalBytes) {
 		ClusterOptions cluster = options.cluster();
 		this.totalBytes = totalBytes;
-		this.requestBytes = options.port().limits().maxRequestBytes();
-		this.responseBytes = options.port().limits().maxBufferedBytes();
+		this.requestBytes = options.port().maxRequestBytes();
+		this.responseBytes = options.port().maxBufferedBytes();
 		this.peers = cluster.peers() != null || cluster.growth() != null || !cluster.port().listenAddresses().isEmpty();
 		this.forwarding = cluster.autopilot() != null;
 		this.backups = options.store().backup() != null;
@@ -82,8 +82,8 @@ public final class MemoryPlan {
 	 * memory.
 	 * @param options the options of the server
 	 * @param memory what the user calls {@link KvServerOptions#memoryBytes()}
-	 * @param request the same for {@link PortLimits#maxRequestBytes()}
-	 * @param responses the same for {@link PortLimits#maxBufferedBytes()}; names of
+	 * @param request the same for {@link PortOptions#maxRequestBytes()}
+	 * @param responses the same for {@link PortOptions#maxBufferedBytes()}; names of
 	 * limits that the user cannot set are not used
 	 * @throws IllegalArgumentException with these names and the remedy
 	 */
@@ -104,11 +104,13 @@ public final class MemoryPlan {
 			needed = (needed + lack + MEGABYTE - 1) / MEGABYTE * MEGABYTE;
 		}
 		if (needed > plan.totalBytes) {
-			throw new IllegalArgumentException("The limits of the server do not fit into " + size(plan.totalBytes)
-					+ ". Set " + memory + " to at least " + size(needed)
-					+ ((needed > bytesMax) ? " and increase the heap (-Xmx)" : "")
-					+ ((plan.requestBytes > PortLimits.DEFAULTS.maxRequestBytes()) ? ", or lower " + request : "")
-					+ ((plan.responseBytes > 0) ? ", or lower " + responses : ""));
+			throw new IllegalArgumentException(
+					"The limits of the server do not fit into " + size(plan.totalBytes) + ". Set " + memory
+							+ " to at least " + size(needed)
+							+ ((needed > bytesMax) ? " and increase the heap (-Xmx)" : "")
+							+ ((plan.requestBytes > PortOptions.builder().build().maxRequestBytes())
+									? ", or lower " + request : "")
+							+ ((plan.responseBytes > 0) ? ", or lower " + responses : ""));
 		}
 	}
 

@@ -4,8 +4,10 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
+import dev.kvserver.api.KvOptions;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.tls.ClientAuthentication;
@@ -15,49 +17,162 @@ import org.jspecify.annotations.Nullable;
 /**
  * Options of the port. Immutable. Defaults are etcd's where etcd has the option
  * (etcd-contract section 2.1).
- *
- * @param listenAddresses where to listen; port 0 chooses a free one. Unix sockets need
- * epoll. The file of a unix socket is replaced if no process listens on it, and deleted
- * when the port is closed. Default {@code localhost:2379}
- * @param http whether HTTP/1 is served at the addresses for gRPC. Default {@code true}
- * @param httpAccess which requests of browsers are allowed. Default
- * {@link HttpAccess#SAME_ORIGIN}
- * @param tls how TLS is used; {@code null}, the default, for no TLS
- * @param limits limits for clients
- * @param keepalive pings on HTTP/2 connections
- * @param sockets how sockets are opened and served
- * @param handshakeTimeout how long a client can take until its protocol is known and its
- * HTTP/2 settings have arrived; with TLS, also for the TLS handshake before that. Above
- * 0. Default 10 seconds
- * @param httpIdleTimeout how long an HTTP/1 connection can take from a response to the
- * end of the next request; above 0. Default 5 minutes
- * @param reflection whether gRPC's reflection service is available. Default {@code false}
  */
-public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpAccess httpAccess,
-		@Nullable TlsOptions tls, PortLimits limits, KeepaliveOptions keepalive, SocketOptions sockets,
-		Duration handshakeTimeout, Duration httpIdleTimeout, boolean reflection) {
+public final class PortOptions extends KvOptions<PortOptions.Builder> {
 
 	/** How much larger a message can be than the request in it: 512 KiB, as in etcd. */
 	public static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
-	/**
-	 * Checks every value.
-	 * @throws IllegalArgumentException naming the option and the value
-	 */
-	public PortOptions {
-		listenAddresses = List.copyOf(listenAddresses);
-		Checks.positive(handshakeTimeout, "handshakeTimeout");
-		Checks.positive(httpIdleTimeout, "httpIdleTimeout");
+	/** HTTP/2's default window, 64 KiB - 1. A smaller window would delay puts. */
+	private static final int WINDOW_BYTES_MIN = 65_535;
+
+	private PortOptions(Builder builder) {
+		super(builder);
+		Checks.positive(handshakeTimeout(), "handshakeTimeout");
+		Checks.positive(httpIdleTimeout(), "httpIdleTimeout");
+		int requestBytesMax = Integer.MAX_VALUE - MESSAGE_OVERHEAD_BYTES;
+		Checks.require(maxRequestBytes() > 0 && maxRequestBytes() <= requestBytesMax, "maxRequestBytes",
+				maxRequestBytes(), "1 to " + requestBytesMax);
+		Checks.require(maxMetadataBytes() > 0, "maxMetadataBytes", maxMetadataBytes(), "above 0");
+		Checks.notNegative(maxConcurrentStreams(), "maxConcurrentStreams");
+		Checks.notNegative(maxConnections(), "maxConnections");
+		Checks.notNegative(maxResets(), "maxResets");
+		Checks.notNegative(maxBufferedBytes(), "maxBufferedBytes");
+		Checks.require(windowBytes() >= WINDOW_BYTES_MIN, "windowBytes", windowBytes(), WINDOW_BYTES_MIN + " or more");
+		Checks.notNegative(eventLoopThreads(), "eventLoopThreads");
+	}
+
+	/** Returns a builder with the defaults. */
+	public static Builder builder() {
+		return new Builder();
 	}
 
 	/**
-	 * The same options for other addresses.
-	 * @param others the addresses
-	 * @return the options
+	 * Where to listen; port 0 chooses a free one. Unix sockets need epoll. The file of a
+	 * unix socket is replaced if no process listens on it, and deleted when the port is
+	 * closed. Default {@code localhost:2379}.
 	 */
-	public PortOptions withListenAddresses(List<PortAddress> others) {
-		return new PortOptions(others, this.http, this.httpAccess, this.tls, this.limits, this.keepalive, this.sockets,
-				this.handshakeTimeout, this.httpIdleTimeout, this.reflection);
+	public List<PortAddress> listenAddresses() {
+		return this.values.listenAddresses;
+	}
+
+	/** Whether HTTP/1 is served at the addresses for gRPC. Default {@code true}. */
+	public boolean http() {
+		return this.values.http;
+	}
+
+	/** Which requests of browsers are allowed. Default {@link HttpAccess#SAME_ORIGIN}. */
+	public HttpAccess httpAccess() {
+		return this.values.httpAccess;
+	}
+
+	/** How TLS is used; {@code null}, the default, for no TLS. */
+	public @Nullable TlsOptions tls() {
+		return this.values.tls;
+	}
+
+	/**
+	 * Size of the largest request; messages can be {@link #MESSAGE_OVERHEAD_BYTES}
+	 * larger. Default 1.5 MiB.
+	 */
+	public int maxRequestBytes() {
+		return this.values.maxRequestBytes;
+	}
+
+	/** Size of the largest request metadata or HTTP/1 head. Default 64 KiB. */
+	public int maxMetadataBytes() {
+		return this.values.maxMetadataBytes;
+	}
+
+	/** Concurrent calls per connection; 0, the default, for no limit. */
+	public int maxConcurrentStreams() {
+		return this.values.maxConcurrentStreams;
+	}
+
+	/**
+	 * Concurrent connections; a further one displaces one without a login, or is closed
+	 * if there is none; 0 for no limit. Default half of the files that the process can
+	 * open, at most 16,384.
+	 */
+	public int maxConnections() {
+		return this.values.maxConnections;
+	}
+
+	/**
+	 * Calls that a connection can reset within 30 seconds before it gets no further
+	 * calls; 0 for no limit. Default 10,000: clients reset that many when all their
+	 * deadlines pass at once, and an attack is above that within a moment.
+	 */
+	public int maxResets() {
+		return this.values.maxResets;
+	}
+
+	/**
+	 * Memory for responses in transit, in place of the share that the {@link MemoryPlan}
+	 * gives them; the share of the data changes accordingly. 0, the default, leaves it to
+	 * the plan.
+	 */
+	public long maxBufferedBytes() {
+		return this.values.maxBufferedBytes;
+	}
+
+	/** HTTP/2 flow-control window per connection and per stream. Default 1 MiB. */
+	public int windowBytes() {
+		return this.values.windowBytes;
+	}
+
+	/** Pings on HTTP/2 connections. */
+	public KeepaliveOptions keepalive() {
+		return this.values.keepalive;
+	}
+
+	/**
+	 * Whether to set {@code SO_REUSEPORT}, so that other processes can listen on the same
+	 * addresses.
+	 */
+	public boolean reusePort() {
+		return this.values.reusePort;
+	}
+
+	/**
+	 * Whether to set {@code SO_REUSEADDR}, so that an address can be used while
+	 * connections of an earlier process are in state TIME_WAIT. Default {@code true}, as
+	 * in etcd.
+	 */
+	public boolean reuseAddress() {
+		return this.values.reuseAddress;
+	}
+
+	/** The implementation of sockets. */
+	public PortTransport transport() {
+		return this.values.transport;
+	}
+
+	/** Number of threads that serve connections; 0 for one per core. */
+	public int eventLoopThreads() {
+		return this.values.eventLoopThreads;
+	}
+
+	/**
+	 * How long a client can take until its protocol is known and its HTTP/2 settings have
+	 * arrived; with TLS, also for the TLS handshake before that. Above 0. Default 10
+	 * seconds.
+	 */
+	public Duration handshakeTimeout() {
+		return this.values.handshakeTimeout;
+	}
+
+	/**
+	 * How long an HTTP/1 connection can take from a response to the end of the next
+	 * request; above 0. Default 5 minutes.
+	 */
+	public Duration httpIdleTimeout() {
+		return this.values.httpIdleTimeout;
+	}
+
+	/** Whether gRPC's reflection service is available. Default {@code false}. */
+	public boolean reflection() {
+		return this.values.reflection;
 	}
 
 	/**
@@ -66,7 +181,7 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @return the addresses in their order, without unix sockets
 	 */
 	public List<PortAddress> listenAddresses(Serves serves) {
-		return this.listenAddresses.stream()
+		return listenAddresses().stream()
 			.filter((address) -> address.serves() == serves && address.isInNetwork())
 			.toList();
 	}
@@ -85,7 +200,7 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @return {@code true} also if clients can choose
 	 */
 	public boolean acceptsTls(PortAddress address) {
-		return this.tls != null && address.encryption() != Encryption.NONE;
+		return tls() != null && address.encryption() != Encryption.NONE;
 	}
 
 	/**
@@ -94,7 +209,7 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @return {@code true} also if clients can choose
 	 */
 	public boolean acceptsPlaintext(PortAddress address) {
-		return this.tls == null || this.tls.plaintextToo() || address.encryption() != Encryption.DEFAULT;
+		return tls() == null || tls().plaintextToo() || address.encryption() != Encryption.DEFAULT;
 	}
 
 	/**
@@ -103,7 +218,7 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @return {@code false} if anyone is
 	 */
 	public boolean requiresCertificate(PortAddress address) {
-		return this.tls != null && this.tls.clientAuth() == ClientAuthentication.REQUIRE && !acceptsPlaintext(address);
+		return tls() != null && tls().clientAuth() == ClientAuthentication.REQUIRE && !acceptsPlaintext(address);
 	}
 
 	/**
@@ -111,7 +226,7 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @return {@code false} if there is no address
 	 */
 	public boolean acceptsClientsWithoutCertificate() {
-		return !this.listenAddresses.stream().allMatch(this::requiresCertificate);
+		return !listenAddresses().stream().allMatch(this::requiresCertificate);
 	}
 
 	/**
@@ -131,7 +246,7 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @return {@code false} if HTTP/1 is disabled or has addresses of its own
 	 */
 	public boolean servesHttpBesideGrpc() {
-		return this.http && listenAddresses(Serves.HTTP).isEmpty();
+		return http() && listenAddresses(Serves.HTTP).isEmpty();
 	}
 
 	/**
@@ -149,21 +264,22 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @return bytes
 	 */
 	public int maxMessageBytes() {
-		return this.limits.maxRequestBytes() + MESSAGE_OVERHEAD_BYTES;
+		return maxRequestBytes() + MESSAGE_OVERHEAD_BYTES;
 	}
 
-	/**
-	 * Creates a builder with the defaults.
-	 * @return a new builder
-	 */
-	public static Builder builder() {
-		return new Builder();
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("listenAddresses", listenAddresses(), "http", http(), "httpAccess", httpAccess(), "tls",
+				tls(), "maxRequestBytes", maxRequestBytes(), "maxMetadataBytes", maxMetadataBytes(),
+				"maxConcurrentStreams", maxConcurrentStreams(), "maxConnections", maxConnections(), "maxResets",
+				maxResets(), "maxBufferedBytes", maxBufferedBytes(), "windowBytes", windowBytes(), "keepalive",
+				keepalive(), "reusePort", reusePort(), "reuseAddress", reuseAddress(), "transport", transport(),
+				"eventLoopThreads", eventLoopThreads(), "handshakeTimeout", handshakeTimeout(), "httpIdleTimeout",
+				httpIdleTimeout(), "reflection", reflection());
 	}
 
-	/**
-	 * Collects options. Not thread-safe; {@link #build()} checks the values.
-	 */
-	public static final class Builder {
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
 
 		private List<PortAddress> listenAddresses = List
 			.of(new PortAddress(new InetSocketAddress("localhost", 2379), Serves.ALL, Encryption.DEFAULT));
@@ -174,11 +290,29 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 
 		private @Nullable TlsOptions tls;
 
-		private PortLimits limits = PortLimits.DEFAULTS;
+		private int maxRequestBytes = 1536 * 1024;
+
+		private int maxMetadataBytes = 64 * 1024;
+
+		private int maxConcurrentStreams;
+
+		private int maxConnections = OpenFiles.CONNECTIONS;
+
+		private int maxResets = 10_000;
+
+		private long maxBufferedBytes;
+
+		private int windowBytes = 1024 * 1024;
 
 		private KeepaliveOptions keepalive = KeepaliveOptions.DEFAULTS;
 
-		private SocketOptions sockets = SocketOptions.DEFAULTS;
+		private boolean reusePort;
+
+		private boolean reuseAddress = true;
+
+		private PortTransport transport = PortTransport.AUTO;
+
+		private int eventLoopThreads;
 
 		private Duration handshakeTimeout = Duration.ofSeconds(10);
 
@@ -191,7 +325,115 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 
 		/** Sets {@link PortOptions#listenAddresses()}. */
 		public Builder listenAddresses(List<PortAddress> value) {
-			this.listenAddresses = value;
+			this.listenAddresses = List.copyOf(value);
+			return this;
+		}
+
+		/** Sets {@link PortOptions#http()}. */
+		public Builder http(boolean value) {
+			this.http = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#httpAccess()}. */
+		public Builder httpAccess(HttpAccess value) {
+			this.httpAccess = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#tls()}. */
+		public Builder tls(@Nullable TlsOptions value) {
+			this.tls = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#maxRequestBytes()}. */
+		public Builder maxRequestBytes(int value) {
+			this.maxRequestBytes = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#maxMetadataBytes()}. */
+		public Builder maxMetadataBytes(int value) {
+			this.maxMetadataBytes = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#maxConcurrentStreams()}. */
+		public Builder maxConcurrentStreams(int value) {
+			this.maxConcurrentStreams = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#maxConnections()}. */
+		public Builder maxConnections(int value) {
+			this.maxConnections = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#maxResets()}. */
+		public Builder maxResets(int value) {
+			this.maxResets = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#maxBufferedBytes()}. */
+		public Builder maxBufferedBytes(long value) {
+			this.maxBufferedBytes = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#windowBytes()}. */
+		public Builder windowBytes(int value) {
+			this.windowBytes = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#keepalive()}. */
+		public Builder keepalive(KeepaliveOptions value) {
+			this.keepalive = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#reusePort()}. */
+		public Builder reusePort(boolean value) {
+			this.reusePort = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#reuseAddress()}. */
+		public Builder reuseAddress(boolean value) {
+			this.reuseAddress = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#transport()}. */
+		public Builder transport(PortTransport value) {
+			this.transport = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#eventLoopThreads()}. */
+		public Builder eventLoopThreads(int value) {
+			this.eventLoopThreads = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#handshakeTimeout()}. */
+		public Builder handshakeTimeout(Duration value) {
+			this.handshakeTimeout = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#httpIdleTimeout()}. */
+		public Builder httpIdleTimeout(Duration value) {
+			this.httpIdleTimeout = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#reflection()}. */
+		public Builder reflection(boolean value) {
+			this.reflection = value;
 			return this;
 		}
 
@@ -216,72 +458,9 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 			return listenAddresses(next);
 		}
 
-		/** Sets {@link PortOptions#http()}. */
-		public Builder http(boolean value) {
-			this.http = value;
-			return this;
-		}
-
-		/** Sets {@link PortOptions#httpAccess()}. */
-		public Builder httpAccess(HttpAccess value) {
-			this.httpAccess = value;
-			return this;
-		}
-
-		/**
-		 * Sets {@link PortOptions#tls()}.
-		 * @param value the options of TLS, {@code null} for no TLS
-		 * @return this builder
-		 */
-		public Builder tls(@Nullable TlsOptions value) {
-			this.tls = value;
-			return this;
-		}
-
-		/** Sets {@link PortOptions#limits()}. */
-		public Builder limits(PortLimits value) {
-			this.limits = value;
-			return this;
-		}
-
-		/** Sets {@link PortOptions#keepalive()}. */
-		public Builder keepalive(KeepaliveOptions value) {
-			this.keepalive = value;
-			return this;
-		}
-
-		/** Sets {@link PortOptions#sockets()}. */
-		public Builder sockets(SocketOptions value) {
-			this.sockets = value;
-			return this;
-		}
-
-		/** Sets {@link PortOptions#handshakeTimeout()}. */
-		public Builder handshakeTimeout(Duration value) {
-			this.handshakeTimeout = value;
-			return this;
-		}
-
-		/** Sets {@link PortOptions#httpIdleTimeout()}. */
-		public Builder httpIdleTimeout(Duration value) {
-			this.httpIdleTimeout = value;
-			return this;
-		}
-
-		/** Sets {@link PortOptions#reflection()}. */
-		public Builder reflection(boolean value) {
-			this.reflection = value;
-			return this;
-		}
-
-		/**
-		 * Creates the options.
-		 * @return the options
-		 * @throws IllegalArgumentException naming the option and the value
-		 */
+		@Override
 		public PortOptions build() {
-			return new PortOptions(this.listenAddresses, this.http, this.httpAccess, this.tls, this.limits,
-					this.keepalive, this.sockets, this.handshakeTimeout, this.httpIdleTimeout, this.reflection);
+			return new PortOptions(this);
 		}
 
 	}

@@ -1,101 +1,87 @@
 package dev.kvserver.server.options;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvOptions;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 
 /**
  * Where the data is stored, and how much memory and space it can use.
- *
- * @param dataDirectory the data directory; {@code null}, the default, keeps the data in
- * memory
- * @param walDirectory the directory of the write-ahead log; {@code null}, the default,
- * for one in the data directory
- * @param restore the snapshot to create the data from if the data directory is empty;
- * {@code null}, the default, for none
- * @param quotaBytes the space the data can use before writes are refused with NOSPACE; 0
- * for the default, etcd's 2 GiB; negative for no limit
- * @param blockCacheBytes memory of RocksDB's block cache. Default 64 MiB
- * @param backup makes the backups; {@code null}, the default, for none
- * @param discardedBranches the writes that may be given up where two histories have met,
- * by the names in the log. Default none
  */
-public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirectory, @Nullable RestoreOptions restore,
-		long quotaBytes, long blockCacheBytes, @Nullable KvBackup backup, List<String> discardedBranches) {
+public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 
 	/** etcd's quota: 2 GiB. */
 	public static final long QUOTA_BYTES_DEFAULT = 2L << 30;
 
 	/** Keeps the data in memory. */
-	public static final StoreOptions DEFAULTS = new StoreOptions(null, null, null, QUOTA_BYTES_DEFAULT,
-			64L * 1024 * 1024, null, List.of());
+	public static final StoreOptions DEFAULTS = builder().build();
 
-	/**
-	 * Checks every value.
-	 * @throws IllegalArgumentException naming the option and the value
-	 */
-	public StoreOptions {
-		Checks.require(walDirectory == null || dataDirectory != null, "walDirectory", walDirectory,
+	private StoreOptions(Builder builder) {
+		super(builder);
+		Checks.require(walDirectory() == null || dataDirectory() != null, "walDirectory", walDirectory(),
 				"only together with dataDirectory");
-		Checks.require(restore == null || restore.backup() != null || dataDirectory != null, "restore", restore,
+		Checks.require(restore() == null || restore().backup() != null || dataDirectory() != null, "restore", restore(),
 				"only together with dataDirectory");
-		Checks.notNegative(blockCacheBytes, "blockCacheBytes");
-		Checks.require(discardedBranches.stream().allMatch(EpochHistory.BRANCH.asMatchPredicate()), "discardedBranches",
-				discardedBranches, "names from the log, such as 5f3a9c01d2e4b687-29");
-		discardedBranches = List.copyOf(discardedBranches);
+		Checks.notNegative(blockCacheBytes(), "blockCacheBytes");
+		Checks.require(discardedBranches().stream().allMatch(EpochHistory.BRANCH.asMatchPredicate()),
+				"discardedBranches", discardedBranches(), "names from the log, such as 5f3a9c01d2e4b687-29");
+	}
+
+	/** Returns a builder with the defaults. */
+	public static Builder builder() {
+		return new Builder();
+	}
+
+	/** The data directory; {@code null}, the default, keeps the data in memory. */
+	public @Nullable Path dataDirectory() {
+		return this.values.dataDirectory;
 	}
 
 	/**
-	 * Stores the data in a directory.
-	 * @param data see {@link #dataDirectory()}
-	 * @param wal see {@link #walDirectory()}
-	 * @return the changed options
+	 * The directory of the write-ahead log; {@code null}, the default, for one in the
+	 * data directory.
 	 */
-	public StoreOptions withDirectories(@Nullable Path data, @Nullable Path wal) {
-		return new StoreOptions(data, wal, this.restore, this.quotaBytes, this.blockCacheBytes, this.backup,
-				this.discardedBranches);
+	public @Nullable Path walDirectory() {
+		return this.values.walDirectory;
 	}
 
 	/**
-	 * Changes the snapshot to create the data from.
-	 * @param value see {@link #restore()}
-	 * @return the changed options
+	 * The snapshot to create the data from if the data directory is empty; {@code null},
+	 * the default, for none.
 	 */
-	public StoreOptions withRestore(@Nullable RestoreOptions value) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, value, this.quotaBytes, this.blockCacheBytes,
-				this.backup, this.discardedBranches);
+	public @Nullable RestoreOptions restore() {
+		return this.values.restore;
 	}
 
 	/**
-	 * Changes the quota.
-	 * @param value see {@link #quotaBytes()}
-	 * @return the changed options
+	 * The space the data can use before writes are refused with NOSPACE; 0 for the
+	 * default, etcd's 2 GiB; negative for no limit.
 	 */
-	public StoreOptions withQuotaBytes(long value) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, value, this.blockCacheBytes,
-				this.backup, this.discardedBranches);
+	public long quotaBytes() {
+		return this.values.quotaBytes;
 	}
 
-	/** Returns a copy with another {@link #blockCacheBytes()}. */
-	public StoreOptions withBlockCacheBytes(long value) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes, value,
-				this.backup, this.discardedBranches);
+	/** Memory of RocksDB's block cache. Default 64 MiB. */
+	public long blockCacheBytes() {
+		return this.values.blockCacheBytes;
 	}
 
-	/** Returns a copy with another {@link #backup()}. */
-	public StoreOptions withBackup(@Nullable KvBackup value) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
-				this.blockCacheBytes, value, this.discardedBranches);
+	/** Makes the backups; {@code null}, the default, for none. */
+	public @Nullable KvBackup backup() {
+		return this.values.backup;
 	}
 
-	/** Returns a copy with other {@link #discardedBranches()}. */
-	public StoreOptions withDiscardedBranches(List<String> value) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
-				this.blockCacheBytes, this.backup, value);
+	/**
+	 * The writes that may be given up where two histories have met, by the names in the
+	 * log. Default none.
+	 */
+	public List<String> discardedBranches() {
+		return this.values.discardedBranches;
 	}
 
 	/**
@@ -103,7 +89,83 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 * @return {@code false} if it does not, or if a {@link #restore()} comes first
 	 */
 	public boolean restoresBackup() {
-		return this.backup != null && this.backup.restoresIfEmpty() && this.restore == null;
+		return backup() != null && backup().restoresIfEmpty() && restore() == null;
+	}
+
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("dataDirectory", dataDirectory(), "walDirectory", walDirectory(), "restore", restore(),
+				"quotaBytes", quotaBytes(), "blockCacheBytes", blockCacheBytes(), "backup", backup(),
+				"discardedBranches", discardedBranches());
+	}
+
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
+
+		private @Nullable Path dataDirectory;
+
+		private @Nullable Path walDirectory;
+
+		private @Nullable RestoreOptions restore;
+
+		private long quotaBytes = QUOTA_BYTES_DEFAULT;
+
+		private long blockCacheBytes = 64L * 1024 * 1024;
+
+		private @Nullable KvBackup backup;
+
+		private List<String> discardedBranches = List.of();
+
+		private Builder() {
+		}
+
+		/** Sets {@link StoreOptions#dataDirectory()}. */
+		public Builder dataDirectory(@Nullable Path value) {
+			this.dataDirectory = value;
+			return this;
+		}
+
+		/** Sets {@link StoreOptions#walDirectory()}. */
+		public Builder walDirectory(@Nullable Path value) {
+			this.walDirectory = value;
+			return this;
+		}
+
+		/** Sets {@link StoreOptions#restore()}. */
+		public Builder restore(@Nullable RestoreOptions value) {
+			this.restore = value;
+			return this;
+		}
+
+		/** Sets {@link StoreOptions#quotaBytes()}. */
+		public Builder quotaBytes(long value) {
+			this.quotaBytes = value;
+			return this;
+		}
+
+		/** Sets {@link StoreOptions#blockCacheBytes()}. */
+		public Builder blockCacheBytes(long value) {
+			this.blockCacheBytes = value;
+			return this;
+		}
+
+		/** Sets {@link StoreOptions#backup()}. */
+		public Builder backup(@Nullable KvBackup value) {
+			this.backup = value;
+			return this;
+		}
+
+		/** Sets {@link StoreOptions#discardedBranches()}. */
+		public Builder discardedBranches(List<String> value) {
+			this.discardedBranches = List.copyOf(value);
+			return this;
+		}
+
+		@Override
+		public StoreOptions build() {
+			return new StoreOptions(this);
+		}
+
 	}
 
 }

@@ -120,8 +120,8 @@ public final class ClusterSecret implements TlsSource {
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.minVersion(TlsVersion.TLS1_3)
 			.plaintextToo(plaintextToo)
-			.build()
-			.withTlsForAllUrls();
+			.tlsForAllUrls(true)
+			.build();
 	}
 
 	@Override

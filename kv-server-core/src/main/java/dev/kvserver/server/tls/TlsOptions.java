@@ -2,12 +2,14 @@ package dev.kvserver.server.tls;
 
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import java.util.List;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
+import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.tls.ServerTrustManager;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.CipherSuites;
@@ -16,73 +18,117 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS options of a port (etcd-contract sections 4.1 and 6.4).
- *
- * @param source the source of keys and certificates
- * @param provider the TLS implementation. Default is that of the JDK
- * @param clientAuth whether client certificates are requested. Default is
- * {@link ClientAuthentication#NONE}
- * @param allowedCommonNames the allowed common names of client certificates; empty for
- * all
- * @param allowedHostnames the allowed host names and IP addresses of client certificates;
- * empty for all. Cannot be combined with common names
- * @param revocationList a file with certificate revocation lists in PEM or DER, which is
- * read again after a change; {@code null} for none
- * @param plaintextToo whether the port also accepts connections without TLS. Default is
- * {@code false}
- * @param minVersion the lowest version. Default is TLS 1.2
- * @param maxVersion the highest version, or {@code null} for the highest supported one
- * @param ciphers the cipher suites of TLS 1.2, with the names of the JDK or of Go; empty
- * for those that HTTP/2 recommends. The ciphers of TLS 1.3 cannot be configured
- * @param clientAddress whether the certificate of a client must be for its address, as
- * etcd requires it of other members. Default is {@code false}
- * @param tlsForAllUrls whether a member also uses TLS to connect to {@code http} URLs of
- * others, see {@link #urlsOfMember}. Default is {@code false}, as in etcd
  */
-public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentication clientAuth,
-		List<String> allowedCommonNames, List<String> allowedHostnames, @Nullable Path revocationList,
-		boolean plaintextToo, TlsVersion minVersion, @Nullable TlsVersion maxVersion, List<String> ciphers,
-		boolean clientAddress, boolean tlsForAllUrls) {
+public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
+
+	private TlsOptions(Builder builder) {
+		super(builder);
+		require(provider().isAvailable(), "provider", provider(), "netty-tcnative on the class path for this platform");
+		boolean authenticated = clientAuth() != ClientAuthentication.NONE;
+		require(authenticated || allowedCommonNames().isEmpty(), "allowedCommonNames", allowedCommonNames(),
+				"none without client certificates");
+		require(authenticated || allowedHostnames().isEmpty(), "allowedHostnames", allowedHostnames(),
+				"none without client certificates");
+		require(allowedCommonNames().isEmpty() || allowedHostnames().isEmpty(), "allowedHostnames", allowedHostnames(),
+				"none together with allowed common names");
+		require(authenticated || revocationList() == null, "revocationList", revocationList(),
+				"none without client certificates");
+		require(maxVersion() == null || maxVersion().compareTo(minVersion()) >= 0, "maxVersion", maxVersion(),
+				"at least " + minVersion());
+		require(ciphers().isEmpty() || minVersion() != TlsVersion.TLS1_3, "ciphers", ciphers(),
+				"none, since those of TLS 1.3 cannot be configured");
+		CipherSuites.jdkNames(ciphers(), provider() == TlsProvider.OPENSSL);
+	}
+
+	/** Returns a builder with the defaults, for the given {@link #source()}. */
+	public static Builder builder(TlsSource source) {
+		return new Builder(source);
+	}
+
+	/** The source of keys and certificates. */
+	public TlsSource source() {
+		return this.values.source;
+	}
+
+	/** The TLS implementation. Default is that of the JDK. */
+	public TlsProvider provider() {
+		return this.values.provider;
+	}
 
 	/**
-	 * Checks the values without loading keys and certificates.
-	 * @throws IllegalArgumentException if a value is invalid; the message names the
-	 * option
+	 * Whether client certificates are requested. Default is
+	 * {@link ClientAuthentication#NONE}.
 	 */
-	public TlsOptions {
-		allowedCommonNames = List.copyOf(allowedCommonNames);
-		allowedHostnames = List.copyOf(allowedHostnames);
-		ciphers = List.copyOf(ciphers);
-		require(provider.isAvailable(), "provider", provider, "netty-tcnative on the class path for this platform");
-		boolean authenticated = clientAuth != ClientAuthentication.NONE;
-		require(authenticated || allowedCommonNames.isEmpty(), "allowedCommonNames", allowedCommonNames,
-				"none without client certificates");
-		require(authenticated || allowedHostnames.isEmpty(), "allowedHostnames", allowedHostnames,
-				"none without client certificates");
-		require(allowedCommonNames.isEmpty() || allowedHostnames.isEmpty(), "allowedHostnames", allowedHostnames,
-				"none together with allowed common names");
-		require(authenticated || revocationList == null, "revocationList", revocationList,
-				"none without client certificates");
-		require(maxVersion == null || maxVersion.compareTo(minVersion) >= 0, "maxVersion", maxVersion,
-				"at least " + minVersion);
-		require(ciphers.isEmpty() || minVersion != TlsVersion.TLS1_3, "ciphers", ciphers,
-				"none, since those of TLS 1.3 cannot be configured");
-		CipherSuites.jdkNames(ciphers, provider == TlsProvider.OPENSSL);
+	public ClientAuthentication clientAuth() {
+		return this.values.clientAuth;
+	}
+
+	/** The allowed common names of client certificates; empty for all. */
+	public List<String> allowedCommonNames() {
+		return this.values.allowedCommonNames;
+	}
+
+	/**
+	 * The allowed host names and IP addresses of client certificates; empty for all.
+	 * Cannot be combined with common names.
+	 */
+	public List<String> allowedHostnames() {
+		return this.values.allowedHostnames;
+	}
+
+	/**
+	 * A file with certificate revocation lists in PEM or DER, which is read again after a
+	 * change; {@code null} for none.
+	 */
+	public @Nullable Path revocationList() {
+		return this.values.revocationList;
+	}
+
+	/**
+	 * Whether the port also accepts connections without TLS. Default is {@code false}.
+	 */
+	public boolean plaintextToo() {
+		return this.values.plaintextToo;
+	}
+
+	/** The lowest version. Default is TLS 1.2. */
+	public TlsVersion minVersion() {
+		return this.values.minVersion;
+	}
+
+	/** The highest version, or {@code null} for the highest supported one. */
+	public @Nullable TlsVersion maxVersion() {
+		return this.values.maxVersion;
+	}
+
+	/**
+	 * The cipher suites of TLS 1.2, with the names of the JDK or of Go; empty for those
+	 * that HTTP/2 recommends. The ciphers of TLS 1.3 cannot be configured.
+	 */
+	public List<String> ciphers() {
+		return this.values.ciphers;
+	}
+
+	/**
+	 * Whether the certificate of a client must be for its address, as etcd requires it of
+	 * other members. Default is {@code false}.
+	 */
+	public boolean clientAddress() {
+		return this.values.clientAddress;
+	}
+
+	/**
+	 * Whether a member also uses TLS to connect to {@code http} URLs of others, see
+	 * {@link #urlsOfMember}. Default is {@code false}, as in etcd.
+	 */
+	public boolean tlsForAllUrls() {
+		return this.values.tlsForAllUrls;
 	}
 
 	private static void require(boolean valid, String option, @Nullable Object value, String expected) {
 		if (!valid) {
 			throw new IllegalArgumentException(option + ": " + value + " (expected: " + expected + ")");
 		}
-	}
-
-	/**
-	 * Returns the same options with {@link #tlsForAllUrls()}.
-	 * @return the options
-	 */
-	public TlsOptions withTlsForAllUrls() {
-		return new TlsOptions(this.source, this.provider, this.clientAuth, this.allowedCommonNames,
-				this.allowedHostnames, this.revocationList, this.plaintextToo, this.minVersion, this.maxVersion,
-				this.ciphers, this.clientAddress, true);
 	}
 
 	/**
@@ -95,10 +141,10 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 	 */
 	public static List<String> urlsOfMember(@Nullable TlsOptions tls, String url) {
 		String secure = url.replaceFirst("^(?i)http:", "https:");
-		if (tls == null || !tls.tlsForAllUrls || secure.equals(url)) {
+		if (tls == null || !tls.tlsForAllUrls() || secure.equals(url)) {
 			return List.of(url);
 		}
-		return tls.plaintextToo ? List.of(secure, url) : List.of(secure);
+		return tls.plaintextToo() ? List.of(secure, url) : List.of(secure);
 	}
 
 	/**
@@ -114,9 +160,9 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 		KeyManager @Nullable [] keys = null;
 		TrustManagerFactory trust = null;
 		if (tls != null) {
-			TlsMaterial material = tls.source.load();
+			TlsMaterial material = tls.source().load();
 			keys = material.clientKeys().getKeyManagers();
-			trust = (tls.source instanceof SelfSigned) ? InsecureTrustManagerFactory.INSTANCE : material.trust();
+			trust = (tls.source() instanceof SelfSigned) ? InsecureTrustManagerFactory.INSTANCE : material.trust();
 		}
 		try {
 			SSLContext context = SSLContext.getInstance("TLS");
@@ -128,19 +174,16 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 		}
 	}
 
-	/**
-	 * Returns a builder with the defaults.
-	 * @param source the source of keys and certificates
-	 * @return a new builder
-	 */
-	public static Builder builder(TlsSource source) {
-		return new Builder(source);
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("source", source(), "provider", provider(), "clientAuth", clientAuth(),
+				"allowedCommonNames", allowedCommonNames(), "allowedHostnames", allowedHostnames(), "revocationList",
+				revocationList(), "plaintextToo", plaintextToo(), "minVersion", minVersion(), "maxVersion",
+				maxVersion(), "ciphers", ciphers(), "clientAddress", clientAddress(), "tlsForAllUrls", tlsForAllUrls());
 	}
 
-	/**
-	 * Builds options. Not thread-safe.
-	 */
-	public static final class Builder {
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
 
 		private final TlsSource source;
 
@@ -164,80 +207,81 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 
 		private boolean clientAddress;
 
+		private boolean tlsForAllUrls;
+
 		private Builder(TlsSource source) {
 			this.source = source;
 		}
 
-		/** See {@link TlsOptions#provider()}. */
+		/** Sets {@link TlsOptions#provider()}. */
 		public Builder provider(TlsProvider value) {
 			this.provider = value;
 			return this;
 		}
 
-		/** See {@link TlsOptions#clientAuth()}. */
+		/** Sets {@link TlsOptions#clientAuth()}. */
 		public Builder clientAuth(ClientAuthentication value) {
 			this.clientAuth = value;
 			return this;
 		}
 
-		/** See {@link TlsOptions#allowedCommonNames()}. */
+		/** Sets {@link TlsOptions#allowedCommonNames()}. */
 		public Builder allowedCommonNames(List<String> value) {
-			this.allowedCommonNames = value;
+			this.allowedCommonNames = List.copyOf(value);
 			return this;
 		}
 
-		/** See {@link TlsOptions#allowedHostnames()}. */
+		/** Sets {@link TlsOptions#allowedHostnames()}. */
 		public Builder allowedHostnames(List<String> value) {
-			this.allowedHostnames = value;
+			this.allowedHostnames = List.copyOf(value);
 			return this;
 		}
 
-		/** See {@link TlsOptions#revocationList()}. */
+		/** Sets {@link TlsOptions#revocationList()}. */
 		public Builder revocationList(@Nullable Path value) {
 			this.revocationList = value;
 			return this;
 		}
 
-		/** See {@link TlsOptions#plaintextToo()}. */
+		/** Sets {@link TlsOptions#plaintextToo()}. */
 		public Builder plaintextToo(boolean value) {
 			this.plaintextToo = value;
 			return this;
 		}
 
-		/** See {@link TlsOptions#minVersion()}. */
+		/** Sets {@link TlsOptions#minVersion()}. */
 		public Builder minVersion(TlsVersion value) {
 			this.minVersion = value;
 			return this;
 		}
 
-		/** See {@link TlsOptions#maxVersion()}. */
+		/** Sets {@link TlsOptions#maxVersion()}. */
 		public Builder maxVersion(@Nullable TlsVersion value) {
 			this.maxVersion = value;
 			return this;
 		}
 
-		/** See {@link TlsOptions#ciphers()}. */
+		/** Sets {@link TlsOptions#ciphers()}. */
 		public Builder ciphers(List<String> value) {
-			this.ciphers = value;
+			this.ciphers = List.copyOf(value);
 			return this;
 		}
 
-		/** See {@link TlsOptions#clientAddress()}. */
+		/** Sets {@link TlsOptions#clientAddress()}. */
 		public Builder clientAddress(boolean value) {
 			this.clientAddress = value;
 			return this;
 		}
 
-		/**
-		 * Creates the options.
-		 * @return the options
-		 * @throws IllegalArgumentException if a value is invalid; the message names the
-		 * option
-		 */
+		/** Sets {@link TlsOptions#tlsForAllUrls()}. */
+		public Builder tlsForAllUrls(boolean value) {
+			this.tlsForAllUrls = value;
+			return this;
+		}
+
+		@Override
 		public TlsOptions build() {
-			return new TlsOptions(this.source, this.provider, this.clientAuth, this.allowedCommonNames,
-					this.allowedHostnames, this.revocationList, this.plaintextToo, this.minVersion, this.maxVersion,
-					this.ciphers, this.clientAddress, false);
+			return new TlsOptions(this);
 		}
 
 	}

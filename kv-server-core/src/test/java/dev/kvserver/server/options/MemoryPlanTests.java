@@ -91,9 +91,9 @@ class MemoryPlanTests {
 
 	@Test
 	void singleLimitsThatDoNotFitAreRefused() {
-		followAdvice(limited(PortLimits.DEFAULTS.withMaxRequestBytes(10 << 20)), "or lower maxRequestBytes");
-		followAdvice(limited(PortLimits.DEFAULTS.withMaxBufferedBytes(40 << 20)), "or lower maxBufferedBytes");
-		KvServerOptions unlimited = limited(PortLimits.DEFAULTS.withMaxBufferedBytes(Long.MAX_VALUE)).build();
+		followAdvice(limited(PortOptions.builder().maxRequestBytes(10 << 20).build()), "or lower maxRequestBytes");
+		followAdvice(limited(PortOptions.builder().maxBufferedBytes(40 << 20).build()), "or lower maxBufferedBytes");
+		KvServerOptions unlimited = limited(PortOptions.builder().maxBufferedBytes(Long.MAX_VALUE).build()).build();
 		assertThatIllegalArgumentException().isThrownBy(() -> KvServer.open(unlimited))
 			.withMessageEndingWith("Lower maxBufferedBytes");
 	}
@@ -157,17 +157,22 @@ class MemoryPlanTests {
 		}
 	}
 
-	private static KvServerOptions.Builder limited(PortLimits limits) {
-		return KvServerOptions.builder().memoryBytes(64 * MEGABYTE).port(PortOptions.builder().limits(limits).build());
+	private static KvServerOptions.Builder limited(PortOptions limits) {
+		return KvServerOptions.builder().memoryBytes(64 * MEGABYTE).port(limits);
 	}
 
 	private static KvServerOptions.Builder member(boolean autopilot) {
 		PeerOptions peers = PeerOptions.builder(Map.of("default", URLS))
-			.autopilot(autopilot ? new AutopilotOptions(Map.of(), null) : null)
+			.autopilot(autopilot ? AutopilotOptions.builder().build() : null)
 			.build();
 		return KvServerOptions.builder()
 			.dataDirectory(Path.of("data"))
-			.cluster(new ClusterOptions(URLS, "test", PortOptions.builder().build(), peers));
+			.cluster(ClusterOptions.builder()
+				.peerUrls(URLS)
+				.token("test")
+				.port(PortOptions.builder().build())
+				.peers(peers)
+				.build());
 	}
 
 	private static MemoryPlan plan(KvServerOptions.Builder options, long bytes) {

@@ -25,7 +25,7 @@ class PortOptionsTests {
 		assertThat(options.addresses().get(0).getHostString()).isEqualTo("localhost");
 		assertThat(options.addresses().get(0).getPort()).isEqualTo(2379);
 		assertThat(options.maxMessageBytes()).isEqualTo(2_097_152);
-		assertThat(options.limits().maxConcurrentStreams()).isZero();
+		assertThat(options.maxConcurrentStreams()).isZero();
 		assertThat(options.keepalive().minTime()).isEqualTo(Duration.ofSeconds(5));
 		assertThat(options.keepalive().permitWithoutStream()).isTrue();
 		assertThat(options.keepalive().interval()).isEqualTo(Duration.ofHours(2));
@@ -40,33 +40,52 @@ class PortOptionsTests {
 	}
 
 	static List<Arguments> invalidValueIsRejectedWithItsName() {
-		PortLimits limits = PortLimits.DEFAULTS;
 		Duration second = Duration.ofSeconds(1);
-		return List.of(refused("maxRequestBytes", () -> limits.withMaxRequestBytes(0)),
-				refused("maxRequestBytes", () -> limits.withMaxRequestBytes(Integer.MAX_VALUE)),
-				refused("maxMetadataBytes", () -> limits.withMaxMetadataBytes(0)),
-				refused("maxConcurrentStreams", () -> limits.withMaxConcurrentStreams(-1)),
-				refused("maxConnections", () -> limits.withMaxConnections(-1)),
-				refused("maxResets", () -> limits.withMaxResets(-1)),
-				refused("maxBufferedBytes", () -> limits.withMaxBufferedBytes(-1)),
-				refused("windowBytes", () -> limits.withWindowBytes(65_534)),
+		return List.of(refused("maxRequestBytes", () -> PortOptions.builder().maxRequestBytes(0).build()),
+				refused("maxRequestBytes", () -> PortOptions.builder().maxRequestBytes(Integer.MAX_VALUE).build()),
+				refused("maxMetadataBytes", () -> PortOptions.builder().maxMetadataBytes(0).build()),
+				refused("maxConcurrentStreams", () -> PortOptions.builder().maxConcurrentStreams(-1).build()),
+				refused("maxConnections", () -> PortOptions.builder().maxConnections(-1).build()),
+				refused("maxResets", () -> PortOptions.builder().maxResets(-1).build()),
+				refused("maxBufferedBytes", () -> PortOptions.builder().maxBufferedBytes(-1).build()),
+				refused("windowBytes", () -> PortOptions.builder().windowBytes(65_534).build()),
 				refused("keepalive.minTime",
-						() -> new KeepaliveOptions(Duration.ofNanos(-1), true, Duration.ZERO, second)),
-				refused("keepalive.interval", () -> new KeepaliveOptions(second, true, Duration.ofNanos(-1), second)),
-				refused("keepalive.timeout", () -> new KeepaliveOptions(second, true, second, Duration.ZERO)),
+						() -> KeepaliveOptions.builder()
+							.minTime(Duration.ofNanos(-1))
+							.permitWithoutStream(true)
+							.interval(Duration.ZERO)
+							.timeout(second)
+							.build()),
+				refused("keepalive.interval",
+						() -> KeepaliveOptions.builder()
+							.minTime(second)
+							.permitWithoutStream(true)
+							.interval(Duration.ofNanos(-1))
+							.timeout(second)
+							.build()),
+				refused("keepalive.timeout",
+						() -> KeepaliveOptions.builder()
+							.minTime(second)
+							.permitWithoutStream(true)
+							.interval(second)
+							.timeout(Duration.ZERO)
+							.build()),
 				refused("handshakeTimeout", () -> PortOptions.builder().handshakeTimeout(Duration.ZERO).build()),
 				refused("httpIdleTimeout", () -> PortOptions.builder().httpIdleTimeout(Duration.ZERO).build()),
 				refused("httpIdleTimeout",
 						() -> PortOptions.builder().httpIdleTimeout(Duration.ofSeconds(Long.MAX_VALUE)).build()),
 				refused("recoveryTimeout",
-						() -> new FailurePolicy(FailurePolicy.Action.REOPEN, Duration.ofSeconds(Long.MAX_VALUE))),
+						() -> KvServerOptions.builder()
+							.onFailure(FailurePolicy.REOPEN)
+							.recoveryTimeout(Duration.ofSeconds(Long.MAX_VALUE))
+							.build()),
 				refused("shutdownGrace",
 						() -> KvServerOptions.builder().shutdownGrace(Duration.ofSeconds(Long.MAX_VALUE)).build()),
 				refused("watchProgressNotifyInterval",
 						() -> KvServerOptions.builder()
 							.watchProgressNotifyInterval(Duration.ofSeconds(Long.MAX_VALUE))
 							.build()),
-				refused("eventLoopThreads", () -> SocketOptions.DEFAULTS.withEventLoopThreads(-1)));
+				refused("eventLoopThreads", () -> PortOptions.builder().eventLoopThreads(-1).build()));
 	}
 
 	private static Arguments refused(String name, Executable options) {

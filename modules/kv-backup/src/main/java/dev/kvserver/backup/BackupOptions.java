@@ -3,11 +3,13 @@ package dev.kvserver.backup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
@@ -15,83 +17,66 @@ import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.TimelineHead;
 
 /**
- * How a server makes backups. Pass it to {@code StoreOptions.withBackup}. Durations are
- * between 10 milliseconds and 100 years.
- *
- * @param location where the backups are
- * @param interval the age up to which changes are not archived yet, while the location
- * works. Default 10 seconds
- * @param snapshotInterval the time between two snapshots, if there were changes. Default
- * one hour
- * @param verifyInterval the time between two verifications. Default 6 hours
- * @param retention how far back any moment can be restored. Default 7 days
- * @param keys the keys for encryption. Default none
- * @param restore when a server starts with the newest backup. Default never
+ * How a server makes backups. Pass it to {@code StoreOptions.Builder.backup}. Durations
+ * are between 10 milliseconds and 100 years.
  */
-public record BackupOptions(BackupLocation location, Duration interval, Duration snapshotInterval,
-		Duration verifyInterval, Duration retention, BackupKeys keys, Restore restore) implements KvBackup {
+public final class BackupOptions extends KvOptions<BackupOptions.Builder> implements KvBackup {
+
+	private BackupOptions(Builder builder) {
+		super(builder);
+		check(interval(), "interval");
+		check(snapshotInterval(), "snapshotInterval");
+		check(verifyInterval(), "verifyInterval");
+		check(retention(), "retention");
+	}
+
+	/** Returns a builder with the defaults, for the given {@link #location()}. */
+	public static Builder builder(BackupLocation location) {
+		return new Builder(location);
+	}
+
+	/** Where the backups are. */
+	public BackupLocation location() {
+		return this.values.location;
+	}
 
 	/**
-	 * Checks every value.
-	 * @throws IllegalArgumentException naming the option and the value
+	 * The age up to which changes are not archived yet, while the location works. Default
+	 * 10 seconds.
 	 */
-	public BackupOptions {
-		check(interval, "interval");
-		check(snapshotInterval, "snapshotInterval");
-		check(verifyInterval, "verifyInterval");
-		check(retention, "retention");
+	public Duration interval() {
+		return this.values.interval;
+	}
+
+	/** The time between two snapshots, if there were changes. Default one hour. */
+	public Duration snapshotInterval() {
+		return this.values.snapshotInterval;
+	}
+
+	/** The time between two verifications. Default 6 hours. */
+	public Duration verifyInterval() {
+		return this.values.verifyInterval;
+	}
+
+	/** How far back any moment can be restored. Default 7 days. */
+	public Duration retention() {
+		return this.values.retention;
+	}
+
+	/** The keys for encryption. Default none. */
+	public BackupKeys keys() {
+		return this.values.keys;
+	}
+
+	/** When a server starts with the newest backup. Default never. */
+	public Restore restore() {
+		return this.values.restore;
 	}
 
 	private static void check(Duration value, String name) {
 		if (value.compareTo(Duration.ofMillis(10)) < 0 || value.toDays() > 36_500) {
 			throw new IllegalArgumentException(name + ": " + value + " (expected: from 10 ms to 100 years)");
 		}
-	}
-
-	/**
-	 * Returns the defaults.
-	 * @param location where the backups are
-	 * @return the options
-	 */
-	public static BackupOptions of(BackupLocation location) {
-		return new BackupOptions(location, Duration.ofSeconds(10), Duration.ofHours(1), Duration.ofHours(6),
-				Duration.ofDays(7), BackupKeys.NONE, Restore.NEVER);
-	}
-
-	/** Returns a copy with another {@link #interval()}. */
-	public BackupOptions withInterval(Duration value) {
-		return new BackupOptions(this.location, value, this.snapshotInterval, this.verifyInterval, this.retention,
-				this.keys, this.restore);
-	}
-
-	/** Returns a copy with another {@link #snapshotInterval()}. */
-	public BackupOptions withSnapshotInterval(Duration value) {
-		return new BackupOptions(this.location, this.interval, value, this.verifyInterval, this.retention, this.keys,
-				this.restore);
-	}
-
-	/** Returns a copy with another {@link #verifyInterval()}. */
-	public BackupOptions withVerifyInterval(Duration value) {
-		return new BackupOptions(this.location, this.interval, this.snapshotInterval, value, this.retention, this.keys,
-				this.restore);
-	}
-
-	/** Returns a copy with another {@link #retention()}. */
-	public BackupOptions withRetention(Duration value) {
-		return new BackupOptions(this.location, this.interval, this.snapshotInterval, this.verifyInterval, value,
-				this.keys, this.restore);
-	}
-
-	/** Returns a copy with another {@link #keys()}. */
-	public BackupOptions withKeys(BackupKeys value) {
-		return new BackupOptions(this.location, this.interval, this.snapshotInterval, this.verifyInterval,
-				this.retention, value, this.restore);
-	}
-
-	/** Returns a copy with another {@link #restore()}. */
-	public BackupOptions withRestore(Restore value) {
-		return new BackupOptions(this.location, this.interval, this.snapshotInterval, this.verifyInterval,
-				this.retention, this.keys, value);
 	}
 
 	@Override
@@ -109,22 +94,21 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 	@Override
 	@KvSpi
 	public boolean restoresIfEmpty() {
-		return this.restore != Restore.NEVER;
+		return restore() != Restore.NEVER;
 	}
 
 	@Override
 	@KvSpi
 	public boolean readOnly() {
-		return this.restore == Restore.READ_ONLY;
+		return restore() == Restore.READ_ONLY;
 	}
 
 	@Override
 	@KvSpi
 	public Map<String, String> settings() {
-		return Map.ofEntries(setting("location", this.location), setting("interval", this.interval),
-				setting("snapshot-interval", this.snapshotInterval), setting("verify-interval", this.verifyInterval),
-				setting("retention", this.retention), setting("restore", this.restore),
-				setting("encryption-keys", this.keys));
+		return Map.ofEntries(setting("location", location()), setting("interval", interval()),
+				setting("snapshot-interval", snapshotInterval()), setting("verify-interval", verifyInterval()),
+				setting("retention", retention()), setting("restore", restore()), setting("encryption-keys", keys()));
 	}
 
 	private static Map.Entry<String, String> setting(String name, Object value) {
@@ -134,7 +118,7 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 	@Override
 	@KvSpi
 	public List<TimelineHead> heads() {
-		try (Repository repository = new Repository(this.location, this.keys)) {
+		try (Repository repository = new Repository(location(), keys())) {
 			return Catalog.readHeads(repository);
 		}
 	}
@@ -142,13 +126,19 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 	@Override
 	@KvSpi
 	public void probe(BackupOwner asking) {
-		try (Repository repository = new Repository(this.location, this.keys);
+		try (Repository repository = new Repository(location(), keys());
 				Workspace workspace = new Workspace(asking.workDirectory(), 0)) {
 			repository.writeProbe(workspace);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("location", location(), "interval", interval(), "snapshotInterval", snapshotInterval(),
+				"verifyInterval", verifyInterval(), "retention", retention(), "keys", keys(), "restore", restore());
 	}
 
 	/** When a server starts with the newest backup. */
@@ -162,6 +152,70 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 
 		/** Like {@link #IF_EMPTY}, but never writes to the location. */
 		READ_ONLY
+
+	}
+
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
+
+		private final BackupLocation location;
+
+		private Duration interval = Duration.ofSeconds(10);
+
+		private Duration snapshotInterval = Duration.ofHours(1);
+
+		private Duration verifyInterval = Duration.ofHours(6);
+
+		private Duration retention = Duration.ofDays(7);
+
+		private BackupKeys keys = BackupKeys.NONE;
+
+		private Restore restore = Restore.NEVER;
+
+		private Builder(BackupLocation location) {
+			this.location = location;
+		}
+
+		/** Sets {@link BackupOptions#interval()}. */
+		public Builder interval(Duration value) {
+			this.interval = value;
+			return this;
+		}
+
+		/** Sets {@link BackupOptions#snapshotInterval()}. */
+		public Builder snapshotInterval(Duration value) {
+			this.snapshotInterval = value;
+			return this;
+		}
+
+		/** Sets {@link BackupOptions#verifyInterval()}. */
+		public Builder verifyInterval(Duration value) {
+			this.verifyInterval = value;
+			return this;
+		}
+
+		/** Sets {@link BackupOptions#retention()}. */
+		public Builder retention(Duration value) {
+			this.retention = value;
+			return this;
+		}
+
+		/** Sets {@link BackupOptions#keys()}. */
+		public Builder keys(BackupKeys value) {
+			this.keys = value;
+			return this;
+		}
+
+		/** Sets {@link BackupOptions#restore()}. */
+		public Builder restore(Restore value) {
+			this.restore = value;
+			return this;
+		}
+
+		@Override
+		public BackupOptions build() {
+			return new BackupOptions(this);
+		}
 
 	}
 

@@ -64,15 +64,15 @@ class ArchiveTests extends BackupFixture {
 	@Test
 	void aUserThatWasDeclaredAfterTheSnapshotIsRestoredAsDeclared() {
 		AuthDeclaration root = AuthDeclaration.ENABLED.withUser("root", DeclaredUser.NO_PASSWORD);
-		AuthOptions auth = AuthOptions.DEFAULTS.withBcryptCost(4);
+		AuthOptions auth = AuthOptions.builder().bcryptCost(4).build();
 		startVerified("data").close();
 		archive(start(server("data", this.options)
-			.auth(auth.withDeclaration(root.withUser("app", DeclaredUser.NO_PASSWORD)))), "a", "1");
+			.auth(auth.toBuilder().declaration(root.withUser("app", DeclaredUser.NO_PASSWORD)).build())), "a", "1");
 		Path file = newFile();
 		backups().restore(RestorePoint.LATEST, file, true);
 		// Authentication is only disabled if a declaration is known to have enabled it.
-		KvServer restored = start(server(null, null).restore(new RestoreOptions(file, 0, "test"))
-			.auth(auth.withDeclaration(AuthDeclaration.DISABLED)));
+		KvServer restored = start(server(null, null).restore(RestoreOptions.builder(file).backup("test").build())
+			.auth(auth.toBuilder().declaration(AuthDeclaration.DISABLED).build()));
 		assertThat(StoreContent.of(restored).users()).containsOnly("root", "app");
 	}
 
@@ -103,7 +103,7 @@ class ArchiveTests extends BackupFixture {
 	@Test
 	@Tag("integration")
 	void theLastChangesAreArchivedWhenTheServerStops() {
-		this.options = this.options.withInterval(Duration.ofHours(1));
+		this.options = this.options.toBuilder().interval(Duration.ofHours(1)).build();
 		KvServer server = startVerified("data");
 		put(server, "a", "1");
 		server.close();
@@ -157,7 +157,7 @@ class ArchiveTests extends BackupFixture {
 	@Tag("integration")
 	void changesOfLeasesDoNotFillTheStoreDuringAnOutage() {
 		KvServer server = start(server(null, this.options)
-			.store(StoreOptions.DEFAULTS.withBackup(this.options).withQuotaBytes(200_000)));
+			.store(StoreOptions.builder().backup(this.options).quotaBytes(200_000).build()));
 		String timeline = awaitArchived(server).timeline();
 		this.location.failAll();
 		for (int id = 1; id <= 2_000; id++) {
@@ -198,8 +198,10 @@ class ArchiveTests extends BackupFixture {
 	@Test
 	@Tag("integration")
 	void randomFailuresUnderLoadLoseNothingAndRaiseNoFalseAlarm() {
-		this.options = this.options.withSnapshotInterval(Duration.ofMillis(100))
-			.withVerifyInterval(Duration.ofMillis(50));
+		this.options = this.options.toBuilder()
+			.snapshotInterval(Duration.ofMillis(100))
+			.verifyInterval(Duration.ofMillis(50))
+			.build();
 		KvServer server = startVerified("data");
 		this.location.before = (operation, name) -> failSometimes();
 		this.location.afterPut = (name) -> failSometimes();

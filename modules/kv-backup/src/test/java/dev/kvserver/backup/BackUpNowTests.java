@@ -22,7 +22,7 @@ class BackUpNowTests extends BackupFixture {
 
 	@BeforeEach
 	void useALongInterval() {
-		this.options = this.options.withInterval(Duration.ofHours(1));
+		this.options = this.options.toBuilder().interval(Duration.ofHours(1)).build();
 	}
 
 	@Test

@@ -74,7 +74,7 @@ abstract class BackupFixture {
 	@BeforeEach
 	void createLocation() {
 		this.location = new FaultyLocation(bucket());
-		this.options = BackupOptions.of(this.location).withInterval(Duration.ofMillis(40));
+		this.options = BackupOptions.builder(this.location).interval(Duration.ofMillis(40)).build();
 	}
 
 	@AfterEach
@@ -89,7 +89,7 @@ abstract class BackupFixture {
 	/** Returns the options of a server in a directory, or in memory for {@code null}. */
 	KvServerOptions.Builder server(@Nullable String name, @Nullable BackupOptions backup) {
 		return KvServerOptions.builder()
-			.store(StoreOptions.DEFAULTS.withBackup(backup))
+			.store(StoreOptions.builder().backup(backup).build())
 			.dataDirectory((name != null) ? this.directory.resolve(name) : null)
 			.inProcessName(UUID.randomUUID().toString())
 			.port(PortOptions.builder().addresses(List.of()).build())
@@ -121,7 +121,7 @@ abstract class BackupFixture {
 	}
 
 	static KvServerOptions.Builder discarding(KvServerOptions.Builder server, List<String> branches) {
-		return server.store(server.build().store().withDiscardedBranches(branches));
+		return server.store(server.build().store().toBuilder().discardedBranches(branches).build());
 	}
 
 	/** Starts a server, and waits for its first verification. */
@@ -183,7 +183,7 @@ abstract class BackupFixture {
 	StoreContent restored(RestorePoint point) {
 		Path file = newFile();
 		backups().restore(point, file, true);
-		try (KvServer server = start(server(null, null).restore(new RestoreOptions(file, 0, "test")))) {
+		try (KvServer server = start(server(null, null).restore(RestoreOptions.builder(file).backup("test").build()))) {
 			return StoreContent.of(server);
 		}
 	}

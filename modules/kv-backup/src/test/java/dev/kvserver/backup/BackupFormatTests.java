@@ -54,13 +54,14 @@ class BackupFormatTests extends BackupFixture {
 			assertRefused(call);
 		}
 		for (BackupOptions.Restore restore : BackupOptions.Restore.values()) {
-			assertThatThrownBy(() -> start(server("empty", this.options.withRestore(restore))))
+			assertThatThrownBy(() -> start(server("empty", this.options.toBuilder().restore(restore).build())))
 				.hasMessageContainingAll(REFUSAL);
 		}
 		assertThatThrownBy(() -> start("data")).hasMessageContainingAll(REFUSAL)
 			.hasMessageContaining("another 'kv.backup.location'");
 		assertThat(contentOfLocation()).isEqualTo(before);
-		assertThat(get(start(server("data", BackupOptions.of(BackupLocation.of("file:" + newFile())))), "older"))
+		assertThat(get(start(server("data", BackupOptions.builder(BackupLocation.of("file:" + newFile())).build())),
+				"older"))
 			.isEqualTo("1");
 	}
 
@@ -92,7 +93,8 @@ class BackupFormatTests extends BackupFixture {
 				.write(new BackupFormat(99, "9.0.0"), new Listed(List.of(), List.of()), out)));
 		}
 		assertRefused(() -> backups().verify(null));
-		assertThatThrownBy(() -> start(server(null, this.options.withRestore(BackupOptions.Restore.IF_EMPTY))))
+		assertThatThrownBy(
+				() -> start(server(null, this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build())))
 			.hasMessageContainingAll(REFUSAL);
 	}
 
@@ -135,7 +137,7 @@ class BackupFormatTests extends BackupFixture {
 	/** An encrypted location, and a server whose journal has a change for it. */
 	@Test
 	void fixture() throws Exception {
-		this.options = this.options.withKeys(BackupKeys.of(List.of(KEY_A)));
+		this.options = this.options.toBuilder().keys(BackupKeys.of(List.of(KEY_A))).build();
 		FormatFixtures.checkFiles("backup", this.directory, this::writeFixture, (level, unpacked) -> {
 			FormatFixtures.copy(unpacked, this.directory);
 			assertThat(backups().verify(null).revision()).isEqualTo(4);
@@ -164,9 +166,10 @@ class BackupFormatTests extends BackupFixture {
 			put(server, "in-snapshot", "1");
 		}
 		FaultyLocation failing = new FaultyLocation(target.resolve("bucket"));
-		BackupOptions backup = BackupOptions.of(failing)
-			.withInterval(this.options.interval())
-			.withKeys(this.options.keys());
+		BackupOptions backup = BackupOptions.builder(failing)
+			.interval(this.options.interval())
+			.keys(this.options.keys())
+			.build();
 		try (KvServer server = ServerAtLevel.open(level, server("data", backup))) {
 			awaitStatus(server, (status) -> status.lastVerified() != null);
 			archive(server, "deleted", "2");

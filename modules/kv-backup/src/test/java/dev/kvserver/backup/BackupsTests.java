@@ -40,7 +40,7 @@ class BackupsTests extends BackupFixture {
 	@Tag("integration")
 	void aTimeGivesTheLastStateBeforeIt() {
 		this.offset = Duration.ofMinutes(-30);
-		this.options = this.options.withInterval(Duration.ofHours(1));
+		this.options = this.options.toBuilder().interval(Duration.ofHours(1)).build();
 		KvServer server = startVerified("data");
 		Map<Instant, StoreContent> states = new HashMap<>();
 		for (int i = 0; i < 4; i++) {

@@ -169,7 +169,7 @@ class ClusterBackupTests extends BackupFixture {
 
 	@Test
 	void aWaitingMemberReportsAProblemUntilItHasEnded() {
-		this.options = this.options.withRestore(BackupOptions.Restore.IF_EMPTY);
+		this.options = this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build();
 		this.reachable = false;
 		startMembers(1);
 		awaitStatus(member(1), (status) -> status.failures() > 0);
@@ -189,7 +189,8 @@ class ClusterBackupTests extends BackupFixture {
 		PeerOptions peers = PeerOptions.builder(voters()).build();
 		assertThatIllegalArgumentException()
 			.isThrownBy(
-					() -> server("member-0", this.options.withRestore(BackupOptions.Restore.IF_EMPTY)).name("member-0")
+					() -> server("member-0", this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build())
+						.name("member-0")
 						.cluster(cluster(0, peers))
 						.build())
 			.withMessageContaining("with the autopilot");
@@ -204,7 +205,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	private KvServer startWithKey() {
-		this.options = this.options.withRestore(BackupOptions.Restore.IF_EMPTY);
+		this.options = this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build();
 		startMembers(0, 1, 2);
 		KvServer leader = member(awaitVoters());
 		archive(leader, "a", "1");
@@ -218,11 +219,12 @@ class ClusterBackupTests extends BackupFixture {
 				own.failAll();
 			}
 			this.locations.put(number, own);
-			BackupOptions backup = BackupOptions.of(own)
-				.withInterval(Duration.ofMillis(100))
-				.withRestore(this.options.restore());
+			BackupOptions backup = BackupOptions.builder(own)
+				.interval(Duration.ofMillis(100))
+				.restore(this.options.restore())
+				.build();
 			PeerOptions peers = PeerOptions.builder(voters())
-				.autopilot(new AutopilotOptions(Map.of(), this.forced))
+				.autopilot(AutopilotOptions.builder().forcedMember(this.forced).build())
 				.build();
 			String name = "member-" + number;
 			this.members.put(number,
@@ -240,8 +242,12 @@ class ClusterBackupTests extends BackupFixture {
 
 	private ClusterOptions cluster(int number, PeerOptions peers) {
 		InetSocketAddress address = new InetSocketAddress(this.network + (number + 1), 2380);
-		return new ClusterOptions(urls(number), "test", PortOptions.builder().addresses(List.of(address)).build(),
-				peers);
+		return ClusterOptions.builder()
+			.peerUrls(urls(number))
+			.token("test")
+			.port(PortOptions.builder().addresses(List.of(address)).build())
+			.peers(peers)
+			.build();
 	}
 
 	/** The member can neither hand over nor upload its last changes. */

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class EncryptionTests extends BackupFixture {
 
 	private void use(String... keys) {
-		this.options = this.options.withKeys(BackupKeys.of(List.of(keys)));
+		this.options = this.options.toBuilder().keys(BackupKeys.of(List.of(keys))).build();
 	}
 
 	@Test

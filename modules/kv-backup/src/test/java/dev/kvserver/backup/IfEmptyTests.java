@@ -29,7 +29,7 @@ class IfEmptyTests extends BackupFixture {
 
 	@BeforeEach
 	void restoreIfEmpty() {
-		this.options = this.options.withRestore(BackupOptions.Restore.IF_EMPTY);
+		this.options = this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build();
 	}
 
 	@ParameterizedTest
@@ -80,8 +80,9 @@ class IfEmptyTests extends BackupFixture {
 
 	@Test
 	void aMissingDirectoryIsNotAnEmptyOne() {
-		BackupOptions missing = BackupOptions.of(BackupLocation.of("file:" + bucket()))
-			.withRestore(BackupOptions.Restore.IF_EMPTY);
+		BackupOptions missing = BackupOptions.builder(BackupLocation.of("file:" + bucket()))
+			.restore(BackupOptions.Restore.IF_EMPTY)
+			.build();
 		assertThatExceptionOfType(RestoreException.class).isThrownBy(() -> start(server("data", missing)))
 			.withMessageContainingAll("kv.backup.restore", "does not exist");
 		assertThat(bucket()).doesNotExist();
@@ -89,12 +90,12 @@ class IfEmptyTests extends BackupFixture {
 
 	@Test
 	void aDamagedBackupOrAMissingKeyFailsTheStart() throws IOException {
-		this.options = this.options.withKeys(BackupKeys.of(List.of(KEY_A)));
+		this.options = this.options.toBuilder().keys(BackupKeys.of(List.of(KEY_A))).build();
 		try (KvServer server = startVerified(null)) {
 			archive(server, "a", "1");
 		}
 		assertThatExceptionOfType(RestoreException.class)
-			.isThrownBy(() -> start(server("data", this.options.withKeys(BackupKeys.NONE))))
+			.isThrownBy(() -> start(server("data", this.options.toBuilder().keys(BackupKeys.NONE).build())))
 			.withMessageContaining("encrypted with the key " + this.options.keys());
 		Path segment = file(objects().get(1));
 		Path aside = Files.move(segment, newFile());
@@ -113,7 +114,8 @@ class IfEmptyTests extends BackupFixture {
 			.withMessageContainingAll("is running", "'kv.backup.restore=read-only'");
 		production.close();
 		this.location.written.clear();
-		try (KvServer staging = start(server("staging", this.options.withRestore(BackupOptions.Restore.READ_ONLY)))) {
+		try (KvServer staging = start(
+				server("staging", this.options.toBuilder().restore(BackupOptions.Restore.READ_ONLY).build()))) {
 			assertThat(get(staging, "a")).isEqualTo("1");
 			put(staging, "a", "staging");
 		}
@@ -138,7 +140,7 @@ class IfEmptyTests extends BackupFixture {
 
 	@Test
 	void aServerThatHasStartedDuringAnOutageDoesNotTakeTheLocation() {
-		this.options = this.options.withRestore(BackupOptions.Restore.NEVER);
+		this.options = this.options.toBuilder().restore(BackupOptions.Restore.NEVER).build();
 		KvServer first = startVerified(null);
 		archive(first, "owner", "first");
 		this.location.failAll();

@@ -32,7 +32,7 @@ class RetentionTests extends BackupFixture {
 	@Test
 	@Tag("integration")
 	void everyMomentWithinTheRetentionRemainsAndOlderOnesAreDeleted() {
-		this.options = this.options.withRetention(Duration.ofDays(3));
+		this.options = this.options.toBuilder().retention(Duration.ofDays(3)).build();
 		this.offset = Duration.ofDays(-6);
 		KvServer server = startVerified(null);
 		NavigableMap<Instant, Long> revisions = run(server, 6);
@@ -48,7 +48,7 @@ class RetentionTests extends BackupFixture {
 
 	@Test
 	void theVerifiedChainRemainsWhileNoOtherIsVerified() {
-		this.options = this.options.withRetention(Duration.ofHours(1));
+		this.options = this.options.toBuilder().retention(Duration.ofHours(1)).build();
 		KvServer server = startVerified(null);
 		this.location.before = (operation, name) -> {
 			if (operation.equals("get") && name.contains("/snapshots/")) {
@@ -69,7 +69,7 @@ class RetentionTests extends BackupFixture {
 	@Test
 	@Tag("integration")
 	void aSnapshotAfterAHoleIsNotThinnedOut() throws IOException {
-		this.options = this.options.withVerifyInterval(Duration.ofMinutes(10));
+		this.options = this.options.toBuilder().verifyInterval(Duration.ofMinutes(10)).build();
 		KvServer server = startVerified(null);
 		long revision = archive(server, "a", "value");
 		Files.delete(file(objects().get(1)));
@@ -80,7 +80,7 @@ class RetentionTests extends BackupFixture {
 
 	@Test
 	void aLocationThatForbidsDeletionIsNoFailure() {
-		this.options = this.options.withRetention(Duration.ofHours(1));
+		this.options = this.options.toBuilder().retention(Duration.ofHours(1)).build();
 		this.location.fail("delete");
 		KvServer server = startVerified(null);
 		run(server, 1);
@@ -94,11 +94,14 @@ class RetentionTests extends BackupFixture {
 	void ancestorsAreDeletedButNoUnrelatedTimeline() throws IOException {
 		String unrelated;
 		try (KvServer other = start(
-				server(null, BackupOptions.of(new FaultyLocation(this.directory.resolve("other")))))) {
+				server(null, BackupOptions.builder(new FaultyLocation(this.directory.resolve("other"))).build()))) {
 			put(other, "a", "other");
 			unrelated = awaitStatus(other, (status) -> status.lastSnapshot() != null).timeline();
 		}
-		this.options = this.options.withRetention(Duration.ofDays(1)).withRestore(BackupOptions.Restore.IF_EMPTY);
+		this.options = this.options.toBuilder()
+			.retention(Duration.ofDays(1))
+			.restore(BackupOptions.Restore.IF_EMPTY)
+			.build();
 		for (int i = 0; i < 2; i++) {
 			try (KvServer server = startVerified(null)) {
 				archive(server, "a", "value");

@@ -86,7 +86,10 @@ class TimelineChoiceTests extends BackupFixture {
 	@Test
 	void aServerIsOnlyFollowedToOtherAddressesByItsOwnToken() throws IOException {
 		Files.createDirectories(bucket());
-		this.options = this.options.withInterval(Duration.ofSeconds(10)).withRestore(BackupOptions.Restore.IF_EMPTY);
+		this.options = this.options.toBuilder()
+			.interval(Duration.ofSeconds(10))
+			.restore(BackupOptions.Restore.IF_EMPTY)
+			.build();
 		String usual = ClusterOptions.DEFAULTS.token();
 		write(startAt("a", usual, "data"), "first");
 		assertThatException().isThrownBy(() -> startAt("b", usual, null)).withMessageContaining("other peer URLs");
@@ -162,7 +165,8 @@ class TimelineChoiceTests extends BackupFixture {
 		write(startVerified(null), "production");
 		assertThatException()
 			.isThrownBy(
-					() -> start(server(null, this.options.withRestore(BackupOptions.Restore.IF_EMPTY)).name("staging")))
+					() -> start(server(null, this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build())
+						.name("staging")))
 			.withMessageContaining("another name");
 	}
 
@@ -189,18 +193,18 @@ class TimelineChoiceTests extends BackupFixture {
 	}
 
 	private KvServer restoring(@Nullable String name) {
-		return start(server(name, this.options.withRestore(BackupOptions.Restore.IF_EMPTY)));
+		return start(server(name, this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build()));
 	}
 
 	private KvServer startAt(String host, String token, @Nullable String name) {
-		return start(
-				server(name, this.options).cluster(new ClusterOptions(List.of("http://" + host + ":2380"), token)));
+		return start(server(name, this.options)
+			.cluster(ClusterOptions.builder().peerUrls(List.of("http://" + host + ":2380")).token(token).build()));
 	}
 
 	private KvServer restoredByHand(RestorePoint point) {
 		Path file = newFile();
 		backups().restore(point, file, false);
-		return start(server("restored", this.options).restore(new RestoreOptions(file, 0)));
+		return start(server("restored", this.options).restore(RestoreOptions.of(file)));
 	}
 
 }

@@ -38,7 +38,7 @@ class VerificationTests extends BackupFixture {
 	@ValueSource(strings = { "none", KEY_A })
 	@Tag("integration")
 	void everyCutDroppedChangedAndExchangedObjectIsNoticed(String key) throws IOException {
-		this.options = this.options.withKeys(BackupKeys.of(List.of(key)));
+		this.options = this.options.toBuilder().keys(BackupKeys.of(List.of(key))).build();
 		fill().close();
 		List<Path> files = new ArrayList<>(objects().stream().map(this::file).toList());
 		files.add(bucket().resolve(Manifest.FOLDER + backups().list().get(0).name()));
@@ -74,7 +74,7 @@ class VerificationTests extends BackupFixture {
 	@CsvSource({ "3, cut", "3, dropped", "4, cut", "4, dropped", "5, cut", "5, dropped" })
 	@Tag("integration")
 	void theServerNoticesDamageOfTheNewestChainAndRepairsIt(long revision, String damage) throws IOException {
-		this.options = this.options.withVerifyInterval(Duration.ofMinutes(10));
+		this.options = this.options.toBuilder().verifyInterval(Duration.ofMinutes(10)).build();
 		KvServer server = fill();
 		Path file = file(objects().stream()
 			.filter((each) -> each.revision() == revision && each.snapshot() == (revision == 3))
@@ -100,7 +100,7 @@ class VerificationTests extends BackupFixture {
 
 	@Test
 	void aValidSegmentWithOtherContentDiffersFromTheLiveData() throws IOException {
-		this.options = this.options.withVerifyInterval(Duration.ofMinutes(10));
+		this.options = this.options.toBuilder().verifyInterval(Duration.ofMinutes(10)).build();
 		KvServer server = startVerified("data");
 		grant(server, 7);
 		awaitArchived(server);

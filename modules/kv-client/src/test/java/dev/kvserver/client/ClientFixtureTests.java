@@ -59,7 +59,12 @@ class ClientFixtureTests {
 
 	private static KvQueue<String> mails(KvClient client, int attempts, Duration delay) {
 		return new KvQueues(client, KvQueues.DEFAULT_PREFIX, DAY).queue("mails/out", KvCodec.text(),
-				new KvRetryPolicy(attempts, delay, delay, DAY));
+				KvRetryPolicy.builder()
+					.maxAttempts(attempts)
+					.initialDelay(delay)
+					.maxDelay(delay)
+					.unreadableTimeout(DAY)
+					.build());
 	}
 
 	@Test

@@ -126,7 +126,11 @@ class KeyUsageTests {
 			.build();
 		KvServer server = KvServer.open(KvServerOptions.builder()
 			.port(port)
-			.cluster(new ClusterOptions(List.of("https://localhost:2380"), "test", port))
+			.cluster(ClusterOptions.builder()
+				.peerUrls(List.of("https://localhost:2380"))
+				.token("test")
+				.port(port)
+				.build())
 			.build());
 		server.listen();
 		return server;

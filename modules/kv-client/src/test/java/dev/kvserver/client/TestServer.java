@@ -28,7 +28,7 @@ public final class TestServer implements AutoCloseable {
 	public TestServer(UnaryOperator<KvServerOptions.Builder> options, int port) {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
 		KvServerOptions.Builder builder = KvServerOptions.builder()
-			.auth(AuthOptions.DEFAULTS.withBcryptCost(4))
+			.auth(AuthOptions.builder().bcryptCost(4).build())
 			.port(PortOptions.builder().addresses(List.of(address)).build());
 		this.server = KvServer.open(options.apply(builder).build());
 		this.server.listen();

@@ -18,14 +18,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The console in the browser, at {@value #PATH} on the client port. Immutable.
  * <pre>{@code
- * server.listen(KvServerExtensions.NONE.withWebUi(new KvConsole(false).webUi()));
+ * server.listen(KvServerExtensions.builder().webUi(KvConsole.of(false).webUi()).build());
  * }</pre>
- *
- * @param readOnly whether the server refuses changes that are made in the console. This
- * prevents accidents; gRPC and the JSON gateway still accept changes
  */
 @KvSpi
-public record KvConsole(boolean readOnly) {
+public final class KvConsole {
 
 	/** The path of the console. */
 	public static final String PATH = "/console/";
@@ -41,6 +38,17 @@ public record KvConsole(boolean readOnly) {
 			"etcdserverpb.Cluster/MemberRemove", "etcdserverpb.Cluster/MemberPromote", "etcdserverpb.Maintenance/Alarm",
 			"etcdserverpb.Maintenance/Defragment", "etcdserverpb.Maintenance/Snapshot",
 			"etcdserverpb.Maintenance/MoveLeader", "inspectpb.Inspect/*");
+
+	private final boolean readOnly;
+
+	private KvConsole(boolean readOnly) {
+		this.readOnly = readOnly;
+	}
+
+	/** Returns a console that is {@link #readOnly()} or not. */
+	public static KvConsole of(boolean readOnly) {
+		return new KvConsole(readOnly);
+	}
 
 	/**
 	 * Applies the defaults to what the user has set. A server is local if it serves HTTP
@@ -67,6 +75,14 @@ public record KvConsole(boolean readOnly) {
 		return new KvConsole((readOnly != null) ? readOnly : !local);
 	}
 
+	/**
+	 * Whether the server refuses changes that are made in the console. This prevents
+	 * accidents; gRPC and the JSON gateway still accept changes.
+	 */
+	public boolean readOnly() {
+		return this.readOnly;
+	}
+
 	private static boolean isLocal(PortAddress address) {
 		return !(address.address() instanceof InetSocketAddress network)
 				|| (!network.isUnresolved() && network.getAddress().isLoopbackAddress());
@@ -75,7 +91,7 @@ public record KvConsole(boolean readOnly) {
 	/**
 	 * Creates what the server needs to serve the console. No file is read before the
 	 * first request.
-	 * @return the value for {@link KvServerExtensions#withWebUi}
+	 * @return the value for {@link KvServerExtensions#webUi()}
 	 */
 	public KvWebUi webUi() {
 		return new KvWebUi(new ConsoleFiles(this.readOnly), METHODS,

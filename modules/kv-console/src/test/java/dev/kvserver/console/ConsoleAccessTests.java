@@ -113,7 +113,7 @@ class ConsoleAccessTests {
 		audit.start();
 		logger.addAppender(audit);
 		try (ConsoleServer console = ConsoleServer.open(ConsoleServer.options().auth(ConsoleServer.USERS), readOnly,
-				new KvServerExtensions(List.of(), List.of(), List.of(KvInterceptors.audit(), recorder)))) {
+				KvServerExtensions.builder().interceptors(List.of(KvInterceptors.audit(), recorder)).build())) {
 			console.call("kv/deleterange", KEY, console.login("alice"));
 			assertThat(recorder.methods()).containsExactly("etcdserverpb.Auth/Authenticate",
 					"etcdserverpb.KV/DeleteRange");
@@ -148,7 +148,7 @@ class ConsoleAccessTests {
 				assertThat(console.call("kv/range", KEY, console.login("alice")).status()).isEqualTo(200);
 				assertThat(console.call("auth/user/list", "{}", console.login("alice")).status()).isEqualTo(403);
 			}
-			assertThat(new KvConsole(false).announcement(opened.server()))
+			assertThat(KvConsole.of(false).announcement(opened.server()))
 				.isEqualTo("KV console at https://localhost:" + opened.server().port() + "/console/");
 		}
 	}

@@ -139,7 +139,7 @@ class ConsoleFilesTests {
 
 	@Test
 	void consoleWorksWhileTheApplicationStartsAndLeavesTheRootToIt() throws Exception {
-		try (ConsoleServer console = open(false, new KvServerExtensions(List.of(), List.of(), List.of(), null, true))) {
+		try (ConsoleServer console = open(false, KvServerExtensions.builder().starting(true).build())) {
 			assertThat(console.send("GET", "/console/").status()).isEqualTo(200);
 			assertThat(console.call("kv/range", "{\"key\":\"YQ==\"}").status()).isEqualTo(200);
 			assertThat(console.send("GET", "/").status()).isEqualTo(503);
@@ -153,14 +153,14 @@ class ConsoleFilesTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "/console", "/console/", "/console/api/kv/range", "/console/lib/" })
 	void handlerOfTheApplicationCannotUseThePath(String path) {
-		try (ConsoleServer console = open(false, new KvServerExtensions(List.of(), List.of(), List.of(), null, true))) {
+		try (ConsoleServer console = open(false, KvServerExtensions.builder().starting(true).build())) {
 			assertThatIllegalArgumentException().isThrownBy(() -> console.server().listen(handler(path)))
 				.withMessageContainingAll("handler for " + path + " conflicts", "kv.console.enabled=false");
 		}
 	}
 
 	private static KvServerExtensions handler(String path) {
-		return new KvServerExtensions(List.of(new Handler(path)), List.of(), List.of());
+		return KvServerExtensions.builder().httpHandlers(List.of(new Handler(path))).build();
 	}
 
 	private record Handler(String path) implements KvHttpHandler {

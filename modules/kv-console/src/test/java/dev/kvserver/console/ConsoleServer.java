@@ -35,10 +35,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 record ConsoleServer(KvServer server, HttpClient http) implements AutoCloseable {
 
 	/** The users root and alice, who may only use "a/". Their password is "secret". */
-	static final AuthOptions USERS = AuthOptions.DEFAULTS.withBcryptCost(4)
-		.withDeclaration(AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/")))
+	static final AuthOptions USERS = AuthOptions.builder()
+		.bcryptCost(4)
+		.declaration(AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/")))
 			.withUser("alice", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("a")))
-			.withUser("root", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("root"))));
+			.withUser("root", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("root"))))
+		.build();
 
 	private static final HttpClient PLAIN = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -55,7 +57,7 @@ record ConsoleServer(KvServer server, HttpClient http) implements AutoCloseable 
 
 	static ConsoleServer open(KvServerOptions.Builder options, boolean readOnly, KvServerExtensions added) {
 		KvServer server = KvServer.open(options.build());
-		server.listen(added.withWebUi(new KvConsole(readOnly).webUi()));
+		server.listen(added.toBuilder().webUi(KvConsole.of(readOnly).webUi()).build());
 		return new ConsoleServer(server, PLAIN);
 	}
 

@@ -48,7 +48,7 @@ class KvConsoleTests {
 			.endpoints(HttpEndpoints.builder().gateway(false).build())
 			.build();
 		assertThat(KvConsole.of(options, null, null)).isNull();
-		assertThat(KvConsole.of(options, true, null)).isEqualTo(new KvConsole(false));
+		assertThat(KvConsole.of(options, true, null)).isEqualTo(KvConsole.of(false));
 	}
 
 	@Test
@@ -63,7 +63,7 @@ class KvConsoleTests {
 		try (KvServer server = KvServer
 			.open(KvServerOptions.builder().port(port("ALL=127.0.0.1 HTTP=localhost").build()).build())) {
 			server.listen();
-			assertThat(new KvConsole(true).announcement(server)).isEqualTo("KV console at http://localhost:"
+			assertThat(KvConsole.of(true).announcement(server)).isEqualTo("KV console at http://localhost:"
 					+ server.httpAddresses().get(0).getPort() + "/console/ (read-only)");
 		}
 	}
@@ -71,7 +71,7 @@ class KvConsoleTests {
 	@Test
 	void announcementNamesTheUnixSocketIfThereIsNoOtherAddress() {
 		try (KvServer server = KvServer.open(KvServerOptions.builder().port(port("ALL=unix").build()).build())) {
-			assertThat(new KvConsole(false).announcement(server))
+			assertThat(KvConsole.of(false).announcement(server))
 				.isEqualTo("KV console at /console/ on the unix socket kv.sock");
 		}
 	}

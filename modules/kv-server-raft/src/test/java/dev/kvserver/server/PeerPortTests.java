@@ -55,7 +55,11 @@ class PeerPortTests {
 		.port(PORT)
 		.version("3.7.3")
 		.advertisedUrls(List.of("http://127.0.0.1:2379"))
-		.cluster(new ClusterOptions(List.of("http://localhost:2380"), "etcd-cluster", PORT))
+		.cluster(ClusterOptions.builder()
+			.peerUrls(List.of("http://localhost:2380"))
+			.token("etcd-cluster")
+			.port(PORT)
+			.build())
 		.build());
 
 	private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -93,7 +97,11 @@ class PeerPortTests {
 		PortOptions peers = Loopback.port().tls(TlsOptions.builder(source).build()).build();
 		return KvServerOptions.builder()
 			.port(PORT)
-			.cluster(new ClusterOptions(List.of("http://localhost:2380"), "etcd-cluster", peers))
+			.cluster(ClusterOptions.builder()
+				.peerUrls(List.of("http://localhost:2380"))
+				.token("etcd-cluster")
+				.port(peers)
+				.build())
 			.build();
 	}
 
@@ -167,7 +175,11 @@ class PeerPortTests {
 	void callsFailUntilServicesAreAdded() {
 		try (PeerPort port = PeerPort.open(PORT,
 				MemoryPlan.of(KvServerOptions.builder()
-					.cluster(new ClusterOptions(ClusterOptions.DEFAULTS.peerUrls(), "test", PORT, null))
+					.cluster(ClusterOptions.builder()
+						.peerUrls(ClusterOptions.DEFAULTS.peerUrls())
+						.token("test")
+						.port(PORT)
+						.build())
 					.build()))) {
 			InetSocketAddress address = (InetSocketAddress) port.addresses().get(0);
 			ManagedChannel channel = NettyChannelBuilder.forAddress(address).usePlaintext().build();

@@ -116,12 +116,15 @@ record ServerFixture(boolean member) {
 			.name("one")
 			.dataDirectory(directory)
 			.port(port)
-			.auth(AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(users));
+			.auth(AuthOptions.builder().bcryptCost(4).declaration(users).build());
 		PeerOptions peers = PeerOptions.builder(Map.of("one", urls))
 			.snapshotEntries(snapshotEntries)
-			.autopilot(new AutopilotOptions(Map.of(), null))
+			.autopilot(AutopilotOptions.builder().build())
 			.build();
-		return this.member ? options.cluster(new ClusterOptions(urls, "fixture", port, peers)) : options;
+		return this.member
+				? options
+					.cluster(ClusterOptions.builder().peerUrls(urls).token("fixture").port(port).peers(peers).build())
+				: options;
 	}
 
 	/** Small segments, and a build that activates the level. */

@@ -18,7 +18,7 @@ import dev.kvserver.server.report.KvClusterStatus;
  * {@code /v2/keys}, {@code /v2/machines}, {@code /v2/members} and {@code /v2/stats}.
  * Thread-safe. <pre>
  * KvV2Api v2 = KvV2Api.start(server, KvV2Api.DEFAULT_PREFIX);
- * server.listen(KvServerExtensions.NONE.withHttpApis(List.of(v2)));
+ * server.listen(KvServerExtensions.builder().httpApis(List.of(v2)).build());
  * </pre>
  */
 @KvSpi

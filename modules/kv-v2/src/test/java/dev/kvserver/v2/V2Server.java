@@ -63,10 +63,10 @@ final class V2Server implements Clock, AutoCloseable {
 			.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
 			.build();
 		this.server = KvServer
-			.open(options.port(port).clock(this).auth(AuthOptions.DEFAULTS.withBcryptCost(4)).build());
+			.open(options.port(port).clock(this).auth(AuthOptions.builder().bcryptCost(4).build()).build());
 		this.api = KvV2Api.start(this.server, "old/");
 		this.server.listen(
-				new KvServerExtensions(List.of(), List.of(), List.of(interceptors)).withHttpApis(List.of(this.api)));
+				KvServerExtensions.builder().interceptors(List.of(interceptors)).httpApis(List.of(this.api)).build());
 	}
 
 	/** Sends a request like {@code PUT /a?value=1}. Paths are below {@code /v2/keys}. */

@@ -41,7 +41,7 @@ final class ConsoleServer implements AutoCloseable {
 	ConsoleServer(KvServerOptions.Builder options, boolean readOnly, int port) {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
 		this.server = KvServer.open(options.port(PortOptions.builder().addresses(List.of(address)).build()).build());
-		this.server.listen(KvServerExtensions.NONE.withWebUi(new KvConsole(readOnly).webUi()));
+		this.server.listen(KvServerExtensions.builder().webUi(KvConsole.of(readOnly).webUi()).build());
 		this.client = KvClient.builder(this.server.store()).build();
 	}
 
@@ -53,13 +53,13 @@ final class ConsoleServer implements AutoCloseable {
 		AuthDeclaration users = AuthDeclaration.ENABLED.withUser("root", DeclaredUser.NO_PASSWORD.withPassword("root"))
 			.withRole("flags", new DeclaredRole(Set.of("flags/", "config/orders/"), Set.of("flags/")))
 			.withUser("editor", DeclaredUser.NO_PASSWORD.withPassword("editor").withRoles(List.of("flags")));
-		return KvServerOptions.builder().auth(AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(users));
+		return KvServerOptions.builder().auth(AuthOptions.builder().bcryptCost(4).declaration(users).build());
 	}
 
 	/** Adds the console to a server that is listening, and returns its URL. */
 	static String addConsole(KvServer server) {
 		server.stopListening();
-		server.listen(KvServerExtensions.NONE.withWebUi(new KvConsole(false).webUi()));
+		server.listen(KvServerExtensions.builder().webUi(KvConsole.of(false).webUi()).build());
 		return url(server);
 	}
 

@@ -26,7 +26,6 @@ import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.test.KvTestCluster;
@@ -113,10 +112,11 @@ class OperationTests {
 	@Test
 	void onlyRootSeesTheBackupsAndTheirProblems(@TempDir Path directory) throws IOException {
 		Path blocker = Files.createFile(directory.resolve("vault"));
-		BackupOptions backup = BackupOptions.of(BackupLocation.of("file:" + blocker))
-			.withInterval(Duration.ofMillis(100));
+		BackupOptions backup = BackupOptions.builder(BackupLocation.of("file:" + blocker))
+			.interval(Duration.ofMillis(100))
+			.build();
 		try (ConsoleServer kv = new ConsoleServer(
-				ConsoleServer.withUsers().store(StoreOptions.DEFAULTS.withBackup(backup)), false);
+				ConsoleServer.withUsers().store(StoreOptions.builder().backup(backup).build()), false);
 				Tab root = new Tab(kv.url());
 				Tab editor = new Tab(kv.url())) {
 			expect(root.logIn("root").find(".notice")).containsText("Changes are not archived");
@@ -134,9 +134,11 @@ class OperationTests {
 	@Test
 	void backUpNowReportsAFailureAndThenReachesTheRevisionOfTheMember(@TempDir Path directory) throws IOException {
 		Path vault = directory.resolve("vault");
-		BackupOptions backup = BackupOptions.of(BackupLocation.of("file:" + vault)).withInterval(Duration.ofHours(1));
+		BackupOptions backup = BackupOptions.builder(BackupLocation.of("file:" + vault))
+			.interval(Duration.ofHours(1))
+			.build();
 		try (ConsoleServer kv = new ConsoleServer(
-				ConsoleServer.withUsers().store(StoreOptions.DEFAULTS.withBackup(backup)), false);
+				ConsoleServer.withUsers().store(StoreOptions.builder().backup(backup).build()), false);
 				Tab tab = new Tab(kv.url()).mayFail("inspect/backup")) {
 			expect(tab.logIn("root").find("dt:text('Last verified') + dd")).containsText("ago");
 			kv.client.put("a", "1");
@@ -179,9 +181,10 @@ class OperationTests {
 
 	@Test
 	void loadShowsSlowRequestsAndLeadsIntoALargePrefix() {
-		RequestLogOptions allAreSlow = new RequestLogOptions(Duration.ofNanos(1), Duration.ofNanos(1));
-		try (ConsoleServer kv = new ConsoleServer(KvServerOptions.builder().requestLog(allAreSlow), false);
-				Tab tab = new Tab(kv.url())) {
+		KvServerOptions.Builder allAreSlow = KvServerOptions.builder()
+			.slowApply(Duration.ofNanos(1))
+			.slowCall(Duration.ofNanos(1));
+		try (ConsoleServer kv = new ConsoleServer(allAreSlow, false); Tab tab = new Tab(kv.url())) {
 			kv.client.put("files/a", "1");
 			kv.client.put("files/b", "1234");
 			expect(tab.show("load").row("Applying a request")).isVisible();

@@ -92,9 +92,10 @@ class SafetyTests {
 	void aUserBehindAGuardSeesNoTotalsAndOpensItsPrefix() {
 		this.kv.client.put("flags/beta", "on");
 		this.kv.server.stopListening();
-		this.kv.server.listen(new KvServerExtensions(List.of(), List.of(),
-				List.of(KvInterceptors.guard((effect) -> effect.isWithin("flags/"))))
-			.withWebUi(new KvConsole(false).webUi()));
+		this.kv.server.listen(KvServerExtensions.builder()
+			.interceptors(List.of(KvInterceptors.guard((effect) -> effect.isWithin("flags/"))))
+			.webUi(KvConsole.of(false).webUi())
+			.build());
 		expect(this.tab.mayFail("inspect/children").logIn("root").main())
 			.containsText("the application restricts them");
 		expect(this.tab.main()).not().containsText("Heap");

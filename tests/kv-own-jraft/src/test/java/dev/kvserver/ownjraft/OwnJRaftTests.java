@@ -77,8 +77,12 @@ class OwnJRaftTests {
 			.name(name)
 			.dataDirectory(directory.resolve(name))
 			.port(port(url.getHost(), 0))
-			.cluster(new ClusterOptions(urls, "test", port(url.getHost(), url.getPort()),
-					PeerOptions.builder(members).build()))
+			.cluster(ClusterOptions.builder()
+				.peerUrls(urls)
+				.token("test")
+				.port(port(url.getHost(), url.getPort()))
+				.peers(PeerOptions.builder(members).build())
+				.build())
 			.build());
 		server.listen();
 		return server;

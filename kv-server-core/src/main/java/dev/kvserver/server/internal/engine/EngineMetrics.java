@@ -22,7 +22,6 @@ import dev.kvserver.server.internal.support.metrics.SampleSink;
 import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
 import dev.kvserver.server.internal.support.metrics.ServerMetrics;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvBackupStatus;
@@ -54,7 +53,7 @@ public final class EngineMetrics {
 
 	private final Engine engine;
 
-	private final LeaseOptions lease;
+	private final KvServerOptions options;
 
 	private final boolean initialCorruptCheck;
 
@@ -70,11 +69,11 @@ public final class EngineMetrics {
 
 	EngineMetrics(Engine engine, KvServerOptions options, ApplyMetrics apply) {
 		this.engine = engine;
-		this.lease = options.lease();
+		this.options = options;
 		PeerOptions peers = options.cluster().peers();
 		this.initialCorruptCheck = peers != null && peers.initialCorruptCheck();
 		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
-		this.slowCalls = new SlowCallLogger(options.requestLog().slowCall());
+		this.slowCalls = new SlowCallLogger(options.slowCall());
 		this.apply = apply;
 		new ServerMetrics(engine.store().metrics(), engine.consensus().logMetrics(), engine.consensus().proposals(),
 				engine.consensus().clusterMetrics(), apply, engine.lessor().metrics(), engine.watches().metrics(),
@@ -130,8 +129,8 @@ public final class EngineMetrics {
 		for (String feature : FEATURES) {
 			boolean always = feature.charAt(0) == '+';
 			boolean on = always || (feature.equals(INITIAL_CORRUPT_CHECK) && this.initialCorruptCheck)
-					|| (feature.equals(LEASE_CHECKPOINT) && this.lease.checkpoint())
-					|| (feature.equals(LEASE_CHECKPOINT_PERSIST) && this.lease.checkpointPersist());
+					|| (feature.equals(LEASE_CHECKPOINT) && this.options.leaseCheckpoint())
+					|| (feature.equals(LEASE_CHECKPOINT_PERSIST) && this.options.leaseCheckpointPersist());
 			String[] words = feature.substring(always ? 1 : 0).split(" ", 2);
 			sink.add(on ? 1 : 0, "name", words[0], "stage", words[1]);
 		}

@@ -93,7 +93,7 @@ final class Replication {
 		if (journal != null) {
 			this.apply.reportTo(journal);
 		}
-		this.apply.compactAt(new CompactionThrottle(options.compaction().pause(), options.clock()));
+		this.apply.compactAt(new CompactionThrottle(options.compactionPause(), options.clock()));
 		HeapQuota heap = resources.heap();
 		// Writes that were admitted together can exceed the limit a little.
 		this.apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
@@ -134,10 +134,10 @@ final class Replication {
 		// The replay repeats logins, but tokens do not survive a restart.
 		this.state.auth().tokens().invalidateAll();
 		this.resources.failure().onBroken(this.barrier::close);
-		this.apply.metrics().slow().limit(this.options.requestLog().slowApply());
+		this.apply.metrics().slow().limit(this.options.slowApply());
 		this.apply.publishTo(events);
 		this.apply.onSpaceUsed(space.quota()::stored);
-		AgentRunner spaceRunner = this.options.compaction().early() ? compactEarly(events, sentRevision, space) : null;
+		AgentRunner spaceRunner = this.options.earlyCompaction() ? compactEarly(events, sentRevision, space) : null;
 		LeaderAgent.wake(this.leaderRunner::wakeUp, this.consensus, this.state);
 		if (this.declaredRunner != null) {
 			this.declared.onWork(this.declaredRunner::wakeUp);
@@ -187,9 +187,9 @@ final class Replication {
 	}
 
 	private void startCompactor(RevisionTimes times) {
-		if (!(this.options.compaction().policy() instanceof CompactionPolicy.None)) {
+		if (!(this.options.compactionPolicy() instanceof CompactionPolicy.None)) {
 			AgentRunner runner = this.resources.scheduler()
-				.shared(new AutoCompactor(this.options.compaction(), () -> this.state.store().view().revision(), times,
+				.shared(new AutoCompactor(this.options, () -> this.state.store().view().revision(), times,
 						this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock()));
 			this.consensus.leadership().onChange(runner::wakeUp);
 			runner.start();

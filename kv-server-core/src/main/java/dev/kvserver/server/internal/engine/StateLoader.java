@@ -40,7 +40,7 @@ record StateLoader(KvServerOptions options, OpenedData data, EngineResources res
 		Closer closer = this.resources.closer();
 		EngineFailure failure = this.resources.failure();
 		Executor background = closer.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX)).executor();
-		MvccOptions limits = new MvccOptions(this.resources.heap().bytesMax(), this.options.compaction().batchLimit());
+		MvccOptions limits = new MvccOptions(this.resources.heap().bytesMax(), this.options.compactionBatchLimit());
 		MvccStore store = MvccStore.open(this.data.storage(), limits, background, this.data.checkpoint());
 		closer.add(() -> {
 			if (failure.isBroken()) {
@@ -52,7 +52,7 @@ record StateLoader(KvServerOptions options, OpenedData data, EngineResources res
 		});
 		this.resources.heap().count(new StoreHeapUsage(store, this.resources.heap().bytesMax()));
 		store.limitValues(this.resources.heap()::free);
-		store.metrics().slowReads().limit(this.options.requestLog().slowApply());
+		store.metrics().slowReads().limit(this.options.slowApply());
 		return store;
 	}
 
@@ -67,7 +67,7 @@ record StateLoader(KvServerOptions options, OpenedData data, EngineResources res
 
 	/** Since version 3.6, etcd always persists lease checkpoints. */
 	private boolean keepsCheckpoints() {
-		return this.options.lease().checkpointPersist() || !BEFORE_3_6.matcher(this.options.version()).matches();
+		return this.options.leaseCheckpointPersist() || !BEFORE_3_6.matcher(this.options.version()).matches();
 	}
 
 	/**

@@ -18,27 +18,19 @@ import dev.kvserver.backup.BackupStore;
  * A prefix in a bucket. What is {@code null} here is taken from the environment, as by
  * all tools of AWS: variables such as {@code AWS_ACCESS_KEY_ID}, the profile, or the
  * identity of the pod.
- *
- * @param bucket the bucket, which has to exist
- * @param prefix the folder without a slash at either end; empty for the whole bucket
- * @param endpoint the URL of a server other than Amazon's
- * @param region the region; if the environment has none either, {@code us-east-1}
- * @param accessKey the id of the credentials
- * @param secretKey their secret, given together with the id
  */
-public record S3Location(String bucket, String prefix, @Nullable URI endpoint, @Nullable String region,
-		@Nullable String accessKey, @Nullable String secretKey) implements BackupLocation {
+public final class S3Location implements BackupLocation {
 
 	private static final Pattern FORM = Pattern.compile("s3://([\\w.-]{3,255})((?:/[^/?@\\s]+)*)/?(?:\\?(.*))?");
 
-	/**
-	 * Checks the values.
-	 * @throws IllegalArgumentException if only a part of the credentials is given
-	 */
-	public S3Location {
+	private final Values values;
+
+	private S3Location(String bucket, String prefix, @Nullable URI endpoint, @Nullable String region,
+			@Nullable String accessKey, @Nullable String secretKey) {
 		if (Strings.nullToEmpty(accessKey).isBlank() != Strings.nullToEmpty(secretKey).isBlank()) {
 			throw new IllegalArgumentException("expected both an access key and a secret key");
 		}
+		this.values = new Values(bucket, prefix, endpoint, region, accessKey, secretKey);
 	}
 
 	/**
@@ -75,6 +67,36 @@ public record S3Location(String bucket, String prefix, @Nullable URI endpoint, @
 		return URI.create(text);
 	}
 
+	/** The bucket, which has to exist. */
+	public String bucket() {
+		return this.values.bucket();
+	}
+
+	/** The folder without a slash at either end; empty for the whole bucket. */
+	public String prefix() {
+		return this.values.prefix();
+	}
+
+	/** The URL of a server other than Amazon's. */
+	public @Nullable URI endpoint() {
+		return this.values.endpoint();
+	}
+
+	/** The region; if the environment has none either, {@code us-east-1}. */
+	public @Nullable String region() {
+		return this.values.region();
+	}
+
+	/** The id of the credentials. */
+	public @Nullable String accessKey() {
+		return this.values.accessKey();
+	}
+
+	/** Their secret, given together with the id. */
+	public @Nullable String secretKey() {
+		return this.values.secretKey();
+	}
+
 	/**
 	 * Returns a copy that does not take its credentials from the environment.
 	 * @param id the access key
@@ -82,7 +104,7 @@ public record S3Location(String bucket, String prefix, @Nullable URI endpoint, @
 	 * @return the copy
 	 */
 	public S3Location withCredentials(String id, String secret) {
-		return new S3Location(this.bucket, this.prefix, this.endpoint, this.region, id, secret);
+		return new S3Location(bucket(), prefix(), endpoint(), region(), id, secret);
 	}
 
 	@Override
@@ -93,8 +115,23 @@ public record S3Location(String bucket, String prefix, @Nullable URI endpoint, @
 
 	@Override
 	public String toString() {
-		return "s3://" + this.bucket + (this.prefix.isEmpty() ? "" : "/" + this.prefix)
-				+ ((this.endpoint != null) ? "?endpoint=" + this.endpoint : "");
+		return "s3://" + bucket() + (prefix().isEmpty() ? "" : "/" + prefix())
+				+ ((endpoint() != null) ? "?endpoint=" + endpoint() : "");
+	}
+
+	@Override
+	public boolean equals(@Nullable Object other) {
+		return other instanceof S3Location that && this.values.equals(that.values);
+	}
+
+	@Override
+	public int hashCode() {
+		return this.values.hashCode();
+	}
+
+	/** The settings, by which instances are compared. */
+	private record Values(String bucket, String prefix, @Nullable URI endpoint, @Nullable String region,
+			@Nullable String accessKey, @Nullable String secretKey) {
 	}
 
 }

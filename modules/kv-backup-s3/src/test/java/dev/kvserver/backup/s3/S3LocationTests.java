@@ -46,10 +46,14 @@ class S3LocationTests {
 
 	@Test
 	void aLocationHasABucketAPrefixAndParameters() {
-		assertThat(BackupLocation.of("s3://bucket")).isEqualTo(new S3Location("bucket", "", null, null, null, null));
-		assertThat(S3Location.parse("s3://bucket/a/b/?region=eu-1&endpoint=http://host:1").withCredentials("id", "key"))
-			.isEqualTo(new S3Location("bucket", "a/b", URI.create("http://host:1"), "eu-1", "id", "key"))
-			.hasToString("s3://bucket/a/b?endpoint=http://host:1");
+		assertThat(BackupLocation.of("s3://bucket")).isEqualTo(S3Location.parse("s3://bucket/"))
+			.hasToString("s3://bucket");
+		S3Location anonymous = S3Location.parse("s3://bucket/a/b/?region=eu-1&endpoint=http://host:1");
+		assertThat(anonymous.withCredentials("id", "key")).isNotEqualTo(anonymous)
+			.hasToString("s3://bucket/a/b?endpoint=http://host:1")
+			.extracting(S3Location::bucket, S3Location::prefix, S3Location::endpoint, S3Location::region,
+					S3Location::accessKey, S3Location::secretKey)
+			.containsExactly("bucket", "a/b", URI.create("http://host:1"), "eu-1", "id", "key");
 	}
 
 	@Test

@@ -104,9 +104,7 @@ public final class KvQueues implements AutoCloseable {
 	 * @return the queue; all workers of an instance should use the same object
 	 */
 	public <T> KvQueue<T> queue(String name, KvCodec<T> codec, int attemptsMax) {
-		KvRetryPolicy defaults = KvRetryPolicy.DEFAULT;
-		return queue(name, codec, new KvRetryPolicy(attemptsMax, defaults.initialDelay(), defaults.maxDelay(),
-				defaults.unreadableTimeout()));
+		return queue(name, codec, KvRetryPolicy.builder().maxAttempts(attemptsMax).build());
 	}
 
 	/**

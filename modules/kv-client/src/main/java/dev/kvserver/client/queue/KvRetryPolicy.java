@@ -1,36 +1,61 @@
 package dev.kvserver.client.queue;
 
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.api.KvOptions;
 
 /**
  * What the workers of a {@link KvQueue} do with an item that they cannot process.
- *
- * @param maxAttempts after how many claims without an acknowledgement an item has failed;
- * above 0
- * @param initialDelay the delay after the first attempt, which doubles with each further
- * one; 0 for no delays
- * @param maxDelay the limit up to which the delay grows
- * @param unreadableTimeout how long an item that cannot be decoded is left to other
- * instances before it fails
  */
-public record KvRetryPolicy(int maxAttempts, Duration initialDelay, Duration maxDelay, Duration unreadableTimeout) {
+public final class KvRetryPolicy extends KvOptions<KvRetryPolicy.Builder> {
 
 	/**
 	 * 10 attempts, delays from 1 second to 5 minutes, and 15 minutes for unreadable
 	 * items.
 	 */
-	public static final KvRetryPolicy DEFAULT = new KvRetryPolicy(10, Duration.ofSeconds(1), Duration.ofMinutes(5),
-			Duration.ofMinutes(15));
+	public static final KvRetryPolicy DEFAULT = builder().build();
 
-	/** Validates the values. */
-	public KvRetryPolicy {
-		if (maxAttempts < 1) {
-			throw new IllegalArgumentException("maxAttempts: " + maxAttempts + " (expected: above 0)");
+	private KvRetryPolicy(Builder builder) {
+		super(builder);
+		if (maxAttempts() < 1) {
+			throw new IllegalArgumentException("maxAttempts: " + maxAttempts() + " (expected: above 0)");
 		}
-		checkAtLeast("initialDelay", initialDelay, Duration.ZERO);
-		checkAtLeast("maxDelay", maxDelay, initialDelay);
-		checkAtLeast("unreadableTimeout", unreadableTimeout, Duration.ZERO);
+		checkAtLeast("initialDelay", initialDelay(), Duration.ZERO);
+		checkAtLeast("maxDelay", maxDelay(), initialDelay());
+		checkAtLeast("unreadableTimeout", unreadableTimeout(), Duration.ZERO);
+	}
+
+	/** Returns a builder with the defaults. */
+	public static Builder builder() {
+		return new Builder();
+	}
+
+	/** After how many claims without an acknowledgement an item has failed; above 0. */
+	public int maxAttempts() {
+		return this.values.maxAttempts;
+	}
+
+	/**
+	 * The delay after the first attempt, which doubles with each further one; 0 for no
+	 * delays.
+	 */
+	public Duration initialDelay() {
+		return this.values.initialDelay;
+	}
+
+	/** The limit up to which the delay grows. */
+	public Duration maxDelay() {
+		return this.values.maxDelay;
+	}
+
+	/**
+	 * How long an item that cannot be decoded is left to other instances before it fails.
+	 */
+	public Duration unreadableTimeout() {
+		return this.values.unreadableTimeout;
 	}
 
 	private static void checkAtLeast(String name, Duration value, Duration min) {
@@ -44,11 +69,62 @@ public record KvRetryPolicy(int maxAttempts, Duration initialDelay, Duration max
 	 * up.
 	 */
 	Duration delayAfter(long attempt) {
-		if (attempt >= this.maxAttempts) {
+		if (attempt >= maxAttempts()) {
 			return Duration.ZERO;
 		}
-		long grown = (long) Math.scalb((double) TimeUnit.MILLISECONDS.convert(this.initialDelay), (int) attempt - 1);
-		return Duration.ofMillis(Math.min(grown, TimeUnit.MILLISECONDS.convert(this.maxDelay)));
+		long grown = (long) Math.scalb((double) TimeUnit.MILLISECONDS.convert(initialDelay()), (int) attempt - 1);
+		return Duration.ofMillis(Math.min(grown, TimeUnit.MILLISECONDS.convert(maxDelay())));
+	}
+
+	@Override
+	protected List<?> namesAndValues() {
+		return Arrays.asList("maxAttempts", maxAttempts(), "initialDelay", initialDelay(), "maxDelay", maxDelay(),
+				"unreadableTimeout", unreadableTimeout());
+	}
+
+	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
+	public static final class Builder extends KvOptions.AbstractBuilder {
+
+		private int maxAttempts = 10;
+
+		private Duration initialDelay = Duration.ofSeconds(1);
+
+		private Duration maxDelay = Duration.ofMinutes(5);
+
+		private Duration unreadableTimeout = Duration.ofMinutes(15);
+
+		private Builder() {
+		}
+
+		/** Sets {@link KvRetryPolicy#maxAttempts()}. */
+		public Builder maxAttempts(int value) {
+			this.maxAttempts = value;
+			return this;
+		}
+
+		/** Sets {@link KvRetryPolicy#initialDelay()}. */
+		public Builder initialDelay(Duration value) {
+			this.initialDelay = value;
+			return this;
+		}
+
+		/** Sets {@link KvRetryPolicy#maxDelay()}. */
+		public Builder maxDelay(Duration value) {
+			this.maxDelay = value;
+			return this;
+		}
+
+		/** Sets {@link KvRetryPolicy#unreadableTimeout()}. */
+		public Builder unreadableTimeout(Duration value) {
+			this.unreadableTimeout = value;
+			return this;
+		}
+
+		@Override
+		public KvRetryPolicy build() {
+			return new KvRetryPolicy(this);
+		}
+
 	}
 
 }

@@ -10,25 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys and events to watch. Immutable; methods that change something return a copy.
- *
- * @param key the key, or the first one
- * @param rangeEnd the exclusive end by etcd's rules: empty for one key, a zero byte for
- * no end
- * @param startRevision the first revision to deliver, 0 to start now
- * @param knownValues the watched keys before the start revision, {@code null} if the
- * caller has not read them
- * @param withInitialValues whether to deliver the current values first, as puts
- * @param withPrevious whether events have the previous value
- * @param types the types of events to deliver, at least one
  */
-public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevision,
-		@Nullable List<KvEntry> knownValues, boolean withInitialValues, boolean withPrevious, Set<KvEvent.Type> types) {
+public final class KvWatchRequest {
 
-	/**
-	 * Rejects invalid combinations.
-	 */
-	public KvWatchRequest {
-		types = Set.copyOf(types);
+	private final Values values;
+
+	private KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevision, @Nullable List<KvEntry> knownValues,
+			boolean withInitialValues, boolean withPrevious, Set<KvEvent.Type> types) {
 		if (startRevision < 0) {
 			throw new IllegalArgumentException("startRevision: " + startRevision + " (expected: 0 or more)");
 		}
@@ -44,6 +32,7 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 		if ((withInitialValues || knownValues != null) && !types.contains(KvEvent.Type.PUT)) {
 			throw new IllegalArgumentException("Current values are puts, which are not watched");
 		}
+		this.values = new Values(key, rangeEnd, startRevision, knownValues, withInitialValues, withPrevious, types);
 	}
 
 	/**
@@ -78,14 +67,51 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 				Set.of(KvEvent.Type.PUT, KvEvent.Type.DELETE));
 	}
 
+	/** The key, or the first one. */
+	public ByteString key() {
+		return this.values.key();
+	}
+
+	/** The exclusive end by etcd's rules: empty for one key, a zero byte for no end. */
+	public ByteString rangeEnd() {
+		return this.values.rangeEnd();
+	}
+
+	/** The first revision to deliver, 0 to start now. */
+	public long startRevision() {
+		return this.values.startRevision();
+	}
+
+	/**
+	 * The watched keys before the start revision, {@code null} if the caller has not read
+	 * them.
+	 */
+	public @Nullable List<KvEntry> knownValues() {
+		return this.values.knownValues();
+	}
+
+	/** Whether to deliver the current values first, as puts. */
+	public boolean withInitialValues() {
+		return this.values.withInitialValues();
+	}
+
+	/** Whether events have the previous value. */
+	public boolean withPrevious() {
+		return this.values.withPrevious();
+	}
+
+	/** The types of events to deliver, at least one. */
+	public Set<KvEvent.Type> types() {
+		return this.values.types();
+	}
+
 	/**
 	 * Starts at a revision instead of now.
 	 * @param revision the first revision to deliver, above 0
 	 * @return the changed request
 	 */
 	public KvWatchRequest fromRevision(long revision) {
-		return new KvWatchRequest(this.key, this.rangeEnd, revision, null, this.withInitialValues, this.withPrevious,
-				this.types);
+		return new KvWatchRequest(key(), rangeEnd(), revision, null, withInitialValues(), withPrevious(), types());
 	}
 
 	/**
@@ -99,8 +125,8 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 * @return the changed request
 	 */
 	public KvWatchRequest afterRead(List<KvEntry> values, long revision) {
-		return new KvWatchRequest(this.key, this.rangeEnd, revision + 1, List.copyOf(values), this.withInitialValues,
-				this.withPrevious, this.types);
+		return new KvWatchRequest(key(), rangeEnd(), revision + 1, List.copyOf(values), withInitialValues(),
+				withPrevious(), types());
 	}
 
 	/**
@@ -111,8 +137,7 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 * @return the changed request
 	 */
 	public KvWatchRequest initialValues() {
-		return new KvWatchRequest(this.key, this.rangeEnd, this.startRevision, this.knownValues, true,
-				this.withPrevious, this.types);
+		return new KvWatchRequest(key(), rangeEnd(), startRevision(), knownValues(), true, withPrevious(), types());
 	}
 
 	/**
@@ -120,8 +145,8 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 * @return the changed request
 	 */
 	public KvWatchRequest previousValues() {
-		return new KvWatchRequest(this.key, this.rangeEnd, this.startRevision, this.knownValues, this.withInitialValues,
-				true, this.types);
+		return new KvWatchRequest(key(), rangeEnd(), startRevision(), knownValues(), withInitialValues(), true,
+				types());
 	}
 
 	/**
@@ -129,8 +154,7 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 * @return the changed request
 	 */
 	public KvWatchRequest onlyPuts() {
-		return new KvWatchRequest(this.key, this.rangeEnd, this.startRevision, this.knownValues, this.withInitialValues,
-				this.withPrevious, Set.of(KvEvent.Type.PUT));
+		return only(Set.of(KvEvent.Type.PUT));
 	}
 
 	/**
@@ -138,8 +162,17 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 * @return the changed request
 	 */
 	public KvWatchRequest onlyDeletes() {
-		return new KvWatchRequest(this.key, this.rangeEnd, this.startRevision, this.knownValues, this.withInitialValues,
-				this.withPrevious, Set.of(KvEvent.Type.DELETE));
+		return only(Set.of(KvEvent.Type.DELETE));
+	}
+
+	/**
+	 * Excludes all events but those of some types.
+	 * @param types the types to deliver, at least one
+	 * @return the changed request
+	 */
+	public KvWatchRequest only(Set<KvEvent.Type> types) {
+		return new KvWatchRequest(key(), rangeEnd(), startRevision(), knownValues(), withInitialValues(),
+				withPrevious(), Set.copyOf(types));
 	}
 
 	/**
@@ -147,7 +180,27 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 * @return {@code true} if they are one of the {@link #types()}
 	 */
 	public boolean withDeletes() {
-		return this.types.contains(KvEvent.Type.DELETE);
+		return types().contains(KvEvent.Type.DELETE);
+	}
+
+	@Override
+	public boolean equals(@Nullable Object other) {
+		return other instanceof KvWatchRequest that && this.values.equals(that.values);
+	}
+
+	@Override
+	public int hashCode() {
+		return this.values.hashCode();
+	}
+
+	@Override
+	public String toString() {
+		return this.values.toString().replaceFirst("Values", "KvWatchRequest");
+	}
+
+	/** The settings, by which instances are compared. */
+	private record Values(ByteString key, ByteString rangeEnd, long startRevision, @Nullable List<KvEntry> knownValues,
+			boolean withInitialValues, boolean withPrevious, Set<KvEvent.Type> types) {
 	}
 
 }

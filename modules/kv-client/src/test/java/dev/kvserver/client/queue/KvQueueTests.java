@@ -73,7 +73,12 @@ class KvQueueTests {
 
 	private static KvQueue<Integer> queue(KvClient client) {
 		return new KvQueues(client, "", LONG).queue("a", NUMBERS,
-				new KvRetryPolicy(3, Duration.ZERO, Duration.ZERO, Duration.ZERO));
+				KvRetryPolicy.builder()
+					.maxAttempts(3)
+					.initialDelay(Duration.ZERO)
+					.maxDelay(Duration.ZERO)
+					.unreadableTimeout(Duration.ZERO)
+					.build());
 	}
 
 	/** A queue with the default delays, whose leases outlast them. */

@@ -99,7 +99,7 @@ final class MemberInspection extends BackUpService {
 			.addAllWarnings(warnings(hasAutopilot))
 			.addAllAlarms(status.alarms())
 			.setMaxTxnOps(this.options.maxTxnOps())
-			.setMaxRequestBytes(this.options.port().limits().maxRequestBytes());
+			.setMaxRequestBytes(this.options.port().maxRequestBytes());
 		MemberStates.describe(status, hasAutopilot, StatusReader.formats(this.engine), response);
 		describeKeys(caller, response);
 		if (caller.root()) {

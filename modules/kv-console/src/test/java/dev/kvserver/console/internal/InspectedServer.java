@@ -45,7 +45,9 @@ final class InspectedServer implements AutoCloseable {
 	private final ManagedChannel channel;
 
 	InspectedServer(KvServerOptions.Builder builder, ServerInterceptor... added) {
-		KvServerOptions options = builder.auth(new AuthOptions("simple", AuthOptions.DEFAULTS.tokenTtl(), 4)).build();
+		KvServerOptions options = builder
+			.auth(AuthOptions.builder().token("simple").tokenTtl(AuthOptions.DEFAULTS.tokenTtl()).bcryptCost(4).build())
+			.build();
 		this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 		});
 		Services services = Services.forClients(options, this.engine, List::of);

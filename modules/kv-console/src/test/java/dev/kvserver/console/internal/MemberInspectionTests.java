@@ -70,7 +70,6 @@ import dev.kvserver.server.options.DeclaredRole;
 import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.RequestLogOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -104,7 +103,7 @@ class MemberInspectionTests {
 				.name("m1")
 				.port(Loopback.PORT)
 				.clock(this.clock)
-				.auth(AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(users)))
+				.auth(AuthOptions.builder().bcryptCost(4).declaration(users).build()))
 			.build();
 		this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 		});
@@ -288,7 +287,7 @@ class MemberInspectionTests {
 
 	@Test
 	void slowRequestsAreReportedWithoutValues() {
-		open((options) -> options.requestLog(new RequestLogOptions(Duration.ofNanos(1), Duration.ofNanos(1))));
+		open((options) -> options.slowApply(Duration.ofNanos(1)).slowCall(Duration.ofNanos(1)));
 		KVGrpc.newBlockingStub(as("root")).put(putting("key").getRequestPut());
 		this.engine.embedded().get("key", TIMEOUT);
 

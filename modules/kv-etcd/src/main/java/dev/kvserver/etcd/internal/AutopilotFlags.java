@@ -154,14 +154,16 @@ final class AutopilotFlags {
 		replicas.forEach((name, urls) -> ((voters.size() < size) ? voters : spares).put(name, urls));
 		return ClusterFlags.options(values, voters)
 			.existing(values.text(EtcdFlag.INITIAL_CLUSTER_STATE).equals("existing"))
-			.autopilot(new AutopilotOptions(spares, forcedMember(values, replicas)))
+			.autopilot(AutopilotOptions.builder().spares(spares).forcedMember(forcedMember(values, replicas)).build())
 			.build();
 	}
 
 	/** Returns the snapshot to restore, {@code null} for none. */
 	static @Nullable RestoreOptions restore(FlagValues values) {
-		return values.isDefault(EtcdFlag.RESTORE_FROM) ? null : new RestoreOptions(
-				Path.of(values.text(EtcdFlag.RESTORE_FROM)), values.number(EtcdFlag.RESTORE_BUMP_REVISION));
+		return values.isDefault(EtcdFlag.RESTORE_FROM) ? null
+				: RestoreOptions.builder(Path.of(values.text(EtcdFlag.RESTORE_FROM)))
+					.bumpRevision(values.number(EtcdFlag.RESTORE_BUMP_REVISION))
+					.build();
 	}
 
 }

@@ -43,12 +43,12 @@ final class BackupFlags {
 			}
 			return null;
 		}
-		BackupOptions options = BackupOptions.of(location(values.text(EtcdFlag.BACKUP_LOCATION)));
-		options = with(values, EtcdFlag.BACKUP_INTERVAL, options::withInterval);
-		options = with(values, EtcdFlag.BACKUP_SNAPSHOT_INTERVAL, options::withSnapshotInterval);
-		options = with(values, EtcdFlag.BACKUP_VERIFY_INTERVAL, options::withVerifyInterval);
-		options = with(values, EtcdFlag.BACKUP_RETENTION, options::withRetention);
-		return options.withKeys(keys(values.text(EtcdFlag.BACKUP_KEY_FILE))).withRestore(restore);
+		BackupOptions.Builder options = BackupOptions.builder(location(values.text(EtcdFlag.BACKUP_LOCATION)));
+		set(values, EtcdFlag.BACKUP_INTERVAL, options::interval);
+		set(values, EtcdFlag.BACKUP_SNAPSHOT_INTERVAL, options::snapshotInterval);
+		set(values, EtcdFlag.BACKUP_VERIFY_INTERVAL, options::verifyInterval);
+		set(values, EtcdFlag.BACKUP_RETENTION, options::retention);
+		return options.keys(keys(values.text(EtcdFlag.BACKUP_KEY_FILE))).restore(restore).build();
 	}
 
 	static BackupOptions.Restore restore(FlagValues values) throws FlagException {
@@ -71,10 +71,10 @@ final class BackupFlags {
 		}
 	}
 
-	private static BackupOptions with(FlagValues values, EtcdFlag flag, Function<Duration, BackupOptions> copy)
+	private static void set(FlagValues values, EtcdFlag flag, Function<Duration, BackupOptions.Builder> setter)
 			throws FlagException {
 		try {
-			return copy.apply(values.duration(flag));
+			setter.apply(values.duration(flag)).build();
 		}
 		catch (IllegalArgumentException ex) {
 			throw new FlagException("--" + flag.flagName() + " must be between 10ms and 100 years, such as "

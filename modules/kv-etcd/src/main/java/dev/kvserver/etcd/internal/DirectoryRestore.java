@@ -95,9 +95,11 @@ record DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
 	 */
 	static KvServerOptions importOptions(Path snapshot, Path data) {
 		// The quota of the later server is not known, and an alarm would stay.
-		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(data, null)
-			.withRestore(RestoreOptions.of(snapshot))
-			.withQuotaBytes(-1);
+		StoreOptions store = StoreOptions.builder()
+			.dataDirectory(data)
+			.restore(RestoreOptions.of(snapshot))
+			.quotaBytes(-1)
+			.build();
 		return KvServerOptions.builder()
 			.store(store)
 			.memoryBytes(MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))

@@ -23,25 +23,19 @@ import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.ClusterOptions;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.LeaseOptions;
-import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.options.RestoreOptions;
-import dev.kvserver.server.options.SocketOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.tls.TlsOptions;
@@ -97,28 +91,41 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 
 	private KvServerOptions options(@Nullable RestoreOptions restore) throws FlagException {
 		long memoryBytes = this.values.number(EtcdFlag.MEMORY_BYTES);
+		// The v2 API needs lease checkpoints, or each restart would reset its TTLs.
+		boolean v2 = this.values.bool(EtcdFlag.ENABLE_V2);
 		try {
+			CompactionPolicy policy = compactionPolicy();
 			KvServerOptions options = KvServerOptions.builder()
 				.name(this.values.text(EtcdFlag.NAME))
 				.version(ETCD_VERSION)
 				.port(port())
 				.advertisedUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.ADVERTISE_CLIENT_URLS)))
 				.cluster(cluster(restore))
-				.store(StoreOptions.DEFAULTS.withDirectories(this.directories.member(), this.directories.log())
-					.withRestore(restore)
-					.withDiscardedBranches(discardedBranches())
-					.withBackup(BackupFlags.options(this.values))
-					.withQuotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES)))
+				.store(StoreOptions.builder()
+					.dataDirectory(this.directories.member())
+					.walDirectory(this.directories.log())
+					.restore(restore)
+					.discardedBranches(discardedBranches())
+					.backup(BackupFlags.options(this.values))
+					.quotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES))
+					.build())
 				.endpoints(endpoints())
 				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
 				.maxFormatLevel(number(EtcdFlag.MAX_FORMAT_LEVEL))
 				.watchProgressNotifyInterval(progress())
-				.compaction(compaction())
-				.log(logOptions())
-				.lease(leases())
-				.onFailure(new FailurePolicy(FailurePolicy.Action.EXIT, FailurePolicy.DEFAULT.recoveryTimeout()))
-				.requestLog(RequestLogOptions.DEFAULTS.withSlowApply(notZero(EtcdFlag.WARNING_APPLY_DURATION))
-					.withSlowCall(notZero(EtcdFlag.WARNING_UNARY_REQUEST_DURATION)))
+				.compactionPolicy(policy)
+				.compactionBatchLimit(batchLimit())
+				.compactionPause(compactionPause())
+				.earlyCompaction(isVoter() && !(policy instanceof CompactionPolicy.None))
+				.sync(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS)
+				// Unless the flag is set, only the size of the log matters.
+				.logEntriesMax(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? snapshotCount(this.values) : 0)
+				.logFilesMax(number(EtcdFlag.MAX_WALS))
+				.leaseCheckpoint(v2 || isVoter() || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
+				.leaseCheckpointPersist(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST))
+				.onFailure(FailurePolicy.EXIT)
+				.slowApply(notZero(EtcdFlag.WARNING_APPLY_DURATION))
+				.slowCall(notZero(EtcdFlag.WARNING_UNARY_REQUEST_DURATION))
 				.auth(auth())
 				.memoryBytes((memoryBytes > 0) ? memoryBytes : MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
 				.build();
@@ -144,11 +151,15 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 		}
 		// Without autopilot, the command behaves like etcd, and only warns.
 		boolean authAllowed = peers == null || peers.autopilot() == null || !port.acceptsClientsWithoutCertificate();
-		return new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
-				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), port, peers)
-			.withAuthAllowed(authAllowed)
-			.withMaxLearners(number(EtcdFlag.MAX_LEARNERS))
-			.withGrowth(ClusterFlags.growth(this.values));
+		return ClusterOptions.builder()
+			.peerUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)))
+			.token(this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN))
+			.port(port)
+			.peers(peers)
+			.authAllowed(authAllowed)
+			.maxLearners(number(EtcdFlag.MAX_LEARNERS))
+			.growth(ClusterFlags.growth(this.values))
+			.build();
 	}
 
 	private List<String> discardedBranches() throws FlagException {
@@ -195,7 +206,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 	/** Zero is the default. */
 	private int batchLimit() {
 		int limit = number(EtcdFlag.COMPACTION_BATCH_LIMIT);
-		return (limit > 0) ? limit : CompactionOptions.DEFAULTS.batchLimit();
+		return (limit > 0) ? limit : KvServerOptions.builder().build().compactionBatchLimit();
 	}
 
 	/** Zero is the default. */
@@ -221,30 +232,9 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 				(count > 0) ? count : new FlagValues().number(EtcdFlag.SNAPSHOT_COUNT));
 	}
 
-	/** Unless the flag is set, only the size of the log matters. */
-	private LogOptions logOptions() {
-		return LogOptions.of(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS)
-			.withEntriesMax(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? snapshotCount(this.values) : 0)
-			.withFilesMax(number(EtcdFlag.MAX_WALS));
-	}
-
-	/** The v2 API needs lease checkpoints, or each restart would reset its TTLs. */
-	private LeaseOptions leases() {
-		boolean v2 = this.values.bool(EtcdFlag.ENABLE_V2);
-		return LeaseOptions.DEFAULTS
-			.withCheckpoint(v2 || isVoter() || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
-			.withCheckpointPersist(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST));
-	}
-
 	/** A voter has the defaults of an application, whose cluster it can lead. */
 	private boolean isVoter() {
 		return this.values.bool(EtcdFlag.VOTER);
-	}
-
-	private CompactionOptions compaction() {
-		CompactionPolicy policy = compactionPolicy();
-		return new CompactionOptions(policy, batchLimit(), compactionPause(),
-				isVoter() && !(policy instanceof CompactionPolicy.None));
 	}
 
 	private CompactionPolicy compactionPolicy() {
@@ -282,7 +272,11 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 		long seconds = this.values.number(EtcdFlag.AUTH_TOKEN_TTL);
 		Duration ttl = (seconds > 0) ? Duration.ofSeconds(seconds) : AuthOptions.DEFAULTS.tokenTtl();
 		try {
-			return new AuthOptions(this.values.text(EtcdFlag.AUTH_TOKEN), ttl, (int) cost);
+			return AuthOptions.builder()
+				.token(this.values.text(EtcdFlag.AUTH_TOKEN))
+				.tokenTtl(ttl)
+				.bcryptCost((int) cost)
+				.build();
 		}
 		catch (IllegalArgumentException ex) {
 			throw new FlagException("auth: invalid auth options");
@@ -298,14 +292,15 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 		addresses.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_METRICS_URLS), Serves.METRICS));
 		return PortOptions.builder()
 			.listenAddresses(addresses)
-			.sockets(SocketOptions.DEFAULTS.withReusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT)))
-			.limits(PortLimits.DEFAULTS
-				.withMaxRequestBytes((int) Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
-						this.values.number(EtcdFlag.MAX_REQUEST_BYTES)))
-				.withMaxConcurrentStreams((streams > STREAMS_MAX) ? 0 : (int) streams))
-			.keepalive(KeepaliveOptions.DEFAULTS.withMinTime(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME))
-				.withInterval(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL))
-				.withTimeout(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT)))
+			.reusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT))
+			.maxRequestBytes((int) Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
+					this.values.number(EtcdFlag.MAX_REQUEST_BYTES)))
+			.maxConcurrentStreams((streams > STREAMS_MAX) ? 0 : (int) streams)
+			.keepalive(KeepaliveOptions.builder()
+				.minTime(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME))
+				.interval(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL))
+				.timeout(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT))
+				.build())
 			.httpAccess(HttpAccess.of(origins, this.values.texts(EtcdFlag.HOST_WHITELIST)))
 			.tls(TlsFlags.ofClients(this.values, this.directories.directory()))
 			.build();
@@ -321,7 +316,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 		}
 		return PortOptions.builder()
 			.listenAddresses(addresses)
-			.sockets(SocketOptions.DEFAULTS.withReusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT)))
+			.reusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT))
 			.tls((secret != null) ? secret : TlsFlags.ofPeers(this.values, this.directories.directory()))
 			.build();
 	}

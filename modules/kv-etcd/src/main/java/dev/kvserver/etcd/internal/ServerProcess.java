@@ -207,8 +207,10 @@ final class ServerProcess {
 			console = KvConsole.of(server.options(), ifSet(EtcdFlag.ENABLE_CONSOLE), ifSet(EtcdFlag.CONSOLE_READ_ONLY));
 			List<KvHttpApi> apis = this.values.bool(EtcdFlag.ENABLE_V2)
 					? List.of(KvV2Api.start(server, this.values.text(EtcdFlag.V2_PREFIX))) : List.of();
-			server.listen(
-					KvServerExtensions.NONE.withWebUi((console != null) ? console.webUi() : null).withHttpApis(apis));
+			server.listen(KvServerExtensions.builder()
+				.webUi((console != null) ? console.webUi() : null)
+				.httpApis(apis)
+				.build());
 		}
 		catch (RuntimeException ex) {
 			if (this.etcdImport != null && hasOneAddress()) {

@@ -11,7 +11,6 @@ import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -75,7 +74,8 @@ class AutopilotFlagsTests {
 	@Test
 	void snapshotIsRestoredIntoAMember() throws Exception {
 		KvServerOptions options = options(AUTOPILOT + " --restore-from=a.db --restore-bump-revision=7", Map.of());
-		assertThat(options.store().restore()).isEqualTo(new RestoreOptions(Path.of("a.db"), 7));
+		assertThat(options.store().restore())
+			.isEqualTo(RestoreOptions.builder(Path.of("a.db")).bumpRevision(7).build());
 		assertThat(options.cluster().autopilot()).isNotNull();
 	}
 
@@ -109,12 +109,13 @@ class AutopilotFlagsTests {
 		KvServerOptions options = options(voter, Map.of());
 		assertThat(options.port().listenAddresses()).isEmpty();
 		assertThat(options.advertisedUrls()).isEmpty();
-		assertThat(options.lease().checkpoint()).isTrue();
-		assertThat(options.compaction())
-			.isEqualTo(CompactionOptions.DEFAULTS.withPolicy(new CompactionPolicy.Periodic(Duration.ofHours(1)))
-				.withEarly(true));
-		assertThat(options(voter + " --auto-compaction-retention=0", Map.of()).compaction())
-			.isEqualTo(CompactionOptions.DEFAULTS);
+		assertThat(options.leaseCheckpoint()).isTrue();
+		assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(1)));
+		assertThat(options.earlyCompaction()).isTrue();
+		assertThat(options.compactionPause()).isZero();
+		assertThat(options(voter + " --auto-compaction-retention=0", Map.of()))
+			.extracting(KvServerOptions::compactionPolicy, KvServerOptions::earlyCompaction)
+			.containsExactly(new CompactionPolicy.None(), false);
 	}
 
 	/** In the arguments, {@code +} stands for valid flags of an autopilot. */

@@ -81,8 +81,10 @@ class BackupCommandTests {
 	void aServerStartsWithARestoredFile() throws IOException {
 		assertThat(output("restore --revision 2 --output @/a.db --keep-revision")).contains("--restore-from=");
 		assertThat(this.directory.toFile().list()).containsExactly("a.db");
-		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(this.directory.resolve("data"), null)
-			.withRestore(RestoreOptions.of(this.directory.resolve("a.db")));
+		StoreOptions store = StoreOptions.builder()
+			.dataDirectory(this.directory.resolve("data"))
+			.restore(RestoreOptions.of(this.directory.resolve("a.db")))
+			.build();
 		try (KvServer server = KvServer.open(KvServerOptions.builder().store(store).build())) {
 			assertThat(server.store().get("a/1", TIMEOUT)).isEqualTo(OLD);
 			assertThat(server.status().revision()).isEqualTo(2);

@@ -31,7 +31,7 @@ class BackupFlagsTests {
 		FlagValues values = new FlagValues();
 		assertThat(BackupFlags.options(values)).isNull();
 		values.set(EtcdFlag.BACKUP_LOCATION, "file:b");
-		assertThat(BackupFlags.options(values)).isEqualTo(BackupOptions.of(BackupLocation.of("file:b")));
+		assertThat(BackupFlags.options(values)).isEqualTo(BackupOptions.builder(BackupLocation.of("file:b")).build());
 	}
 
 	@Test
@@ -47,9 +47,14 @@ class BackupFlagsTests {
 				backup-restore: if-empty
 				""".formatted(keys));
 		assertThat(BackupFlags.options(FileSettings.read(file.toString())))
-			.isEqualTo(new BackupOptions(BackupLocation.of("s3://bucket/a?region=r"), Duration.ofSeconds(1),
-					Duration.ofSeconds(2), Duration.ofSeconds(3), Duration.ofSeconds(4),
-					BackupKeys.of(List.of(KEY, "none")), BackupOptions.Restore.IF_EMPTY));
+			.isEqualTo(BackupOptions.builder(BackupLocation.of("s3://bucket/a?region=r"))
+				.interval(Duration.ofSeconds(1))
+				.snapshotInterval(Duration.ofSeconds(2))
+				.verifyInterval(Duration.ofSeconds(3))
+				.retention(Duration.ofSeconds(4))
+				.keys(BackupKeys.of(List.of(KEY, "none")))
+				.restore(BackupOptions.Restore.IF_EMPTY)
+				.build());
 	}
 
 	@ParameterizedTest

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.options.CompactionOptions;
+import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 
@@ -29,32 +29,32 @@ class ServerOptionsTests {
 
 	@Test
 	void snapshotCountOfZeroIsTheDefaultOfEtcd() throws FlagException {
-		assertThat(options().log().entriesMax()).as("no limit without the flag").isZero();
+		assertThat(options().logEntriesMax()).as("no limit without the flag").isZero();
 		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "0");
-		assertThat(options().log().entriesMax()).isEqualTo(10_000);
+		assertThat(options().logEntriesMax()).isEqualTo(10_000);
 		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "7");
-		assertThat(options().log().entriesMax()).isEqualTo(7);
+		assertThat(options().logEntriesMax()).isEqualTo(7);
 	}
 
 	@Test
 	void compactionPauseOfZeroIsTheDefaultOfEtcd() throws FlagException {
-		assertThat(options().compaction().pause()).isEqualTo(Duration.ofMillis(10));
+		assertThat(options().compactionPause()).isEqualTo(Duration.ofMillis(10));
 		this.values.set(EtcdFlag.COMPACTION_SLEEP_INTERVAL, "0");
-		assertThat(options().compaction().pause()).isEqualTo(Duration.ofMillis(10));
+		assertThat(options().compactionPause()).isEqualTo(Duration.ofMillis(10));
 		this.values.set(EtcdFlag.COMPACTION_SLEEP_INTERVAL, "1ms");
-		assertThat(options().compaction().pause()).isEqualTo(Duration.ofMillis(1));
+		assertThat(options().compactionPause()).isEqualTo(Duration.ofMillis(1));
 	}
 
 	@Test
 	void v2ApiTurnsOnLeaseCheckpointsAndByDefaultCompaction() throws FlagException {
-		CompactionOptions never = options().compaction();
+		CompactionPolicy never = options().compactionPolicy();
 		this.values.set(EtcdFlag.ENABLE_V2, "true");
-		assertThat(options().lease().checkpoint()).isTrue();
-		CompactionOptions implied = options().compaction();
+		assertThat(options().leaseCheckpoint()).isTrue();
+		CompactionPolicy implied = options().compactionPolicy();
 		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "1h");
-		assertThat(options().compaction()).isEqualTo(implied).isNotEqualTo(never);
+		assertThat(options().compactionPolicy()).isEqualTo(implied).isNotEqualTo(never);
 		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
-		assertThat(options().compaction()).isEqualTo(never);
+		assertThat(options().compactionPolicy()).isEqualTo(never);
 	}
 
 	@Test

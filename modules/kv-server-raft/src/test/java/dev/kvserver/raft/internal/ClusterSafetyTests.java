@@ -169,7 +169,12 @@ class ClusterSafetyTests {
 	private void customize(String token) {
 		this.cluster.customize((options) -> {
 			ClusterOptions own = options.build().cluster();
-			return options.cluster(new ClusterOptions(own.peerUrls(), token, own.port(), own.peers()));
+			return options.cluster(ClusterOptions.builder()
+				.peerUrls(own.peerUrls())
+				.token(token)
+				.port(own.port())
+				.peers(own.peers())
+				.build());
 		});
 	}
 
@@ -177,7 +182,12 @@ class ClusterSafetyTests {
 		PeerOptions peers = PeerOptions.builder(members).build();
 		this.cluster.customize((options) -> {
 			ClusterOptions own = options.build().cluster();
-			return options.cluster(new ClusterOptions(own.peerUrls(), own.token(), own.port(), peers));
+			return options.cluster(ClusterOptions.builder()
+				.peerUrls(own.peerUrls())
+				.token(own.token())
+				.port(own.port())
+				.peers(peers)
+				.build());
 		});
 	}
 
@@ -283,7 +293,12 @@ class ClusterSafetyTests {
 			first.start();
 			this.cluster.customize((options) -> {
 				ClusterOptions own = options.build().cluster();
-				return options.cluster(new ClusterOptions(urls, own.token(), port(9), own.peers()));
+				return options.cluster(ClusterOptions.builder()
+					.peerUrls(urls)
+					.token(own.token())
+					.port(port(9))
+					.peers(own.peers())
+					.build());
 			});
 			this.cluster.start(0);
 			awaitEnd(0, "another process already runs as member");

@@ -132,7 +132,7 @@ class DeclaredUsersClusterTests {
 
 	private void start(int member, AuthDeclaration declaration) {
 		this.cluster
-			.customize((options) -> options.auth(AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(declaration)));
+			.customize((options) -> options.auth(AuthOptions.builder().bcryptCost(4).declaration(declaration).build()));
 		this.cluster.start(member);
 	}
 

@@ -105,7 +105,6 @@ import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredRole;
 import dev.kvserver.server.options.DeclaredUser;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvMember;
@@ -168,14 +167,18 @@ class ForwardingTests {
 			.plaintextToo(true)
 			.build();
 		this.cluster = new PilotedCluster(directory, 5, 3);
-		this.cluster.clientPort = (port) -> port.tls(tls).limits(PortLimits.DEFAULTS.withMaxBufferedBytes(4 << 20));
-		this.cluster.auth = AuthOptions.DEFAULTS.withBcryptCost(4)
-			.withDeclaration(AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/")))
-				.withUser("alice", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("a"))));
-		this.cluster.extensions = new KvServerExtensions(List.of(), List.of(),
-				List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant")),
-						KvInterceptors.guard(this::allows)),
-				(call, headers) -> user(headers), false, EmptyWebUi.UI, List.of());
+		this.cluster.clientPort = (port) -> port.tls(tls).maxBufferedBytes(4 << 20);
+		this.cluster.auth = AuthOptions.builder()
+			.bcryptCost(4)
+			.declaration(AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/")))
+				.withUser("alice", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("a"))))
+			.build();
+		this.cluster.extensions = KvServerExtensions.builder()
+			.interceptors(List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant")),
+					KvInterceptors.guard(this::allows)))
+			.authenticator((call, headers) -> user(headers))
+			.webUi(EmptyWebUi.UI)
+			.build();
 		this.cluster.start(0, 1, 2, CLIENT);
 		this.cluster.awaitVoters(3);
 		this.root = with(plain(CLIENT), KNOWN, "root");
@@ -377,8 +380,7 @@ class ForwardingTests {
 			.addSuccess(RequestOp.newBuilder().setRequestRange(read))
 			.build();
 		UnaryOperator<PortOptions.Builder> usual = this.cluster.clientPort;
-		this.cluster.clientPort = (port) -> port
-			.limits(PortLimits.DEFAULTS.withMaxRequestBytes(1 << 10).withMaxBufferedBytes(550_000));
+		this.cluster.clientPort = (port) -> port.maxRequestBytes(1 << 10).maxBufferedBytes(550_000);
 		this.cluster.start(SMALL_CLIENT);
 		this.cluster.clientPort = usual;
 		try {

@@ -48,7 +48,7 @@ final class HeavyApplication {
 		KvServerOptions.Builder options = KvServerOptions.builder()
 			.dataDirectory(Path.of(args[0]))
 			.port(port)
-			.cluster(new ClusterOptions(urls, "heavy", port, peers));
+			.cluster(ClusterOptions.builder().peerUrls(urls).token("heavy").port(port).peers(peers).build());
 		if (args.length > 1) {
 			options.memoryBytes(Long.parseLong(args[1]));
 		}

@@ -60,7 +60,12 @@ final class MemberProxy implements AutoCloseable {
 			.addresses(List.of(otherPort(own.port().addresses().get(0))))
 			.tls(own.port().tls())
 			.build();
-		return options.cluster(new ClusterOptions(own.peerUrls(), own.token(), port, own.peers()));
+		return options.cluster(ClusterOptions.builder()
+			.peerUrls(own.peerUrls())
+			.token(own.token())
+			.port(port)
+			.peers(own.peers())
+			.build());
 	}
 
 	private static InetSocketAddress otherPort(InetSocketAddress address) {

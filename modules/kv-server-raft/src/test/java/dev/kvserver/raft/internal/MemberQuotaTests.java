@@ -11,7 +11,6 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class MemberQuotaTests {
 			int large = cluster.add();
 			int small = cluster.add();
 			cluster.start(large);
-			cluster.customize((options) -> options.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
+			cluster.customize((options) -> options.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())
 				.dataDirectory(cluster.directory(small)));
 			cluster.start(small);
 			cluster.leader();
@@ -62,8 +61,8 @@ class MemberQuotaTests {
 			int large = cluster.add();
 			int small = cluster.add();
 			cluster.start(large);
-			cluster.customize((options) -> options.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
-				.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+			cluster.customize((options) -> options.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())
+				.earlyCompaction(true)
 				.dataDirectory(cluster.directory(small)));
 			cluster.start(small);
 			cluster.leader();

@@ -246,7 +246,12 @@ class MembershipTests {
 			.build();
 		this.cluster.customize((options) -> {
 			ClusterOptions own = options.build().cluster();
-			return options.cluster(new ClusterOptions(own.peerUrls(), own.token(), own.port(), peers));
+			return options.cluster(ClusterOptions.builder()
+				.peerUrls(own.peerUrls())
+				.token(own.token())
+				.port(own.port())
+				.peers(peers)
+				.build());
 		});
 		this.cluster.start(added);
 		awaitVoters(2);

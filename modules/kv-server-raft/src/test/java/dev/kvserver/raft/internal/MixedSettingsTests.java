@@ -12,10 +12,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.LeaseOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
@@ -78,11 +75,12 @@ class MixedSettingsTests {
 		return options
 			.port(PortOptions.builder()
 				.listenAddresses(options.build().port().listenAddresses())
-				.limits(PortLimits.DEFAULTS.withMaxRequestBytes(1_000))
+				.maxRequestBytes(1_000)
 				.build())
 			.maxTxnOps(2)
-			.lease(new LeaseOptions(true, true))
-			.compaction(CompactionOptions.DEFAULTS.withBatchLimit(1));
+			.leaseCheckpoint(true)
+			.leaseCheckpointPersist(true)
+			.compactionBatchLimit(1);
 	}
 
 	/** The member with the new certificate cannot verify the other one. */

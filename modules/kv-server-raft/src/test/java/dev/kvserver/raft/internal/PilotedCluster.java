@@ -39,7 +39,9 @@ final class PilotedCluster implements AutoCloseable {
 
 	private static final TlsOptions TLS = ClusterSecret.of("3q2+7wX9kLmN0pQrStUvYzAbCdEfGhIj5lMnOpQ8sTu=")
 		.options(false)
-		.withTlsForAllUrls();
+		.toBuilder()
+		.tlsForAllUrls(true)
+		.build();
 
 	private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."
 			+ ThreadLocalRandom.current().nextInt(1, 255) + ".";
@@ -64,7 +66,7 @@ final class PilotedCluster implements AutoCloseable {
 
 	UnaryOperator<PortOptions.Builder> clientPort = UnaryOperator.identity();
 
-	AuthOptions auth = AuthOptions.DEFAULTS.withBcryptCost(4);
+	AuthOptions auth = AuthOptions.builder().bcryptCost(4).build();
 
 	KvServerExtensions extensions = KvServerExtensions.NONE;
 
@@ -111,16 +113,21 @@ final class PilotedCluster implements AutoCloseable {
 		PeerOptions peers = PeerOptions.builder(voters)
 			.snapshotEntries(ServerCluster.SNAPSHOT_ENTRIES)
 			.catchUpEntries(ServerCluster.SNAPSHOT_ENTRIES)
-			.autopilot(new AutopilotOptions(spares, this.forced))
+			.autopilot(AutopilotOptions.builder().spares(spares).forcedMember(this.forced).build())
 			.build();
 		return KvServerOptions.builder()
 			.name(name(replica))
-			.store(StoreOptions.DEFAULTS.withDiscardedBranches(this.discarded))
+			.store(StoreOptions.builder().discardedBranches(this.discarded).build())
 			.dataDirectory(directory(replica))
-			.restore((this.snapshot != null) ? new RestoreOptions(this.snapshot, 0) : null)
+			.restore((this.snapshot != null) ? RestoreOptions.of(this.snapshot) : null)
 			.port(this.clientPort.apply(port(replica, 0)).build())
 			.auth(this.auth)
-			.cluster(new ClusterOptions(urls(replica), "test", port(replica, 2380).tls(this.tls).build(), peers));
+			.cluster(ClusterOptions.builder()
+				.peerUrls(urls(replica))
+				.token("test")
+				.port(port(replica, 2380).tls(this.tls).build())
+				.peers(peers)
+				.build());
 	}
 
 	private PortOptions.Builder port(int replica, int port) {

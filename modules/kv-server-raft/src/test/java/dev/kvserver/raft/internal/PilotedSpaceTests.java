@@ -16,7 +16,6 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.SmallDisk;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -100,8 +99,8 @@ class PilotedSpaceTests {
 	@Test
 	void quotaOfTheMajorityCounts() {
 		this.cluster.opener = (replica, options) -> KvServer
-			.open(options.store(StoreOptions.DEFAULTS.withQuotaBytes((long) QUOTA_BYTES << (2 * replica)))
-				.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+			.open(options.store(StoreOptions.builder().quotaBytes((long) QUOTA_BYTES << (2 * replica)).build())
+				.earlyCompaction(true)
 				.dataDirectory(this.cluster.directory(replica))
 				.build());
 		start();

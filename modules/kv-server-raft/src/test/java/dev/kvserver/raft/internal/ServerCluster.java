@@ -141,15 +141,18 @@ final class ServerCluster implements AutoCloseable {
 			.port(PortOptions.builder()
 				.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
 				.build())
-			.cluster(new ClusterOptions(List.of(url(member)), "test",
-					PortOptions.builder()
-						.addresses(List.of(address(member)))
-						.tls((this.tls != null) ? this.tls.apply(member) : null)
-						.build(),
-					peers));
+			.cluster(ClusterOptions.builder()
+				.peerUrls(List.of(url(member)))
+				.token("test")
+				.port(PortOptions.builder()
+					.addresses(List.of(address(member)))
+					.tls((this.tls != null) ? this.tls.apply(member) : null)
+					.build())
+				.peers(peers)
+				.build());
 		KvServer server = this.opener.apply(this.options.apply(builder).build());
 		this.servers.set(member, server);
-		server.listen(KvServerExtensions.NONE.withWebUi(EmptyWebUi.UI));
+		server.listen(KvServerExtensions.builder().webUi(EmptyWebUi.UI).build());
 	}
 
 	InetSocketAddress address(int member) {

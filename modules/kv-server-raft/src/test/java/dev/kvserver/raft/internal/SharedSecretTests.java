@@ -110,7 +110,12 @@ class SharedSecretTests {
 		this.cluster.customize((options) -> {
 			ClusterOptions plain = options.build().cluster();
 			PortOptions port = PortOptions.builder().addresses(plain.port().addresses()).tls(tls).build();
-			return options.cluster(new ClusterOptions(plain.peerUrls(), plain.token(), port, plain.peers()));
+			return options.cluster(ClusterOptions.builder()
+				.peerUrls(plain.peerUrls())
+				.token(plain.token())
+				.port(port)
+				.peers(plain.peers())
+				.build());
 		});
 	}
 

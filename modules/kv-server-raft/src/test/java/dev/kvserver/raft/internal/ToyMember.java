@@ -38,7 +38,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -94,7 +93,7 @@ final class ToyMember implements AutoCloseable {
 		new FileDisk().createDirectories(directory);
 		PortOptions options = PortOptions.builder()
 			.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
-			.limits(PortLimits.DEFAULTS.withMaxRequestBytes(16 << 20))
+			.maxRequestBytes(16 << 20)
 			.build();
 		List<ServerServiceDefinition> services = this.provider.services()
 			.stream()
@@ -256,7 +255,7 @@ final class ToyMember implements AutoCloseable {
 		return new KvPort(options, new HttpRoutes(List.of(), List.of(), () -> false, null), services,
 				new CallMetrics(false),
 				Http2Memory.ofClients(plan, new MemoryBudget(plan.bytes(MemoryShare.RESPONSES))),
-				new ClientMemoryLimiter(plan.bytes(MemoryShare.OPEN), options.limits().maxConnections(), () -> false));
+				new ClientMemoryLimiter(plan.bytes(MemoryShare.OPEN), options.maxConnections(), () -> false));
 	}
 
 	@Override

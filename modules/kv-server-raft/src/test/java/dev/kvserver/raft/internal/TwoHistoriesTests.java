@@ -34,7 +34,9 @@ class TwoHistoriesTests {
 			cluster.stop(2);
 			cluster.tls = ClusterSecret.of("Zr4+1cV8nBxM5qWeRtYuIoPaSdFgHjKl9zXcVbNm0aQ=")
 				.options(false)
-				.withTlsForAllUrls();
+				.toBuilder()
+				.tlsForAllUrls(true)
+				.build();
 			cluster.forced = "app-2";
 			cluster.start(2);
 			cluster.awaitWarning(2, "No cluster is forced, since a server at");

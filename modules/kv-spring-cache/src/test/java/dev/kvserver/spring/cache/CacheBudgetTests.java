@@ -9,7 +9,6 @@ import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.cache.Instances.Instance;
@@ -31,8 +30,8 @@ class CacheBudgetTests {
 
 	@AutoClose
 	private final KvServer server = KvServer.open(KvServerOptions.builder()
-		.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
-		.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+		.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())
+		.earlyCompaction(true)
 		.build());
 
 	private final Instances instances = new Instances(true);

@@ -15,7 +15,6 @@ import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
@@ -45,8 +44,8 @@ class SessionBudgetTests {
 
 	@AutoClose
 	private final KvServer server = KvServer.open(KvServerOptions.builder()
-		.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
-		.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+		.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())
+		.earlyCompaction(true)
 		.build());
 
 	private final KvClient client = KvClient.builder(this.server.store())

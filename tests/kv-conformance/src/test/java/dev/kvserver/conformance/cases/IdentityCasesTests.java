@@ -47,7 +47,8 @@ class IdentityCasesTests {
 		try (EtcdProcess etcd = new EtcdProcess(EtcdBinary.reference(), first)) {
 			for (int start = 0; start < 3; start++) {
 				etcd.start();
-				ClusterOptions cluster = (start == 0) ? new ClusterOptions(URLS, "t") : ClusterOptions.DEFAULTS;
+				ClusterOptions cluster = (start == 0) ? ClusterOptions.builder().peerUrls(URLS).token("t").build()
+						: ClusterOptions.DEFAULTS;
 				try (KvServer ours = ours(cluster)) {
 					compare(etcd.port(), ours.port(), 4 + 3 * start);
 				}

@@ -68,7 +68,7 @@ class QuotaCasesTests {
 		}
 		KvServerOptions.Builder options = KvServerOptions.builder()
 			.dataDirectory(this.directory)
-			.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES));
+			.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build());
 		try (KvServer ours = LocalServer.start(options)) {
 			assertThat(play(ours.port())).isEqualTo(left);
 		}

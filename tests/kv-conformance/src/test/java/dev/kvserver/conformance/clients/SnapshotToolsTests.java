@@ -222,9 +222,9 @@ class SnapshotToolsTests {
 		Path back = this.directory.resolve("back.db");
 		AuthDeclaration root = AuthDeclaration.ENABLED.withUser("root",
 				DeclaredUser.NO_PASSWORD.withPassword("secret"));
-		AuthOptions auth = AuthOptions.DEFAULTS.withBcryptCost(4);
+		AuthOptions auth = AuthOptions.builder().bcryptCost(4).build();
 		try (KvServer ours = LocalServer.start(KvServerOptions.builder()
-			.auth(auth.withDeclaration(root.withUser("declared", DeclaredUser.NO_PASSWORD))))) {
+			.auth(auth.toBuilder().declaration(root.withUser("declared", DeclaredUser.NO_PASSWORD)).build()))) {
 			tools.etcdctl(ours.port(), "--user=root:secret", "snapshot", "save", file.toString());
 		}
 		try (EtcdProcess etcd = new EtcdProcess(EtcdBinary.reference())) {
@@ -236,7 +236,7 @@ class SnapshotToolsTests {
 			tools.etcdctl(etcd.port(), "--user=root:secret", "snapshot", "save", back.toString());
 		}
 		try (KvServer ours = LocalServer.start(KvServerOptions.builder()
-			.auth(auth.withDeclaration(root))
+			.auth(auth.toBuilder().declaration(root).build())
 			.dataDirectory(this.directory.resolve("ours"))
 			.restore(RestoreOptions.of(back)))) {
 			assertThat(tools.etcdctl(ours.port(), "--user=root:secret", "user", "list").output())
@@ -351,7 +351,8 @@ class SnapshotToolsTests {
 	private KvServer ours(String name, @Nullable Path restoreFrom, long bumpRevision) {
 		return LocalServer.start(KvServerOptions.builder()
 			.dataDirectory(this.directory.resolve(name))
-			.restore((restoreFrom != null) ? new RestoreOptions(restoreFrom, bumpRevision) : null));
+			.restore((restoreFrom != null) ? RestoreOptions.builder(restoreFrom).bumpRevision(bumpRevision).build()
+					: null));
 	}
 
 }

@@ -88,7 +88,7 @@ class GrpcFeaturesTests {
 		List<ServerServiceDefinition> added = services.stream()
 			.map((service) -> ServerInterceptors.interceptForward(service, interceptors))
 			.toList();
-		this.server.listen(new KvServerExtensions(List.of(), added, interceptors));
+		this.server.listen(KvServerExtensions.builder().services(added).interceptors(interceptors).build());
 		ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", this.server.port())
 			.usePlaintext()
 			.addTransportFilter(new ClientTransportFilter() {

@@ -41,7 +41,7 @@ class XdsTests {
 		try (KvServer server = open(); KvServer control = open()) {
 			server.listen();
 			ControlPlane plane = new ControlPlane("orders", server.port());
-			control.listen(new KvServerExtensions(List.of(), List.of(plane.bindService()), List.of()));
+			control.listen(KvServerExtensions.builder().services(List.of(plane.bindService())).build());
 			System.setProperty(BOOTSTRAP, """
 					{
 						"xds_servers": [{

@@ -53,7 +53,12 @@ final class MemberMain {
 			.name(args[0])
 			.dataDirectory(Path.of(args[1]))
 			.port(port(InetAddress.getLoopbackAddress(), 0))
-			.cluster(new ClusterOptions(urls, "faults", port(InetAddress.getByName(args[2]), peerPort), peers))
+			.cluster(ClusterOptions.builder()
+				.peerUrls(urls)
+				.token("faults")
+				.port(port(InetAddress.getByName(args[2]), peerPort))
+				.peers(peers)
+				.build())
 			.build());
 		Runtime.getRuntime().addShutdownHook(new Thread(server::close));
 		server.listen();

@@ -30,7 +30,6 @@ import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.SelfSigned;
@@ -64,7 +63,11 @@ final class OursMain {
 			.port(port(tls).reflection(member).build())
 			.memoryBytes(MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
 			.watchProgressNotifyInterval(Duration.ofMillis(Long.parseLong(args[1])))
-			.auth(new AuthOptions(args[2], AuthOptions.DEFAULTS.tokenTtl(), BCRYPT_COST));
+			.auth(AuthOptions.builder()
+				.token(args[2])
+				.tokenTtl(AuthOptions.DEFAULTS.tokenTtl())
+				.bcryptCost(BCRYPT_COST)
+				.build());
 		options.endpoints(HttpEndpoints.builder().pprof(true).build());
 		if (!args[0].equals("memory")) {
 			options.dataDirectory(Path.of(args[0]));
@@ -76,8 +79,9 @@ final class OursMain {
 			options.name("only").cluster(cluster(port(tls).build()));
 		}
 		KvServer server = KvServer.open(options.build());
-		server.listen(new KvServerExtensions(List.of(), List.of(),
-				Boolean.parseBoolean(args[5]) ? interceptors() : List.of()));
+		server.listen(KvServerExtensions.builder()
+			.interceptors(Boolean.parseBoolean(args[5]) ? interceptors() : List.of())
+			.build());
 		if (!args[6].isEmpty()) {
 			Waiting.await("a leader").until(() -> server.health().reason().isEmpty());
 		}
@@ -95,11 +99,15 @@ final class OursMain {
 	/** No other member uses the URL. The long timeout allows for a busy machine. */
 	private static ClusterOptions cluster(PortOptions port) {
 		List<String> urls = List.of("http://127.0.0.1:1");
-		return new ClusterOptions(urls, "alone", port,
-				PeerOptions.builder(Map.of("only", urls))
-					.electionTimeout(Duration.ofSeconds(10))
-					.snapshotEntries(SNAPSHOT_ENTRIES)
-					.build());
+		return ClusterOptions.builder()
+			.peerUrls(urls)
+			.token("alone")
+			.port(port)
+			.peers(PeerOptions.builder(Map.of("only", urls))
+				.electionTimeout(Duration.ofSeconds(10))
+				.snapshotEntries(SNAPSHOT_ENTRIES)
+				.build())
+			.build();
 	}
 
 	/**
@@ -109,14 +117,19 @@ final class OursMain {
 	private static ClusterOptions replica(String address) {
 		TlsOptions secret = ClusterSecret.of("3q2+7wX9kLmN0pQrStUvYzAbCdEfGhIj5lMnOpQ8sTu=")
 			.options(false)
-			.withTlsForAllUrls();
+			.toBuilder()
+			.tlsForAllUrls(true)
+			.build();
 		String network = address.substring(0, address.length() - 1);
-		return new ClusterOptions(urls(address), "replicas",
-				PortOptions.builder().addresses(List.of(new InetSocketAddress(address, 2380))).tls(secret).build(),
-				PeerOptions.builder(Map.of(network + 1, urls(network + 1)))
-					.electionTimeout(Duration.ofSeconds(10))
-					.autopilot(new AutopilotOptions(Map.of(network + 2, urls(network + 2)), null))
-					.build());
+		return ClusterOptions.builder()
+			.peerUrls(urls(address))
+			.token("replicas")
+			.port(PortOptions.builder().addresses(List.of(new InetSocketAddress(address, 2380))).tls(secret).build())
+			.peers(PeerOptions.builder(Map.of(network + 1, urls(network + 1)))
+				.electionTimeout(Duration.ofSeconds(10))
+				.autopilot(AutopilotOptions.builder().spares(Map.of(network + 2, urls(network + 2))).build())
+				.build())
+			.build();
 	}
 
 	private static List<String> urls(String address) {
@@ -136,7 +149,7 @@ final class OursMain {
 
 			@Override
 			public void onMessage(Q message) {
-				if (((Message) message).getSerializedSize() > PortLimits.DEFAULTS.maxRequestBytes()) {
+				if (((Message) message).getSerializedSize() > PortOptions.builder().build().maxRequestBytes()) {
 					Waiting.pause(Duration.ofSeconds(2));
 				}
 				super.onMessage(message);

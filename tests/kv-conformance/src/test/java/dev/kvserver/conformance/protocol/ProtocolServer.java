@@ -8,7 +8,6 @@ import java.util.Set;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
@@ -28,13 +27,14 @@ final class ProtocolServer {
 	static KvServer open(boolean tls, int streamsMax) {
 		PortOptions.Builder port = PortOptions.builder()
 			.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
-			.limits(PortLimits.DEFAULTS.withMaxConcurrentStreams(streamsMax));
+			.maxConcurrentStreams(streamsMax);
 		if (tls) {
 			port.tls(TlsOptions.builder(new SelfSigned(null, Set.of("localhost"))).build());
 		}
 		KvServer server = KvServer.open(KvServerOptions.builder().port(port.build()).build());
-		server.listen(new KvServerExtensions(List.of(), List.of(InteropService.definition(), InteropLoad.service()),
-				List.of()));
+		server.listen(KvServerExtensions.builder()
+			.services(List.of(InteropService.definition(), InteropLoad.service()))
+			.build());
 		return server;
 	}
 

@@ -50,7 +50,7 @@ class V2DifferentialTests {
 
 	V2DifferentialTests() throws IOException {
 		this.server.stopListening();
-		this.server.listen(KvServerExtensions.NONE.withHttpApis(List.of(this.api)));
+		this.server.listen(KvServerExtensions.builder().httpApis(List.of(this.api)).build());
 		this.ours = new V2Side(this.server.port());
 	}
 

@@ -37,7 +37,7 @@ public final class LeaderAgent implements Agent {
 		this.expiry = new LeaseExpiry(state.lessor(), options.clock(), new ProposingLeaseRevoker(this.term));
 		this.extensionNanos = options.cluster().electionTimeout().toNanos();
 		this.checkpoints = new LeaseCheckpoints(state.lessor(), options.clock(),
-				new ProposingLeaseCheckpointer(this.term), options.lease().checkpoint());
+				new ProposingLeaseCheckpointer(this.term), options.leaseCheckpoint());
 		this.ticks = new TokenExpiry(state.auth(), options.clock());
 		this.versions = new VersionMonitor(state.membership(), consensus, this.term, options.clock());
 		if (!this.term.isLeading()) {

@@ -98,9 +98,8 @@ public final class ClientPort implements AutoCloseable {
 			.toList();
 		this.routes = routes(services, interceptors, added.webUi());
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
-				Http2Memory.ofClients(plan, this.backend.memory()),
-				new ClientMemoryLimiter(plan.bytes(MemoryShare.OPEN), portOptions.limits().maxConnections(),
-						this.backend::requiresLogin));
+				Http2Memory.ofClients(plan, this.backend.memory()), new ClientMemoryLimiter(
+						plan.bytes(MemoryShare.OPEN), portOptions.maxConnections(), this.backend::requiresLogin));
 		// Created now, since there may be no memory for it later.
 		Throwable failure = new IllegalStateException("a thread that serves connections has ended");
 		this.port.onFailure(() -> this.backend.fail(failure));
@@ -136,7 +135,7 @@ public final class ClientPort implements AutoCloseable {
 
 	private List<ServerServiceDefinition> ownServices() {
 		List<ServerServiceDefinition> services = new ArrayList<>(this.backend.services());
-		if (this.options.services().health()) {
+		if (this.options.healthService()) {
 			services.add(this.grpcHealth.bindService());
 		}
 		return services;
@@ -206,7 +205,7 @@ public final class ClientPort implements AutoCloseable {
 	 */
 	private int bodyBytesMax(long factor) {
 		return (int) Math.min(Integer.MAX_VALUE,
-				GATEWAY_BODY_BYTES_MIN + factor * this.options.port().limits().maxRequestBytes());
+				GATEWAY_BODY_BYTES_MIN + factor * this.options.port().maxRequestBytes());
 	}
 
 	/** Opens the port. If this fails, everything is closed again. */

@@ -25,13 +25,15 @@ public record ListenAddresses(List<InetSocketAddress> all, List<InetSocketAddres
 	public PortOptions in(PortOptions options) {
 		Map<Serves, Iterator<InetSocketAddress>> bound = Map.of(Serves.ALL, this.all.iterator(), Serves.HTTP,
 				this.http.iterator(), Serves.METRICS, this.metrics.iterator());
-		return options.withListenAddresses(options.listenAddresses()
-			.stream()
-			.map((address) -> (address.address() instanceof InetSocketAddress)
-					? new PortAddress(resolved(Objects.requireNonNull(bound.get(address.serves())).next()),
-							address.serves(), address.encryption())
-					: address)
-			.toList());
+		return options.toBuilder()
+			.listenAddresses(options.listenAddresses()
+				.stream()
+				.map((address) -> (address.address() instanceof InetSocketAddress)
+						? new PortAddress(resolved(Objects.requireNonNull(bound.get(address.serves())).next()),
+								address.serves(), address.encryption())
+						: address)
+				.toList())
+			.build();
 	}
 
 	private static InetSocketAddress resolved(InetSocketAddress address) {

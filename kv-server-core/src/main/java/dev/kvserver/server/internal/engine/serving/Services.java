@@ -116,10 +116,10 @@ public final class Services {
 		List<ServiceDescriptor> descriptors = new ArrayList<>(List.of(KVGrpc.getServiceDescriptor(),
 				WatchService.DESCRIPTOR, LeaseGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(),
 				MaintenanceGrpc.getServiceDescriptor(), ClusterGrpc.getServiceDescriptor()));
-		if (options.services().election()) {
+		if (options.electionService()) {
 			descriptors.add(ElectionGrpc.getServiceDescriptor());
 		}
-		if (options.services().lock()) {
+		if (options.lockService()) {
 			descriptors.add(LockGrpc.getServiceDescriptor());
 		}
 		return descriptors;
@@ -129,10 +129,10 @@ public final class Services {
 	public List<ServerServiceDefinition> bind() {
 		List<BindableService> services = new ArrayList<>(List.of(kv(), this.watch, this.leases,
 				this.engine.auth().service(this.engine), maintenance(), this.cluster));
-		if (this.options.services().election()) {
+		if (this.options.electionService()) {
 			services.add(new ElectionService(this.engine::callerStore, this.engine.requests(), this.coordination));
 		}
-		if (this.options.services().lock()) {
+		if (this.options.lockService()) {
 			services.add(new LockService(this.engine::callerStore, this.coordination));
 		}
 		return Stream.concat(services.stream().map(BindableService::bindService), this.others.stream()).toList();
@@ -176,7 +176,7 @@ public final class Services {
 
 	private KvService kv() {
 		RangeStreams streams = new RangeStreams(this.engine.store(), this.engine.barrier(), this.engine.headers(),
-				this.engine.workers().readers(), this.options.port().limits().maxRequestBytes(), this.engine.memory(),
+				this.engine.workers().readers(), this.options.port().maxRequestBytes(), this.engine.memory(),
 				this.engine.auth().authorizer());
 		return new KvService(this.engine.requests(), streams);
 	}

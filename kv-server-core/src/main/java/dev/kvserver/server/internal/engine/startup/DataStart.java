@@ -24,7 +24,8 @@ public record DataStart(@Nullable RestoreOptions restore, boolean forced, boolea
 
 	/** Returns the start of a server without data; {@code null} if it has no backup. */
 	public static DataStart restoring(KvBackup.@Nullable Fetched backup) {
-		return new DataStart((backup != null) ? new RestoreOptions(backup.file(), 0, backup.name()) : null, false,
+		return new DataStart(
+				(backup != null) ? RestoreOptions.builder(backup.file()).backup(backup.name()).build() : null, false,
 				false);
 	}
 

@@ -195,7 +195,7 @@ public class DirectoryOpener {
 	 */
 	protected @Nullable Log openLog(DataDirectory directory, Storage storage, boolean withoutLog) {
 		return this.closer.add(SegmentLog.open(this.disk, directory.logDirectory(), this.segmentBytes, withoutLog,
-				this.options.log().sync() instanceof SyncPolicy.Interval, AppliedIndex.read(storage)));
+				this.options.sync() instanceof SyncPolicy.Interval, AppliedIndex.read(storage)));
 	}
 
 	/** Returns {@link OpenedData#progress()}. */

@@ -47,10 +47,9 @@ public enum OwnLog implements LogSource {
 		parts.apply().apply(entries);
 		raiseFormat(log, parts);
 		Agent retention = parts.data().durable() ? new LogRetention(log, parts.data().storage(), parts::appliedIndex,
-				parts.disk().segmentBytes(), parts.options().log()) : null;
+				parts.disk().segmentBytes(), parts.options()) : null;
 		return new StandaloneConsensus(log, parts.apply(), parts.data().memberId(), parts.limits(),
-				parts.options().log().sync(), parts.options().clock(), retention, parts.leaderCalls(),
-				parts.scheduler());
+				parts.options().sync(), parts.options().clock(), retention, parts.leaderCalls(), parts.scheduler());
 	}
 
 	/** A single server does not know the builds of members that were added to it. */

@@ -87,11 +87,10 @@ public final class CurrentEngine implements AutoCloseable {
 		this.lock = lock;
 		KvServerOptions first = options.get();
 		TopologyProvider provider = TopologyProvider.of(first.cluster());
-		this.opener = new DataOpener((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk);
+		this.opener = new DataOpener((first.sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk);
 		this.opener.requireSupport(first);
-		FailurePolicy policy = first.onFailure();
 		this.liveness = new Liveness(
-				(policy.action() == FailurePolicy.Action.REOPEN) ? policy.recoveryTimeout() : Duration.ZERO,
+				(first.onFailure() == FailurePolicy.REOPEN) ? first.recoveryTimeout() : Duration.ZERO,
 				this::isWaitingForSpace);
 		this.liveness.onChange((live) -> {
 			Engine current = this.engine;
@@ -100,7 +99,7 @@ public final class CurrentEngine implements AutoCloseable {
 			}
 		});
 		this.topology = provider.create(this);
-		this.supervisor = new Supervisor(this, this.topology, policy.action(), this.liveness, Clock.system());
+		this.supervisor = new Supervisor(this, this.topology, first.onFailure(), this.liveness, Clock.system());
 		Agent agents = this.topology.monitors().stream().reduce(this.supervisor, CompositeAgent::new);
 		Agent warnings = new MetricWarnings(() -> read((current) -> current.metrics().registry().gather(), List.of()));
 		this.supervision = new LoopThread("kv-supervisor", new CompositeAgent(agents, warnings), (failure) -> {

@@ -38,7 +38,7 @@ public final class Supervisor implements Agent {
 
 	private final Topology topology;
 
-	private final FailurePolicy.Action action;
+	private final FailurePolicy action;
 
 	private final Liveness liveness;
 
@@ -68,8 +68,7 @@ public final class Supervisor implements Agent {
 
 	private volatile String reason = "";
 
-	Supervisor(CurrentEngine supervised, Topology topology, FailurePolicy.Action action, Liveness liveness,
-			Clock clock) {
+	Supervisor(CurrentEngine supervised, Topology topology, FailurePolicy action, Liveness liveness, Clock clock) {
 		this.supervised = supervised;
 		this.topology = topology;
 		this.action = action;
@@ -137,7 +136,7 @@ public final class Supervisor implements Agent {
 			reportFailure();
 			this.down = true;
 		}
-		boolean reopening = this.planned || (this.action == FailurePolicy.Action.REOPEN && !this.permanent);
+		boolean reopening = this.planned || (this.action == FailurePolicy.REOPEN && !this.permanent);
 		if (!reopening || this.clock.nanoTime() - this.dueNanos < 0 || !mayReopen()) {
 			return 0;
 		}
@@ -174,7 +173,7 @@ public final class Supervisor implements Agent {
 			this.dueNanos = this.clock.nanoTime();
 			return;
 		}
-		if (this.action == FailurePolicy.Action.EXIT && isFilledUp(engine)) {
+		if (this.action == FailurePolicy.EXIT && isFilledUp(engine)) {
 			// Do not exit: a restart would fail, and calls can still be forwarded.
 			logger.error("The disk of this member is full. It returns when there is space", failure.cause());
 			this.planned = true;
@@ -199,7 +198,7 @@ public final class Supervisor implements Agent {
 			this.pauseNanos = 0;
 		}
 		this.dueNanos = nowNanos + this.pauseNanos;
-		if (this.action == FailurePolicy.Action.EXIT) {
+		if (this.action == FailurePolicy.EXIT) {
 			// As in etcd, a removed member exits with 0, so that it is not restarted.
 			exit((failure.cause() instanceof MembershipException left && left.isRemoval()) ? 0 : EXIT_CODE);
 		}
@@ -261,7 +260,7 @@ public final class Supervisor implements Agent {
 			this.reason = String.valueOf(ex.getMessage());
 			this.liveness.down();
 			logger.error("The KV server cannot be reopened: {}", this.reason);
-			if (this.action == FailurePolicy.Action.EXIT) {
+			if (this.action == FailurePolicy.EXIT) {
 				exit(EXIT_CODE);
 			}
 		}

@@ -12,8 +12,8 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,9 +79,9 @@ public final class AutoCompactor implements Agent {
 	 * @param leading whether this member is the leader
 	 * @param clock the source of time
 	 */
-	public AutoCompactor(CompactionOptions options, LongSupplier revision, RevisionTimes times, Proposer proposer,
+	public AutoCompactor(KvServerOptions options, LongSupplier revision, RevisionTimes times, Proposer proposer,
 			BooleanSupplier leading, Clock clock) {
-		this.policy = options.policy();
+		this.policy = options.compactionPolicy();
 		this.revision = revision;
 		this.times = times;
 		this.proposer = proposer;
@@ -91,7 +91,7 @@ public final class AutoCompactor implements Agent {
 		if (this.policy instanceof CompactionPolicy.Periodic periodic) {
 			this.checkNanos = interval(periodic).toNanos() / CHECKS_PER_INTERVAL;
 			// Like etcd, a server without early compactions waits a whole retention.
-			this.notBeforeNanos = options.early() ? now : now + periodic.retention().toNanos();
+			this.notBeforeNanos = options.earlyCompaction() ? now : now + periodic.retention().toNanos();
 			this.due = times.newestOfAge(periodic.retention());
 		}
 		else {

@@ -6,14 +6,14 @@ import java.util.function.LongSupplier;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.options.LogOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Limits the size of the log, on a thread of its own. When enough was appended since the
- * last flush, or the {@link LogOptions} require it, it flushes the store and truncates
- * the log. It also prepares the log's next segment.
+ * last flush, or the {@link KvServerOptions} require it, it flushes the store and
+ * truncates the log. It also prepares the log's next segment.
  * <p>
  * If the store cannot be flushed, {@link #doWork()} throws, which ends the loop. If a
  * segment cannot be prepared, this is retried, since the log may not need it.
@@ -35,7 +35,7 @@ public final class LogRetention implements Agent {
 
 	private final long flushAfterBytes;
 
-	private final LogOptions options;
+	private final KvServerOptions options;
 
 	/** The size of the log at the last flush. */
 	private long flushedBytes;
@@ -54,7 +54,8 @@ public final class LogRetention implements Agent {
 	 * @param flushAfterBytes how many bytes may be appended before the store is flushed
 	 * @param options when the store is flushed earlier
 	 */
-	public LogRetention(Log log, Storage storage, LongSupplier storedIndex, long flushAfterBytes, LogOptions options) {
+	public LogRetention(Log log, Storage storage, LongSupplier storedIndex, long flushAfterBytes,
+			KvServerOptions options) {
 		this.log = log;
 		this.storage = storage;
 		this.storedIndex = storedIndex;
@@ -79,8 +80,8 @@ public final class LogRetention implements Agent {
 	}
 
 	private boolean isDue(long entries) {
-		int entriesMax = this.options.entriesMax();
-		int filesMax = this.options.filesMax();
+		int entriesMax = this.options.logEntriesMax();
+		int filesMax = this.options.logFilesMax();
 		return (entriesMax > 0 && entries >= entriesMax)
 				|| (filesMax > 0 && entries > 0 && this.log.fileCount() > filesMax);
 	}

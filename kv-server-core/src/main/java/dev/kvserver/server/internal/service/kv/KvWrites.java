@@ -80,7 +80,7 @@ final class KvWrites {
 		this.large = new LargeResponses(memory, readers);
 		this.expensive = new ExpensiveTxns(readers, options.maxTxnOps());
 		this.window = new WriteWindow(quota, MemoryPlan.of(options).bytes(MemoryShare.PROPOSALS));
-		this.valueBytesMax = options.port().limits().maxRequestBytes();
+		this.valueBytesMax = options.port().maxRequestBytes();
 		this.copiedBytesMax = memory.bytesMax() / MEMORY_PER_COPIED_BYTE;
 	}
 

@@ -45,7 +45,7 @@ final class SpaceReporter {
 	SpaceReporter(MvccStore store, SpaceQuota quota, KvServerOptions options, Executor readers) {
 		this.store = store;
 		this.quota = quota;
-		this.compactsEarly = options.compaction().early();
+		this.compactsEarly = options.earlyCompaction();
 		this.readers = readers;
 		this.warnings = new LogLimit(1, options.clock()::nanoTime);
 	}

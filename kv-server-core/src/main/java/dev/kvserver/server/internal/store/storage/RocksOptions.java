@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.store.storage;
 
-import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
 
 /**
  * The options of a RocksDB store.
@@ -15,7 +15,7 @@ import dev.kvserver.server.options.PortLimits;
 public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int openFilesMax, int backgroundJobsMax) {
 
 	/** A quarter of the files that the process can open, up to 8,192. */
-	private static final int FILES_MAX = Math.max(32, PortLimits.DEFAULTS.maxConnections() / 2);
+	private static final int FILES_MAX = Math.max(32, PortOptions.builder().build().maxConnections() / 2);
 
 	/** For a machine with a few cores and a store of up to 100 GB. */
 	public static final RocksOptions DEFAULTS = new RocksOptions(16L << 20, 64L << 20, FILES_MAX, 2);

@@ -68,8 +68,8 @@ final class Connections {
 			EventExecutor executor) {
 		this.memoryLimiter = memoryLimiter;
 		this.sockets = new OpenSockets(memoryLimiter.connectionsMax());
-		this.httpOptions = new HttpOptions(options.limits().maxMetadataBytes(), options.httpIdleTimeout(),
-				options.httpAccess(), limits.memory().budget());
+		this.httpOptions = new HttpOptions(options.maxMetadataBytes(), options.httpIdleTimeout(), options.httpAccess(),
+				limits.memory().budget());
 		this.limits = limits;
 		this.methods = methods;
 		this.messageBytesMax = options.maxMessageBytes();

@@ -105,7 +105,7 @@ public final class KvPort implements AutoCloseable {
 	 * @return the port, without gRPC services
 	 */
 	public static KvPort forPeers(PortOptions options, HttpRoutes routes, MemoryPlan plan) {
-		int connections = options.limits().maxConnections();
+		int connections = options.maxConnections();
 		// Both ports together must leave enough file descriptors for the store.
 		int connectionsMax = (connections > 0) ? Math.max(PEER_CONNECTIONS_MIN, connections / 4) : 0;
 		return new KvPort(PortRole.PEERS, options, routes, List.of(), new CallMetrics(false), Http2Memory.ofPeers(plan),
@@ -178,8 +178,8 @@ public final class KvPort implements AutoCloseable {
 			}
 			this.started = true;
 			PortTls tls = tls();
-			EventLoops loops = new EventLoops(this.options.sockets().transport(),
-					this.options.sockets().eventLoopThreads(), this.use, this.onFailure);
+			EventLoops loops = new EventLoops(this.options.transport(), this.options.eventLoopThreads(), this.use,
+					this.onFailure);
 			Connections connections = new Connections(this.options, limits(), this.methods, this.memoryLimiter,
 					loops.acceptor().next());
 			Sockets sockets = new Sockets();
@@ -212,9 +212,8 @@ public final class KvPort implements AutoCloseable {
 
 	private Http2Limits limits() {
 		PortOptions set = this.options;
-		return new Http2Limits(set.limits().windowBytes(), set.limits().maxMetadataBytes(),
-				set.limits().maxConcurrentStreams(), set.limits().maxResets(), this.use == PortRole.PEERS,
-				set.keepalive().minTime().toNanos(), set.keepalive().permitWithoutStream(),
+		return new Http2Limits(set.windowBytes(), set.maxMetadataBytes(), set.maxConcurrentStreams(), set.maxResets(),
+				this.use == PortRole.PEERS, set.keepalive().minTime().toNanos(), set.keepalive().permitWithoutStream(),
 				set.keepalive().interval().toNanos(), set.keepalive().timeout().toNanos(),
 				set.handshakeTimeout().toNanos(), this.memory);
 	}

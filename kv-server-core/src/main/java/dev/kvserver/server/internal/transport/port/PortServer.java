@@ -100,10 +100,10 @@ record PortServer(EventLoops loops, Connections connections, PortOptions options
 	 * disappears while data is unacknowledged is detected as early as an idle one.
 	 */
 	private void setSocketOptions(ServerBootstrap bootstrap) {
-		bootstrap.option(ChannelOption.SO_REUSEADDR, this.options.sockets().reuseAddress())
+		bootstrap.option(ChannelOption.SO_REUSEADDR, this.options.reuseAddress())
 			.childOption(ChannelOption.TCP_NODELAY, true)
 			.childOption(ChannelOption.SO_KEEPALIVE, true);
-		if (this.options.sockets().reusePort()) {
+		if (this.options.reusePort()) {
 			bootstrap.option(this.loops.reusePort(), true);
 		}
 		if (this.loops.isEpoll()) {

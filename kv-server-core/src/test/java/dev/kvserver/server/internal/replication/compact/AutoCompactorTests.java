@@ -11,8 +11,8 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.support.loop.ManualClock;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -108,8 +108,8 @@ class AutoCompactorTests implements Proposer {
 	}
 
 	private AutoCompactor compactor(CompactionPolicy policy) {
-		return new AutoCompactor(CompactionOptions.DEFAULTS.withPolicy(policy), () -> this.revision, this.times, this,
-				() -> this.leading, this.clock);
+		return new AutoCompactor(KvServerOptions.builder().compactionPolicy(policy).build(), () -> this.revision,
+				this.times, this, () -> this.leading, this.clock);
 	}
 
 	/** Lets time pass, with one new revision per minute. */

@@ -7,8 +7,7 @@ import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.internal.store.storage.SimulatedStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
-import dev.kvserver.server.options.LogOptions;
-import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,10 +31,10 @@ class LogRetentionTests {
 	@BeforeEach
 	void open() {
 		this.log = LogFixture.open(this.disk, true);
-		this.retention = retention(this.log, FLUSH_AFTER, LogOptions.DEFAULTS);
+		this.retention = retention(this.log, FLUSH_AFTER, KvServerOptions.builder().build());
 	}
 
-	private LogRetention retention(SegmentLog log, long flushAfterBytes, LogOptions policy) {
+	private LogRetention retention(SegmentLog log, long flushAfterBytes, KvServerOptions policy) {
 		return new LogRetention(log, this.storage, () -> this.stored, flushAfterBytes, policy);
 	}
 
@@ -72,12 +71,13 @@ class LogRetentionTests {
 		appendAndStore(100);
 		this.log.close();
 		SegmentLog restarted = LogFixture.open(this.disk, false);
-		assertThat(retention(restarted, FLUSH_AFTER, LogOptions.DEFAULTS).doWork()).isEqualTo(1);
+		assertThat(retention(restarted, FLUSH_AFTER, KvServerOptions.builder().build()).doWork()).isEqualTo(1);
 	}
 
 	@Test
 	void storeIsFlushedAfterANumberOfEntries() {
-		LogRetention limited = retention(this.log, Long.MAX_VALUE, new LogOptions(SyncPolicy.ALWAYS, 10, 0));
+		LogRetention limited = retention(this.log, Long.MAX_VALUE,
+				KvServerOptions.builder().logEntriesMax(10).logFilesMax(0).build());
 		for (int i = 0; i < 3; i++) {
 			appendAndStore(9);
 			assertThat(limited.doWork()).isZero();
@@ -89,7 +89,8 @@ class LogRetentionTests {
 
 	@Test
 	void storeIsFlushedWhenTheLogHasMoreFilesThanAllowed() {
-		LogRetention limited = retention(this.log, Long.MAX_VALUE, new LogOptions(SyncPolicy.ALWAYS, 0, 2));
+		LogRetention limited = retention(this.log, Long.MAX_VALUE,
+				KvServerOptions.builder().logEntriesMax(0).logFilesMax(2).build());
 		while (segments() <= 2) {
 			assertThat(limited.doWork()).isZero();
 			appendAndStore(1);
@@ -102,7 +103,8 @@ class LogRetentionTests {
 	/** Otherwise, the store would be flushed continuously. */
 	@Test
 	void filesThatAreStillNeededDoNotCauseFlushes() {
-		LogRetention limited = retention(this.log, Long.MAX_VALUE, new LogOptions(SyncPolicy.ALWAYS, 0, 1));
+		LogRetention limited = retention(this.log, Long.MAX_VALUE,
+				KvServerOptions.builder().logEntriesMax(0).logFilesMax(1).build());
 		LogFixture.append(this.log, 50);
 		assertThat(segments()).isGreaterThan(1);
 		assertThat(limited.doWork()).isZero();

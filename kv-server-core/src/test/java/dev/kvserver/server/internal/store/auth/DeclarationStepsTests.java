@@ -98,7 +98,7 @@ class DeclarationStepsTests {
 	/** Returns the rights after each step. */
 	private List<Set<String>> reach(AuthDeclaration declaration) {
 		DeclarationSteps steps = new DeclarationSteps(
-				AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(declaration), 1);
+				AuthOptions.builder().bcryptCost(4).declaration(declaration).build(), 1);
 		List<Set<String>> rights = new ArrayList<>();
 		DeclarationSteps.Step step = steps.next(this.store.current(), List.of(1L));
 		while (step != null) {

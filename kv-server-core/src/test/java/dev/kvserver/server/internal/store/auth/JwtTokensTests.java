@@ -157,7 +157,11 @@ class JwtTokensTests {
 	}
 
 	private static AuthOptions options(String... parts) {
-		return new AuthOptions("jwt," + String.join(",", parts), Duration.ofMinutes(5), 10);
+		return AuthOptions.builder()
+			.token("jwt," + String.join(",", parts))
+			.tokenTtl(Duration.ofMinutes(5))
+			.bcryptCost(10)
+			.build();
 	}
 
 	private static KeyPair keys(String algorithm) throws GeneralSecurityException {

@@ -67,7 +67,7 @@ class MemberDataTests {
 	}
 
 	private static void use(Path data, Path wal) {
-		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(data, wal);
+		StoreOptions store = StoreOptions.builder().dataDirectory(data).walDirectory(wal).build();
 		KvServer.open(KvServerOptions.builder().store(store).build()).close();
 	}
 

@@ -22,7 +22,6 @@ import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
-import dev.kvserver.server.options.SocketOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,12 +45,12 @@ final class GatewayServer implements AutoCloseable {
 	}
 
 	GatewayServer(PortTransport transport) {
-		this(true, Loopback.port().sockets(SocketOptions.DEFAULTS.withTransport(transport)));
+		this(true, Loopback.port().transport(transport));
 	}
 
 	private GatewayServer(boolean gateway, PortOptions.Builder port) {
 		this.server = KvServer.open(KvServerOptions.builder()
-			.auth(AuthOptions.DEFAULTS.withBcryptCost(4))
+			.auth(AuthOptions.builder().bcryptCost(4).build())
 			.endpoints(HttpEndpoints.builder().gateway(gateway).build())
 			.port(port.build())
 			.build());

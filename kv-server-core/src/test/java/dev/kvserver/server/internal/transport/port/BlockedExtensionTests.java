@@ -33,7 +33,6 @@ import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -59,10 +58,7 @@ class BlockedExtensionTests {
 	/** One request of these tests takes the whole budget. */
 	private final KvServer server = KvServer.open(KvServerOptions.builder()
 		.memoryBytes(MemoryPlan.SMALL_BYTES)
-		.port(PortOptions.builder()
-			.addresses(List.of(OpenPort.loopback()))
-			.limits(PortLimits.DEFAULTS.withMaxBufferedBytes(4 << 20))
-			.build())
+		.port(PortOptions.builder().addresses(List.of(OpenPort.loopback())).maxBufferedBytes(4 << 20).build())
 		.build());
 
 	@AfterEach
@@ -136,7 +132,7 @@ class BlockedExtensionTests {
 	}
 
 	private void listen(ServerInterceptor interceptor) {
-		this.server.listen(new KvServerExtensions(List.of(), List.of(), List.of(interceptor)));
+		this.server.listen(KvServerExtensions.builder().interceptors(List.of(interceptor)).build());
 	}
 
 	private RawHttp2 connect() throws IOException {

@@ -15,7 +15,6 @@ import dev.kvserver.server.TestCall;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.MetricSample;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -43,10 +42,7 @@ class CallCountTests {
 	private static final int PUTS = 3_000;
 
 	private final KvServer server = KvServer.open(KvServerOptions.builder()
-		.port(PortOptions.builder()
-			.addresses(List.of(OpenPort.loopback()))
-			.limits(PortLimits.DEFAULTS.withMaxRequestBytes(MAX_REQUEST_BYTES))
-			.build())
+		.port(PortOptions.builder().addresses(List.of(OpenPort.loopback())).maxRequestBytes(MAX_REQUEST_BYTES).build())
 		.build());
 
 	CallCountTests() {
@@ -132,7 +128,7 @@ class CallCountTests {
 	@CsvSource({ "etcdserverpb.Watch/Watch, watch", "etcdserverpb.Lease/LeaseKeepAlive, lease-keepalive" })
 	void aStreamThatFailsInTheServerCountsAsFailed(String method, String name) throws IOException {
 		this.server.stopListening();
-		this.server.listen(new KvServerExtensions(List.of(), List.of(), List.of(new Failing())));
+		this.server.listen(KvServerExtensions.builder().interceptors(List.of(new Failing())).build());
 		try (RawHttp2 http2 = new RawHttp2(this.server.port())) {
 			http2.call(1, '/' + method).message(1, new byte[0], false);
 			assertThat(http2.outcome(1).status()).startsWith("2 ");

@@ -11,7 +11,6 @@ import java.util.function.UnaryOperator;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.options.KeepaliveOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +125,12 @@ class GrpcProtocolTests {
 
 	/** The server does not limit pings. */
 	private static KeepaliveOptions pings(boolean withoutStream, Duration interval, Duration timeout) {
-		return new KeepaliveOptions(Duration.ZERO, withoutStream, interval, timeout);
+		return KeepaliveOptions.builder()
+			.minTime(Duration.ZERO)
+			.permitWithoutStream(withoutStream)
+			.interval(interval)
+			.timeout(timeout)
+			.build();
 	}
 
 	private static void assertTooManyPings(RawHttp2 client) throws IOException {
@@ -171,7 +175,7 @@ class GrpcProtocolTests {
 
 	@Test
 	void aMessageOfTheLargestSizeIsRead() throws IOException {
-		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxRequestBytes(1000)));
+		restart((options) -> options.maxRequestBytes(1000));
 		try (RawHttp2 client = connect()) {
 			client.call(1, ECHO);
 			sendInFrames(client, 1, RawHttp2.delimited(new byte[1000 + PortOptions.MESSAGE_OVERHEAD_BYTES]));
@@ -211,7 +215,7 @@ class GrpcProtocolTests {
 
 	@Test
 	void theRestOfARefusedMessageIsDiscarded() throws IOException {
-		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxRequestBytes(1000).withWindowBytes(65_535)));
+		restart((options) -> options.maxRequestBytes(1000).windowBytes(65_535));
 		try (RawHttp2 client = connect()) {
 			client.call(1, ECHO).frame(RawHttp2.DATA, 0, 1, RawHttp2.delimitedHead(100_000_000));
 			assertThat(client.outcome(1).status()).startsWith("8 ");
@@ -463,7 +467,7 @@ class GrpcProtocolTests {
 
 	@Test
 	void moreStreamsThanAllowedAreRefused() throws IOException {
-		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxConcurrentStreams(2)));
+		restart((options) -> options.maxConcurrentStreams(2));
 		try (RawHttp2 client = connect()) {
 			client.call(1, WATCH).call(3, WATCH).call(5, WATCH);
 			assertThat(client.await(RawHttp2.RST_STREAM).stream()).isEqualTo(5);

@@ -26,7 +26,6 @@ import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
-import dev.kvserver.server.options.SocketOptions;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TestCertificates;
@@ -237,18 +236,15 @@ class ListenersTests {
 	@ParameterizedTest
 	@EnumSource(value = PortTransport.class, names = { "AUTO", "NIO" })
 	void addressesMayBeShared(PortTransport transport) throws IOException {
-		try (OpenPort first = new OpenPort(
-				(options) -> options.sockets(SocketOptions.DEFAULTS.withReusePort(true).withTransport(transport)))) {
+		try (OpenPort first = new OpenPort((options) -> options.reusePort(true).transport(transport))) {
 			List<InetSocketAddress> same = List.of((InetSocketAddress) first.port.addresses().get(0));
 			try (OpenPort second = new OpenPort(
-					(options) -> options.sockets(SocketOptions.DEFAULTS.withReusePort(true).withTransport(transport))
-						.addresses(same))) {
+					(options) -> options.reusePort(true).transport(transport).addresses(same))) {
 				assertThat(health(second.channel())).isEqualTo(ServingStatus.SERVING);
 			}
 			assertThat(health(first.channel())).isEqualTo(ServingStatus.SERVING);
-			assertThatExceptionOfType(PortException.class).isThrownBy(() -> new OpenPort(
-					(options) -> options.sockets(SocketOptions.DEFAULTS.withTransport(transport)).addresses(same))
-				.close());
+			assertThatExceptionOfType(PortException.class)
+				.isThrownBy(() -> new OpenPort((options) -> options.transport(transport).addresses(same)).close());
 		}
 	}
 
@@ -325,10 +321,8 @@ class ListenersTests {
 	void withoutEpollUnixSocketsAreRefusedWithAReason() {
 		Path file = this.directory.resolve("kv.sock");
 		assertThatExceptionOfType(PortException.class)
-			.isThrownBy(() -> new OpenPort(
-					(options) -> options.sockets(SocketOptions.DEFAULTS.withTransport(PortTransport.NIO))
-						.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))
-				.close())
+			.isThrownBy(() -> new OpenPort((options) -> options.transport(PortTransport.NIO)
+				.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(file)))).close())
 			.withMessageContaining("need the epoll transport");
 	}
 

@@ -90,9 +90,9 @@ final class OpenPort implements AutoCloseable {
 
 		PortOptions.Builder builder = PortOptions.builder().addresses(List.of(loopback()));
 		PortOptions built = options.apply(builder).build();
-		long configured = built.limits().maxBufferedBytes();
+		long configured = built.maxBufferedBytes();
 		this.memory = new MemoryBudget((configured > 0) ? configured : 1 << 30);
-		this.memoryLimiter = new ClientMemoryLimiter(keptBytesMax, built.limits().maxConnections(), () -> false);
+		this.memoryLimiter = new ClientMemoryLimiter(keptBytesMax, built.maxConnections(), () -> false);
 		this.port = new KvPort(built, routes(),
 				List.of(this.health.bindService(), this.services.definition(), new WaitingKv().bindService(),
 						new SilentWatch().bindService()),

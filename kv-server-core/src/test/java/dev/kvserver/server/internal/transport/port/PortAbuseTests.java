@@ -11,9 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 import dev.kvserver.server.options.KeepaliveOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.SocketOptions;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -146,7 +144,7 @@ class PortAbuseTests {
 
 	@Test
 	void streamsResetInABurstCloseTheConnection() throws IOException {
-		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxResets(100)));
+		restart((options) -> options.maxResets(100));
 		byte[] head = RawHttp2.grpcHead(WATCH);
 		List<byte[]> frames = new ArrayList<>();
 		for (int stream = 1; stream < 2000; stream += 2) {
@@ -223,7 +221,7 @@ class PortAbuseTests {
 
 	@Test
 	void streamsTheServerHasToResetCountAsWell() throws IOException {
-		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxResets(100)));
+		restart((options) -> options.maxResets(100));
 		int resets = 0;
 		try (RawHttp2 client = new RawHttp2(this.server.port.port())) {
 			RawHttp2.Frame frame = oversized(client, 1);
@@ -314,8 +312,12 @@ class PortAbuseTests {
 
 	@Test
 	void aClientThatReadsNoAcknowledgementsIsDisconnected() throws IOException {
-		restart((options) -> options
-			.keepalive(new KeepaliveOptions(Duration.ofSeconds(5), true, Duration.ofHours(2), Duration.ofMillis(500))));
+		restart((options) -> options.keepalive(KeepaliveOptions.builder()
+			.minTime(Duration.ofSeconds(5))
+			.permitWithoutStream(true)
+			.interval(Duration.ofHours(2))
+			.timeout(Duration.ofMillis(500))
+			.build()));
 		byte[][] frames = new byte[20_000][];
 		Arrays.fill(frames, RawHttp2.bytes(RawHttp2.SETTINGS, 0, 0));
 		try (RawHttp2 client = new RawHttp2(this.server.port.port())) {
@@ -358,7 +360,7 @@ class PortAbuseTests {
 
 	@Test
 	void atTheLimitOfConnectionsANewOneDisplacesTheYoungest() throws IOException {
-		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxConnections(2)));
+		restart((options) -> options.maxConnections(2));
 		try (RawConnection first = this.server.connect()) {
 			assertThat(first.send(GET_VERSION).readResponse().status()).isEqualTo(200);
 			try (RawConnection second = this.server.connect()) {
@@ -377,8 +379,7 @@ class PortAbuseTests {
 	/** Each accepted socket is a file, also before its event loop has seen it. */
 	@Test
 	void connectionsWaitInTheBacklogWhileTheEventLoopIsBusy() throws IOException {
-		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxConnections(2))
-			.sockets(SocketOptions.DEFAULTS.withEventLoopThreads(1)));
+		restart((options) -> options.maxConnections(2).eventLoopThreads(1));
 		CompletableFuture<Boolean> released = new CompletableFuture<>();
 		this.server.onLater = released::join;
 		List<RawConnection> flood = new ArrayList<>();
@@ -405,7 +406,7 @@ class PortAbuseTests {
 	/** The open call may be that of another client of a proxy. */
 	@Test
 	void tooManyResetsLetOpenCallsFinish() throws IOException {
-		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxResets(100)));
+		restart((options) -> options.maxResets(100));
 		try (RawHttp2 client = new RawHttp2(this.server.port.port())) {
 			client.call(1, ECHO);
 			for (int stream = 3; stream < 2000; stream += 2) {

@@ -18,7 +18,6 @@ import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
-import dev.kvserver.server.options.SocketOptions;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,8 +53,7 @@ class PortLifecycleTests {
 	@EnumSource(PortTransport.class)
 	void everyTransportServes(PortTransport transport) throws IOException {
 		this.server.close();
-		this.server = new OpenPort(
-				(options) -> options.sockets(SocketOptions.DEFAULTS.withTransport(transport).withEventLoopThreads(1)));
+		this.server = new OpenPort((options) -> options.transport(transport).eventLoopThreads(1));
 		try (RawConnection http = this.server.connect(); RawHttp2 grpc = new RawHttp2(this.server.port.port())) {
 			assertThat(http.send(GET_VERSION).readResponse().status()).isEqualTo(200);
 			grpc.call(1, "/test.Service/Echo").message(1, new byte[0], true);

@@ -32,7 +32,7 @@ class RequestOrderTests {
 		byte[] put = RawHttp2.delimited(PutRequest.newBuilder().setKey(key).build().toByteArray());
 		List<String> received = new CopyOnWriteArrayList<>();
 		try (KvServer server = KvServer.open(KvServerOptions.builder().port(Loopback.PORT).build())) {
-			server.listen(new KvServerExtensions(List.of(), List.of(), List.of(new Recorder(received))));
+			server.listen(KvServerExtensions.builder().interceptors(List.of(new Recorder(received))).build());
 			try (RawHttp2 client = new RawHttp2(server.port())) {
 				client.call(1, "/etcdserverpb.Watch/Watch").call(3, "/etcdserverpb.KV/Put");
 				byte[] create = RawHttp2.bytes(RawHttp2.DATA, 0, 1, watch);

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import dev.kvserver.server.options.SocketOptions;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TestCertificates;
@@ -239,8 +238,7 @@ class TlsClientCertificateTests {
 			.revocationList(list)
 			.build();
 		TlsClient resuming = client(GOOD);
-		try (OpenPort port = new OpenPort(
-				(options) -> options.tls(tls).sockets(SocketOptions.DEFAULTS.withEventLoopThreads(1)))) {
+		try (OpenPort port = new OpenPort((options) -> options.tls(tls).eventLoopThreads(1))) {
 			assertThat(isServed(port, resuming)).isTrue();
 			try (RawConnection other = new RawConnection(client(GOOD).connect(port.port.port()))) {
 				assertThat(version(other)).isEqualTo(200);

@@ -10,7 +10,6 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.server.internal.transport.port.TestServices.WaitingCall;
-import dev.kvserver.server.options.PortLimits;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
@@ -50,8 +49,7 @@ class UnaryCallTests {
 			.setKey(ByteString.copyFrom(new byte[15_000]))
 			.build()
 			.toByteArray();
-		try (OpenPort small = new OpenPort(
-				(options) -> options.limits(PortLimits.DEFAULTS.withMaxBufferedBytes(40_000)));
+		try (OpenPort small = new OpenPort((options) -> options.maxBufferedBytes(40_000));
 				RawHttp2 client = new RawHttp2(small.port.port())) {
 			client.call(1, "/etcdserverpb.KV/DeleteRange").message(1, request, true);
 			StreamObserver<DeleteRangeResponse> first = requireNonNull(small.deletes.poll(60, TimeUnit.SECONDS));

@@ -15,7 +15,6 @@ import dev.kvserver.server.ClosableChannel;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.Loopback;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.StoreOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -46,8 +45,8 @@ class UnreadPortTests {
 	private static final byte[] REQUEST = RangeRequest.newBuilder().setKey(KEY).build().toByteArray();
 
 	private final KvServer server = KvServer.open(KvServerOptions.builder()
-		.store(StoreOptions.DEFAULTS.withBlockCacheBytes(0))
-		.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(8 * VALUE_BYTES)).build())
+		.store(StoreOptions.builder().blockCacheBytes(0).build())
+		.port(Loopback.port().maxBufferedBytes(8 * VALUE_BYTES).build())
 		.build());
 
 	@BeforeEach

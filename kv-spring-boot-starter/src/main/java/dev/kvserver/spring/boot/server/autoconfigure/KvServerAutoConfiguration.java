@@ -113,7 +113,8 @@ public final class KvServerAutoConfiguration {
 			ObjectProvider<DefaultBootstrapServer> bootstrap, ObjectProvider<SharedStoreCheck> check,
 			ObjectProvider<StoreOptions> store, ObjectProvider<KeepaliveOptions> keepalive) {
 		// The backups are added to the bean from their own properties.
-		store.ifAvailable((bean) -> requireInForce(bean.withBackup(null), options.store().withBackup(null)));
+		store.ifAvailable((bean) -> requireInForce(bean.toBuilder().backup(null).build(),
+				options.store().toBuilder().backup(null).build()));
 		keepalive.ifAvailable((bean) -> requireInForce(bean, options.port().keepalive()));
 		if (DefaultEmbeddedServer.isPrivate(options)) {
 			check.ifAvailable(SharedStoreCheck::beforePrivateServerOpens);

@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
-import java.util.List;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
@@ -72,11 +71,18 @@ public final class KvServerTransportAutoConfiguration {
 		ApplicationServices services = new ApplicationServices(context, properties.getGrpc().getServices(),
 				properties.getInterceptors());
 		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context);
-		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),
-				chain.authenticator(), true, (console != null) ? console.webUi() : null, v2.apis());
-		Supplier<KvServerExtensions> all = () -> new KvServerExtensions(handlers.orderedStream().toList(),
-				services.create(chain), first.interceptors(), first.authenticator(), false, first.webUi(),
-				first.httpApis());
+		KvServerExtensions first = KvServerExtensions.builder()
+			.interceptors(chain.interceptors())
+			.authenticator(chain.authenticator())
+			.starting(true)
+			.webUi((console != null) ? console.webUi() : null)
+			.httpApis(v2.apis())
+			.build();
+		Supplier<KvServerExtensions> all = () -> first.toBuilder()
+			.httpHandlers(handlers.orderedStream().toList())
+			.services(services.create(chain))
+			.starting(false)
+			.build();
 		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, new LocalServerPort(context),
 				new StartupReport(server.options(), chain.names(), console), properties.getLifecycle().getPhase());
 		lifecycle.open(first);

@@ -131,17 +131,18 @@ public class AuthProperties {
 	}
 
 	AuthOptions options() {
-		return OptionsMapper.of("kv.server.auth", AuthOptions.DEFAULTS)
-			.set("token", this.token, (options, value) -> verified(options.withToken(value)))
-			.set("token-ttl", this.tokenTtl, AuthOptions::withTokenTtl)
-			.set("bcrypt-cost", this.bcryptCost, AuthOptions::withBcryptCost)
+		return OptionsMapper.of("kv.server.auth", AuthOptions.builder())
+			.set("token", this.token, (options, value) -> verified(options.token(value)))
+			.set("token-ttl", this.tokenTtl, AuthOptions.Builder::tokenTtl)
+			.set("bcrypt-cost", this.bcryptCost, AuthOptions.Builder::bcryptCost)
 			.get()
-			.withDeclaration(declaration());
+			.declaration(declaration())
+			.build();
 	}
 
 	/** Reads the key files, so that an error is reported with the property. */
-	private static AuthOptions verified(AuthOptions options) {
-		KvServer.verifyKeys(options);
+	private static AuthOptions.Builder verified(AuthOptions.Builder options) {
+		KvServer.verifyKeys(options.build());
 		return options;
 	}
 

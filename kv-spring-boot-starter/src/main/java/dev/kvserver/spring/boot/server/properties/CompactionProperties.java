@@ -3,8 +3,8 @@ package dev.kvserver.spring.boot.server.properties;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.convert.DurationUnit;
@@ -72,13 +72,12 @@ public class CompactionProperties {
 		this.sleepInterval = sleepInterval;
 	}
 
-	CompactionOptions options() {
-		CompactionOptions mapped = OptionsMapper.of("kv.server.compaction", CompactionOptions.DEFAULTS)
-			.set("retention", this.retention, (options, value) -> options.withPolicy(policy(value)))
-			.set("batch-limit", this.batchLimit, CompactionOptions::withBatchLimit)
-			.set("sleep-interval", this.sleepInterval, CompactionOptions::withPause)
-			.get();
-		return mapped.withEarly(!(mapped.policy() instanceof CompactionPolicy.None));
+	void applyTo(KvServerOptions.Builder server) {
+		OptionsMapper.of("kv.server.compaction", server)
+			.set("retention", this.retention, (options, value) -> options.compactionPolicy(policy(value)))
+			.set("batch-limit", this.batchLimit, KvServerOptions.Builder::compactionBatchLimit)
+			.set("sleep-interval", this.sleepInterval, KvServerOptions.Builder::compactionPause);
+		server.earlyCompaction(!(server.build().compactionPolicy() instanceof CompactionPolicy.None));
 	}
 
 	private CompactionPolicy policy(String retention) {

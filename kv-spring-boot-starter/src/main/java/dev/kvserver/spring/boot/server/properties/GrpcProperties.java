@@ -7,10 +7,8 @@ import java.util.List;
 
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
-import dev.kvserver.server.options.SocketOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
@@ -194,25 +192,17 @@ public class GrpcProperties {
 	}
 
 	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port) {
-		OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
-			.set("max-txn-ops", this.maxTxnOps, KvServerOptions.Builder::maxTxnOps);
-		PortOptions before = OptionsMapper.of(PREFIX, port, PortOptions.Builder::build)
+		OptionsMapper.of(PREFIX, server).set("max-txn-ops", this.maxTxnOps, KvServerOptions.Builder::maxTxnOps);
+		OptionsMapper.of(PREFIX, port)
 			.set("handshake-timeout", this.handshakeTimeout, PortOptions.Builder::handshakeTimeout)
 			.set("reflection", this.reflection, PortOptions.Builder::reflection)
-			.get()
-			.build();
-		port.limits(OptionsMapper.of(PREFIX, before.limits())
-			.set("max-request-size", this.maxRequestSize, (limits, size) -> limits.withMaxRequestBytes(bytes(size)))
-			.set("max-metadata-size", this.maxMetadataSize, (limits, size) -> limits.withMaxMetadataBytes(bytes(size)))
-			.set("max-concurrent-streams", this.maxConcurrentStreams, PortLimits::withMaxConcurrentStreams)
-			.set("max-resets", this.maxResets, PortLimits::withMaxResets)
-			.set("max-buffered-size", this.maxBufferedSize,
-					(limits, size) -> limits.withMaxBufferedBytes(size.toBytes()))
-			.get());
-		port.sockets(OptionsMapper.of(PREFIX, before.sockets())
-			.set("transport", this.transport, SocketOptions::withTransport)
-			.set("event-loop-threads", this.eventLoopThreads, SocketOptions::withEventLoopThreads)
-			.get());
+			.set("max-request-size", this.maxRequestSize, (options, size) -> options.maxRequestBytes(bytes(size)))
+			.set("max-metadata-size", this.maxMetadataSize, (options, size) -> options.maxMetadataBytes(bytes(size)))
+			.set("max-concurrent-streams", this.maxConcurrentStreams, PortOptions.Builder::maxConcurrentStreams)
+			.set("max-resets", this.maxResets, PortOptions.Builder::maxResets)
+			.set("max-buffered-size", this.maxBufferedSize, (options, size) -> options.maxBufferedBytes(size.toBytes()))
+			.set("transport", this.transport, PortOptions.Builder::transport)
+			.set("event-loop-threads", this.eventLoopThreads, PortOptions.Builder::eventLoopThreads);
 	}
 
 	private static int bytes(DataSize size) {
@@ -287,12 +277,13 @@ public class GrpcProperties {
 		}
 
 		public KeepaliveOptions options() {
-			return OptionsMapper.of(PREFIX + ".keepalive", KeepaliveOptions.DEFAULTS)
-				.set("min-time", this.minTime, KeepaliveOptions::withMinTime)
-				.set("permit-without-stream", this.permitWithoutStream, KeepaliveOptions::withPermitWithoutStream)
-				.set("interval", this.interval, KeepaliveOptions::withInterval)
-				.set("timeout", this.timeout, KeepaliveOptions::withTimeout)
-				.get();
+			return OptionsMapper.of(PREFIX + ".keepalive", KeepaliveOptions.builder())
+				.set("min-time", this.minTime, KeepaliveOptions.Builder::minTime)
+				.set("permit-without-stream", this.permitWithoutStream, KeepaliveOptions.Builder::permitWithoutStream)
+				.set("interval", this.interval, KeepaliveOptions.Builder::interval)
+				.set("timeout", this.timeout, KeepaliveOptions.Builder::timeout)
+				.get()
+				.build();
 		}
 
 	}

@@ -199,7 +199,7 @@ public class HttpProperties {
 	}
 
 	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port) {
-		OptionsMapper.of("kv.server.http", port, PortOptions.Builder::build)
+		OptionsMapper.of("kv.server.http", port)
 			.set("enabled", this.enabled, PortOptions.Builder::http)
 			.set("cors", this.cors,
 					(options, origins) -> options.httpAccess(HttpAccess.of(origins, this.hostWhitelist)))

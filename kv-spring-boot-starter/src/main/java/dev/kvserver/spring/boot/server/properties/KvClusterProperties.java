@@ -423,7 +423,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 */
 	public PeerOptions.Builder peerOptions(Map<String, List<String>> initialMembers) {
 		// The interval is checked with the shortest timeout that it allows.
-		return OptionsMapper.of("kv.cluster", PeerOptions.builder(initialMembers), PeerOptions.Builder::build)
+		return OptionsMapper.of("kv.cluster", PeerOptions.builder(initialMembers))
 			.set("heartbeat-interval", this.heartbeatInterval,
 					(options, interval) -> options.heartbeatInterval(interval)
 						.electionTimeout(interval.multipliedBy(PeerOptions.HEARTBEATS_PER_ELECTION_MIN)))

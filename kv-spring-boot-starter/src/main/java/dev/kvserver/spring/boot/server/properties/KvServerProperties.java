@@ -5,11 +5,7 @@ import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.LeaseOptions;
-import dev.kvserver.server.options.LogOptions;
-import dev.kvserver.server.options.OptionalServices;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.properties.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +47,7 @@ public class KvServerProperties implements KvPropertyGroup {
 	 * store and opens it again until that succeeds, 'stay' rejects all calls, 'exit'
 	 * terminates the application.
 	 */
-	private FailurePolicy.Action onFailure = FailurePolicy.Action.REOPEN;
+	private FailurePolicy onFailure = FailurePolicy.REOPEN;
 
 	/**
 	 * Heap that the server may use for its data, requests, responses and connections
@@ -128,11 +124,11 @@ public class KvServerProperties implements KvPropertyGroup {
 		this.maxFormatLevel = maxFormatLevel;
 	}
 
-	public FailurePolicy.Action getOnFailure() {
+	public FailurePolicy getOnFailure() {
 		return this.onFailure;
 	}
 
-	public void setOnFailure(FailurePolicy.Action onFailure) {
+	public void setOnFailure(FailurePolicy onFailure) {
 		this.onFailure = onFailure;
 	}
 
@@ -214,7 +210,7 @@ public class KvServerProperties implements KvPropertyGroup {
 
 	/** Sets all options except for those of TLS, keepalive pings and the cluster. */
 	public void applyTo(KvServerOptions.Builder server, PortOptions.Builder port, String defaultName) {
-		OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
+		OptionsMapper.of(PREFIX, server)
 			.set("name", (this.name != null) ? this.name : defaultName, KvServerOptions.Builder::name)
 			.set("version", this.version, KvServerOptions.Builder::version)
 			.set("max-format-level", this.maxFormatLevel, KvServerOptions.Builder::maxFormatLevel)
@@ -222,7 +218,14 @@ public class KvServerProperties implements KvPropertyGroup {
 			.set("in-process.name", this.inProcess.enabled ? this.inProcess.name : null,
 					KvServerOptions.Builder::inProcessName)
 			.set("watch.progress-notify-interval", this.watch.progressNotifyInterval,
-					KvServerOptions.Builder::watchProgressNotifyInterval);
+					KvServerOptions.Builder::watchProgressNotifyInterval)
+			.set("snapshot.count", this.snapshot.count, KvServerOptions.Builder::logEntriesMax)
+			.set("snapshot.max-wals", this.snapshot.maxWals, KvServerOptions.Builder::logFilesMax)
+			.set("lease.checkpoint", this.lease.checkpoint, KvServerOptions.Builder::leaseCheckpoint)
+			.set("lease.checkpoint-persist", this.lease.checkpointPersist,
+					KvServerOptions.Builder::leaseCheckpointPersist)
+			.set("warnings.apply-duration", this.warnings.applyDuration, KvServerOptions.Builder::slowApply)
+			.set("warnings.request-duration", this.warnings.requestDuration, KvServerOptions.Builder::slowCall);
 		if (!this.http.isEnabled() && !this.listen.getHttpAddresses().isEmpty()) {
 			throw new InvalidConfigurationPropertyValueException("kv.server.http.enabled", false,
 					"'kv.server.listen.http-addresses' require HTTP.");
@@ -230,36 +233,14 @@ public class KvServerProperties implements KvPropertyGroup {
 		this.listen.applyTo(server, port, this.tls);
 		this.grpc.applyTo(server, port);
 		this.http.applyTo(server, port);
-		this.lifecycle.applyTo(server, this.onFailure);
+		this.lifecycle.applyTo(server);
+		this.compaction.applyTo(server);
 		server.auth(this.auth.options())
-			.log(logOptions())
-			.compaction(this.compaction.options())
-			.lease(leaseOptions())
-			.requestLog(requestLogOptions())
-			.services(OptionalServices.ALL.withHealth(this.grpc.isHealth())
-				.withElection(this.election.enabled)
-				.withLock(this.lock.enabled));
-	}
-
-	private LogOptions logOptions() {
-		return OptionsMapper.of(PREFIX, LogOptions.of(this.store.syncPolicy()))
-			.set("snapshot.count", this.snapshot.count, LogOptions::withEntriesMax)
-			.set("snapshot.max-wals", this.snapshot.maxWals, LogOptions::withFilesMax)
-			.get();
-	}
-
-	private LeaseOptions leaseOptions() {
-		return OptionsMapper.of(PREFIX, LeaseOptions.DEFAULTS)
-			.set("lease.checkpoint", this.lease.checkpoint, LeaseOptions::withCheckpoint)
-			.set("lease.checkpoint-persist", this.lease.checkpointPersist, LeaseOptions::withCheckpointPersist)
-			.get();
-	}
-
-	private RequestLogOptions requestLogOptions() {
-		return OptionsMapper.of(PREFIX, RequestLogOptions.DEFAULTS)
-			.set("warnings.apply-duration", this.warnings.applyDuration, RequestLogOptions::withSlowApply)
-			.set("warnings.request-duration", this.warnings.requestDuration, RequestLogOptions::withSlowCall)
-			.get();
+			.sync(this.store.syncPolicy())
+			.onFailure(this.onFailure)
+			.healthService(this.grpc.isHealth())
+			.electionService(this.election.enabled)
+			.lockService(this.lock.enabled);
 	}
 
 	/**

@@ -3,7 +3,6 @@ package dev.kvserver.spring.boot.server.properties;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
-import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.springframework.boot.convert.DurationUnit;
@@ -70,10 +69,9 @@ public class LifecycleProperties {
 		this.recoveryTimeout = recoveryTimeout;
 	}
 
-	void applyTo(KvServerOptions.Builder server, FailurePolicy.Action onFailure) {
-		OptionsMapper.of("kv.server.lifecycle", server, KvServerOptions.Builder::build)
-			.set("recovery-timeout", this.recoveryTimeout,
-					(options, timeout) -> options.onFailure(new FailurePolicy(onFailure, timeout)))
+	void applyTo(KvServerOptions.Builder server) {
+		OptionsMapper.of("kv.server.lifecycle", server)
+			.set("recovery-timeout", this.recoveryTimeout, KvServerOptions.Builder::recoveryTimeout)
 			.set("shutdown-grace", this.shutdownGrace, KvServerOptions.Builder::shutdownGrace);
 	}
 

@@ -6,7 +6,6 @@ import java.util.List;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
@@ -142,15 +141,13 @@ public class ListenProperties {
 		all.addAll(ListenUrl.addresses(PREFIX + ".http-addresses", this.httpAddresses, Serves.HTTP, tls));
 		all.addAll(ListenUrl.addresses(PREFIX + ".metrics-addresses", this.metricsAddresses, Serves.METRICS, tls));
 		PortOptions before = port.listenAddresses(all).build();
-		KvServerOptions known = OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
+		KvServerOptions known = OptionsMapper.of(PREFIX, server)
 			.set("addresses", this.addresses, (options, any) -> options.port(before))
 			.set("advertise", this.advertise, KvServerOptions.Builder::advertisedUrls)
 			.get()
 			.build();
-		port.limits(OptionsMapper.of(PREFIX, before.limits())
-			.set("max-connections", this.maxConnections, PortLimits::withMaxConnections)
-			.get());
-		port.sockets(before.sockets().withReusePort(this.reusePort).withReuseAddress(this.reuseAddress));
+		OptionsMapper.of(PREFIX, port.reusePort(this.reusePort).reuseAddress(this.reuseAddress))
+			.set("max-connections", this.maxConnections, PortOptions.Builder::maxConnections);
 		if (!this.enabled && known.inProcessName() != null) {
 			port.listenAddresses(List.of());
 		}

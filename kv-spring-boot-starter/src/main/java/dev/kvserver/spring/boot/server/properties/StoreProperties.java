@@ -202,34 +202,32 @@ public class StoreProperties {
 
 	/** Returns the options that these properties describe. */
 	public StoreOptions options() {
-		OptionsMapper<StoreOptions> mapper = OptionsMapper.of("kv.server.store", StoreOptions.DEFAULTS)
-			.set("block-cache-size", this.blockCacheSize,
-					(options, size) -> options.withBlockCacheBytes(size.toBytes()))
-			.set("discard-history", this.discardHistory, StoreOptions::withDiscardedBranches)
-			.set("quota", this.quota, (options, size) -> options.withQuotaBytes(size.toBytes()));
+		OptionsMapper<StoreOptions.Builder> mapper = OptionsMapper.of("kv.server.store", StoreOptions.builder())
+			.set("block-cache-size", this.blockCacheSize, (options, size) -> options.blockCacheBytes(size.toBytes()))
+			.set("discard-history", this.discardHistory, StoreOptions.Builder::discardedBranches)
+			.set("quota", this.quota, (options, size) -> options.quotaBytes(size.toBytes()));
 		if (this.type == StoreType.MEMORY) {
-			return mapper.get();
+			return mapper.get().build();
 		}
 		if (this.type == StoreType.ROCKSDB && this.dataDir == null) {
 			throw new InvalidConfigurationPropertyValueException("kv.server.store.data-dir", null,
 					"It is required when 'kv.server.store.type' is 'rocksdb'.");
 		}
-		return mapper.set("data-dir", this.dataDir, (options, path) -> options.withDirectories(Path.of(path), null))
-			.set("wal-dir", this.walDir,
-					(options, path) -> options.withDirectories(options.dataDirectory(), Path.of(path)))
-			.set("restore-from", this.restoreFrom,
-					(options, path) -> options.withRestore(RestoreOptions.of(Path.of(path))))
+		return mapper.set("data-dir", this.dataDir, (options, path) -> options.dataDirectory(Path.of(path)))
+			.set("wal-dir", this.walDir, (options, path) -> options.walDirectory(Path.of(path)))
+			.set("restore-from", this.restoreFrom, (options, path) -> options.restore(RestoreOptions.of(Path.of(path))))
 			.set("restore-bump-revision", this.restoreBumpRevision, this::bumpRevision)
-			.get();
+			.get()
+			.build();
 	}
 
-	private StoreOptions bumpRevision(StoreOptions options, long amount) {
+	private StoreOptions.Builder bumpRevision(StoreOptions.Builder options, long amount) {
 		if (this.restoreMarkCompacted != amount > 0) {
 			throw new IllegalArgumentException(
 					"'kv.server.store.restore-mark-compacted' must be true if it is above 0, and false otherwise");
 		}
-		RestoreOptions restore = options.restore();
-		return (restore != null) ? options.withRestore(new RestoreOptions(restore.from(), amount)) : options;
+		RestoreOptions restore = options.build().restore();
+		return (restore != null) ? options.restore(restore.toBuilder().bumpRevision(amount).build()) : options;
 	}
 
 	/** Interval and limit are checked even if they are not used. */

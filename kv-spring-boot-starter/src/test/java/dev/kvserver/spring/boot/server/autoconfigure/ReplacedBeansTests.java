@@ -80,7 +80,7 @@ class ReplacedBeansTests {
 	@Test
 	void replacedStoreHoldsForEveryEntrance(@TempDir Path directory) {
 		Path ignored = directory.resolve("ignored");
-		StoreOptions own = StoreOptions.DEFAULTS.withDirectories(directory.resolve("own"), null);
+		StoreOptions own = StoreOptions.builder().dataDirectory(directory.resolve("own")).build();
 		this.runner.withPropertyValues("kv.server.store.data-dir=" + ignored)
 			.withBean(StoreOptions.class, () -> own)
 			.run((context) -> {
@@ -98,16 +98,16 @@ class ReplacedBeansTests {
 	@Tag("integration")
 	void generatedCertificateFollowsTheReplacedStore(@TempDir Path directory) {
 		this.runner.withPropertyValues("kv.server.tls.auto=true")
-			.withBean(StoreOptions.class, () -> StoreOptions.DEFAULTS.withDirectories(directory, null))
+			.withBean(StoreOptions.class, () -> StoreOptions.builder().dataDirectory(directory).build())
 			.run((context) -> assertThat(directory.resolve("fixtures/client")).isNotEmptyDirectory());
 	}
 
 	@Test
 	void customizerCannotContradictTheBeans(@TempDir Path directory) {
-		assertRefused((options) -> options.store(StoreOptions.DEFAULTS.withDirectories(directory, null)),
+		assertRefused((options) -> options.store(StoreOptions.builder().dataDirectory(directory).build()),
 				"StoreOptions");
 		assertThat(directory).isEmptyDirectory();
-		KeepaliveOptions other = KeepaliveOptions.DEFAULTS.withMinTime(Duration.ZERO);
+		KeepaliveOptions other = KeepaliveOptions.builder().minTime(Duration.ZERO).build();
 		assertRefused((options) -> options.port(PortOptions.builder().keepalive(other).build()), "KeepaliveOptions");
 	}
 
@@ -125,7 +125,7 @@ class ReplacedBeansTests {
 			.withBean(KvServerOptions.class, () -> KvServerOptions.builder().build());
 		own.run((context) -> assertThat(context).doesNotHaveBean(StoreOptions.class)
 			.doesNotHaveBean(KeepaliveOptions.class));
-		own.withBean(StoreOptions.class, () -> StoreOptions.DEFAULTS.withQuotaBytes(1))
+		own.withBean(StoreOptions.class, () -> StoreOptions.builder().quotaBytes(1).build())
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("differ from the StoreOptions bean"));
 	}
@@ -134,7 +134,7 @@ class ReplacedBeansTests {
 	void replacedKeepalivePolicyHoldsOnAConnection() {
 		ApplicationContextRunner lenient = this.runner.withPropertyValues("kv.server.grpc.keepalive.min-time=0");
 		lenient.run((context) -> assertThat(answerToPings(context)).isEqualTo("all are acknowledged"));
-		lenient.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.DEFAULTS.withMinTime(Duration.ofHours(1)))
+		lenient.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.builder().minTime(Duration.ofHours(1)).build())
 			.run((context) -> assertThat(answerToPings(context)).endsWith("too_many_pings"));
 	}
 

@@ -76,7 +76,7 @@ class KvBackupPropertiesTests {
 	void defaultsAreThoseOfTheOptions() {
 		assertThat(options().store().backup()).isNull();
 		assertThat(options("kv.backup.location=s3://bucket").store().backup())
-			.isEqualTo(BackupOptions.of(BackupLocation.of("s3://bucket")));
+			.isEqualTo(BackupOptions.builder(BackupLocation.of("s3://bucket")).build());
 	}
 
 	@Test
@@ -86,9 +86,14 @@ class KvBackupPropertiesTests {
 				"kv.backup.encryption-keys=none," + KEY, "kv.backup.restore=if-empty", "kv.backup.s3.access-key=id",
 				"kv.backup.s3.secret-key=hidden");
 		BackupLocation location = ((S3Location) BackupLocation.of("s3://bucket/a")).withCredentials("id", "hidden");
-		assertThat(options.store().backup())
-			.isEqualTo(new BackupOptions(location, Duration.ofSeconds(1), Duration.ofMinutes(2), Duration.ofHours(3),
-					Duration.ofDays(4), BackupKeys.of(List.of("none", KEY)), BackupOptions.Restore.IF_EMPTY));
+		assertThat(options.store().backup()).isEqualTo(BackupOptions.builder(location)
+			.interval(Duration.ofSeconds(1))
+			.snapshotInterval(Duration.ofMinutes(2))
+			.verifyInterval(Duration.ofHours(3))
+			.retention(Duration.ofDays(4))
+			.keys(BackupKeys.of(List.of("none", KEY)))
+			.restore(BackupOptions.Restore.IF_EMPTY)
+			.build());
 		assertThat(options.toString()).doesNotContain(KEY, "hidden");
 	}
 

@@ -39,13 +39,13 @@ final class SharedSettings {
 		PeerOptions peers = requireNonNull(options.cluster().peers());
 		long quota = options.store().quotaBytes();
 		Map<String, Object> values = new HashMap<>();
-		values.put("kv.server.compaction.retention", retention(options.compaction().policy()));
-		if (!(options.compaction().policy() instanceof CompactionPolicy.None)) {
-			values.put(EARLY_COMPACTION, options.compaction().early());
+		values.put("kv.server.compaction.retention", retention(options.compactionPolicy()));
+		if (!(options.compactionPolicy() instanceof CompactionPolicy.None)) {
+			values.put(EARLY_COMPACTION, options.earlyCompaction());
 		}
-		values.put("kv.server.lease.checkpoint", options.lease().checkpoint());
+		values.put("kv.server.lease.checkpoint", options.leaseCheckpoint());
 		values.put("kv.server.store.quota", (quota == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : Math.max(-1, quota));
-		values.put("kv.server.grpc.max-request-size", options.port().limits().maxRequestBytes());
+		values.put("kv.server.grpc.max-request-size", options.port().maxRequestBytes());
 		values.put("kv.server.grpc.max-txn-ops", options.maxTxnOps());
 		values.put("kv.server.auth.token-ttl", options.auth().tokenTtl());
 		values.put("kv.server.auth.bcrypt-cost", options.auth().bcryptCost());

@@ -97,7 +97,7 @@ public final class Forwarder implements AutoCloseable {
 		this.auth = new RemoteAuth((call) -> call.getAttributes().get(KvPort.COMMON_NAME),
 				(call, headers) -> (authenticator != null) ? authenticator.user(call, headers) : null, this::identify);
 		this.hasAuthenticator = authenticator != null;
-		this.slowCalls = new SlowCallLogger(options.requestLog().slowCall());
+		this.slowCalls = new SlowCallLogger(options.slowCall());
 		this.chain = interceptor(added);
 	}
 

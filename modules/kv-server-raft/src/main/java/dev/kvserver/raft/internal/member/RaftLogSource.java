@@ -67,7 +67,8 @@ public final class RaftLogSource implements LogSource {
 	public Membership members(KvServerOptions options, OpenedData data) {
 		Membership members = (data.log() != null) ? OwnLog.INSTANCE.members(options, data)
 				: Membership.loadOfCluster(data.storage(), data.memberId(),
-						ConfiguredCluster.members(options.cluster().withPeers(this.peers)), options.version());
+						ConfiguredCluster.members(options.cluster().toBuilder().peers(this.peers).build()),
+						options.version());
 		members.requireMember();
 		members.requireOwnUrls(options.cluster().peerUrls());
 		if (isForced(data.start())) {
@@ -118,10 +119,10 @@ public final class RaftLogSource implements LogSource {
 		parts.apply().onCompacting(this.remover::wakeUp);
 		DataLayout layout = requireNonNull(data.files()).layout();
 		return this.provider.open(new ClusterMember(data.identity(), options.version(), data.format(),
-				this.peers.withForceNewCluster(parts.state().membership().isForced()), options.cluster().port().tls(),
-				layout.consensus(), layout.path(DataFile.SNAPSHOT), requireNonNull(data.progress()),
-				parts.disk().disk(), parts.limits(), MemoryPlan.of(options).bytes(MemoryShare.REPLICATION),
-				options.clock()), state);
+				this.peers.toBuilder().forceNewCluster(parts.state().membership().isForced()).build(),
+				options.cluster().port().tls(), layout.consensus(), layout.path(DataFile.SNAPSHOT),
+				requireNonNull(data.progress()), parts.disk().disk(), parts.limits(),
+				MemoryPlan.of(options).bytes(MemoryShare.REPLICATION), options.clock()), state);
 	}
 
 	@Override

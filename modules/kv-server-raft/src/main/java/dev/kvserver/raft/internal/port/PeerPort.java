@@ -13,7 +13,6 @@ import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -64,14 +63,15 @@ public final class PeerPort implements AutoCloseable {
 
 	/** Replaces the limits and times that are meant for clients. */
 	static PortOptions adjust(PortOptions options, MemoryPlan plan) {
-		int bytesMax = Math.max(options.limits().maxRequestBytes(), MESSAGE_BYTES_MAX);
+		int bytesMax = Math.max(options.maxRequestBytes(), MESSAGE_BYTES_MAX);
 		long window = Longs.constrainToRange(plan.bytes(MemoryShare.PEER_OPEN) / WINDOWS, WINDOW_BYTES_MIN,
 				WINDOW_BYTES_MAX);
-		PortLimits limits = options.limits().withMaxRequestBytes(bytesMax).withWindowBytes((int) window);
-		return new PortOptions(options.listenAddresses(), options.http(), options.httpAccess(), options.tls(), limits,
-				options.keepalive().withInterval(PING_INTERVAL).withTimeout(HANDSHAKE_TIMEOUT), options.sockets(),
-				Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)), options.httpIdleTimeout(),
-				options.reflection());
+		return options.toBuilder()
+			.maxRequestBytes(bytesMax)
+			.windowBytes((int) window)
+			.keepalive(options.keepalive().toBuilder().interval(PING_INTERVAL).timeout(HANDSHAKE_TIMEOUT).build())
+			.handshakeTimeout(Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)))
+			.build();
 	}
 
 	/**

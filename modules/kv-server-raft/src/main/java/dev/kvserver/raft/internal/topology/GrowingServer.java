@@ -34,7 +34,7 @@ final class GrowingServer extends PeerTopology {
 		super(server, raft);
 		KvServerOptions options = server.options();
 		boolean wanted = options.cluster().growth() != null;
-		this.mayGrow = wanted && options.port().limits().maxRequestBytes() <= raft.requestBytesMax();
+		this.mayGrow = wanted && options.port().maxRequestBytes() <= raft.requestBytesMax();
 		if (wanted && !this.mayGrow) {
 			logger.warn("Other members cannot join this server, since requests can be larger than {} bytes",
 					raft.requestBytesMax());
@@ -43,7 +43,7 @@ final class GrowingServer extends PeerTopology {
 
 	@Override
 	public KvServerOptions options(KvServerOptions configured) {
-		return this.grown ? configured.withCluster(configured.cluster().grown()) : configured;
+		return this.grown ? configured.toBuilder().cluster(configured.cluster().grown()).build() : configured;
 	}
 
 	@Override

@@ -102,12 +102,23 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 		Map<String, List<String>> voters = new TreeMap<>();
 		Map<String, List<String>> spares = new TreeMap<>();
 		all.forEach((each) -> ((voters.size() < size) ? voters : spares).put(each.name, List.of(each.url)));
-		PeerOptions peers = PeerOptions.builder(voters).autopilot(new AutopilotOptions(spares, forced)).build();
+		PeerOptions peers = PeerOptions.builder(voters)
+			.autopilot(AutopilotOptions.builder().spares(spares).forcedMember(forced).build())
+			.build();
 		SimulatedLocation backup = this.world.location;
 		this.options = KvServerOptions.builder()
 			.name(this.name)
-			.store(DEFAULTS.store().withBackup(backup.used ? backup : null).withDiscardedBranches(discarded))
-			.cluster(new ClusterOptions(List.of(this.url), "test", DEFAULTS.port(), peers))
+			.store(DEFAULTS.store()
+				.toBuilder()
+				.backup(backup.used ? backup : null)
+				.discardedBranches(discarded)
+				.build())
+			.cluster(ClusterOptions.builder()
+				.peerUrls(List.of(this.url))
+				.token("test")
+				.port(DEFAULTS.port())
+				.peers(peers)
+				.build())
 			.build();
 		BackupOwner self = new BackupOwner(1, "test", this.name, false, null, this.world);
 		MemberData files = new MemberData(this.disk, LAYOUT, (directory) -> true);

@@ -167,7 +167,7 @@ class StoredBytesTests {
 
 	private final KvServerOptions options = KvServerOptions.builder()
 		.port(Loopback.PORT)
-		.auth(AuthOptions.DEFAULTS.withBcryptCost(4))
+		.auth(AuthOptions.builder().bcryptCost(4).build())
 		.build();
 
 	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE,

@@ -21,7 +21,7 @@ class PeerPingsTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 2 })
 	void aReplicaThatHasVanishedIsNoticedWithinTwoMinutes(int configuredHours) {
-		KeepaliveOptions configured = KeepaliveOptions.DEFAULTS.withInterval(Duration.ofHours(configuredHours));
+		KeepaliveOptions configured = KeepaliveOptions.builder().interval(Duration.ofHours(configuredHours)).build();
 
 		KeepaliveOptions used = PeerPort
 			.adjust(PortOptions.builder().keepalive(configured).build(),

@@ -80,7 +80,12 @@ class SameDefaultsTests {
 			queue.add(ByteString.fromHex("ff"));
 			queue.add(ByteString.copyFromUtf8("text"));
 			queue.add(ByteString.EMPTY, Duration.ofDays(1));
-			KvRetryPolicy strict = new KvRetryPolicy(1, Duration.ZERO, Duration.ZERO, Duration.ZERO);
+			KvRetryPolicy strict = KvRetryPolicy.builder()
+				.maxAttempts(1)
+				.initialDelay(Duration.ZERO)
+				.maxDelay(Duration.ZERO)
+				.unreadableTimeout(Duration.ZERO)
+				.build();
 			assertThat(new KvQueues(client).queue("mails", KvCodec.text(), strict).poll(Duration.ZERO)).isNotNull();
 			assertThat(queue.poll(Duration.ZERO)).isNull();
 

@@ -260,8 +260,13 @@ public final class KvTestCluster implements AutoCloseable {
 			.auth(this.auth)
 			.memoryBytes(this.memberBytes)
 			.port(port(this.clientPorts.get(member)))
-			.store(StoreOptions.DEFAULTS.withDirectories(this.directory.resolve(name(member)), null))
-			.cluster(new ClusterOptions(urls, "kv-test-cluster", port(peerPort), peers))
+			.store(StoreOptions.builder().dataDirectory(this.directory.resolve(name(member))).build())
+			.cluster(ClusterOptions.builder()
+				.peerUrls(urls)
+				.token("kv-test-cluster")
+				.port(port(peerPort))
+				.peers(peers)
+				.build())
 			.build());
 		this.servers.set(member, server);
 		server.listen();

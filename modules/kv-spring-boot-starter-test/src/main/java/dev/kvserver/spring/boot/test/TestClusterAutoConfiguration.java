@@ -49,8 +49,10 @@ public final class TestClusterAutoConfiguration {
 			.declaration();
 		DeclaredUser application = new DeclaredUser(this.password, null, Set.of(AuthDeclaration.ROOT));
 		KvTestCluster cluster = KvTestCluster.start(members,
-				AuthOptions.DEFAULTS.withBcryptCost(BCRYPT_COST_MIN)
-					.withDeclaration((declared != null) ? declared.withUser(USER, application) : null),
+				AuthOptions.builder()
+					.bcryptCost(BCRYPT_COST_MIN)
+					.declaration((declared != null) ? declared.withUser(USER, application) : null)
+					.build(),
 				memoryBytes(environment));
 		cluster.afterReset(() -> states.forEach(KvLocalState::discardLocalState));
 		recovery.ifAvailable(cluster::setRecovery);

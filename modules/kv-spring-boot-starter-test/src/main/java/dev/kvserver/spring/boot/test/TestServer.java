@@ -12,7 +12,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.SocketOptions;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.ClockType;
@@ -35,7 +34,7 @@ record TestServer(KvServer server, TestKv kv, KvClient client) implements AutoCl
 			.clock(clock)
 			.port(PortOptions.builder()
 				.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
-				.sockets(SocketOptions.DEFAULTS.withEventLoopThreads(1))
+				.eventLoopThreads(1)
 				.build());
 		customizer.accept(builder);
 		KvServerOptions options = builder.build();
@@ -43,7 +42,7 @@ record TestServer(KvServer server, TestKv kv, KvClient client) implements AutoCl
 		try {
 			TestKv kv = new TestKv(server, options.clock(), namespace);
 			if (transport == Transport.RANDOM_PORT) {
-				server.listen(new KvServerExtensions(List.of(), List.of(), List.of(kv.interceptor())));
+				server.listen(KvServerExtensions.builder().interceptors(List.of(kv.interceptor())).build());
 			}
 			return new TestServer(server, kv, client(kv));
 		}

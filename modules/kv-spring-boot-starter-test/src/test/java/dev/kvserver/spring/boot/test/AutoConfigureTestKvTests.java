@@ -91,7 +91,7 @@ class AutoConfigureTestKvTests {
 
 	@Test
 	void historyIsKeptHoweverFarTheClockMoves() {
-		assertThat(this.options.compaction().policy()).isEqualTo(new CompactionPolicy.None());
+		assertThat(this.options.compactionPolicy()).isEqualTo(new CompactionPolicy.None());
 	}
 
 	@Test

@@ -141,7 +141,7 @@ class IsolationDefaultsTests {
 
 		@Bean
 		StoreOptions store() {
-			return StoreOptions.DEFAULTS.withDirectories(Path.of("target/production"), null).withQuotaBytes(1 << 20);
+			return StoreOptions.builder().dataDirectory(Path.of("target/production")).quotaBytes(1 << 20).build();
 		}
 
 	}

@@ -125,8 +125,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		boolean empty = alone && fresh && !restores;
 		return new DefaultBootstrapServer(
 				empty ? KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build()
-						: options.withBackup(deferred),
-				options.withBackup(backup).store(), fresh, cluster.getStartTimeout());
+						: options.toBuilder().backup(deferred).build(),
+				options.toBuilder().backup(backup).build().store(), fresh, cluster.getStartTimeout());
 	}
 
 	/**
@@ -203,7 +203,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	/** Gives the server to the context, unless its options differ or it was closed. */
 	private synchronized boolean takeOver(KvServerOptions next) {
 		KvServerOptions options = (this.options.store().backup() instanceof DeferredBackup deferred)
-				? next.withBackup(deferred) : next;
+				? next.toBuilder().backup(deferred).build() : next;
 		KvServer open = this.server;
 		if (open == null || !open.options().equals(options)) {
 			return false;
@@ -233,7 +233,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 			files().stream().filter((file) -> !this.foreign.contains(file)).forEach(FileSystemUtils::deleteRecursively);
 			this.restored = false;
 		}
-		return this.restored ? next.withoutRestore() : next;
+		return this.restored ? next.toBuilder().restore(null).build() : next;
 	}
 
 	/**

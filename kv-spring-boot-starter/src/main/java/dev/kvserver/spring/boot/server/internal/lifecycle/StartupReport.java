@@ -54,11 +54,11 @@ public final class StartupReport {
 			logger.warn("The KV server accepts connections from other machines on " + String.join(", ", exposed)
 					+ " without encryption");
 		}
-		if (this.options.store().dataDirectory() != null && this.options.log().sync() instanceof SyncPolicy.Never) {
+		if (this.options.store().dataDirectory() != null && this.options.sync() instanceof SyncPolicy.Never) {
 			logger.warn("Writes are acknowledged before they are synced to disk (kv.server.store.fsync=never): "
 					+ "a power failure loses some of them, and can make the data unreadable");
 		}
-		if (this.options.store().dataDirectory() != null && this.options.log().sync() instanceof SyncPolicy.Interval) {
+		if (this.options.store().dataDirectory() != null && this.options.sync() instanceof SyncPolicy.Interval) {
 			logger.info("Writes are acknowledged before they are synced to disk (kv.server.store.fsync=interval): "
 					+ "a power failure can lose the last ones");
 		}

@@ -56,7 +56,7 @@ public final class BackupOptionsMapper {
 					"'kv.backup.location' is set, but its module is not on the class path.",
 					"Add the dependency 'dev.kvserver:kv-backup', and for S3 'dev.kvserver:kv-backup-s3'.");
 		}
-		return options.withBackup(WithModule.backup(location.strip(), properties));
+		return options.toBuilder().backup(WithModule.backup(location.strip(), properties)).build();
 	}
 
 	private static <T> T convertSecret(String property, Supplier<T> conversion) {
@@ -79,14 +79,15 @@ public final class BackupOptionsMapper {
 					() -> BackupKeys.of(properties.getEncryptionKeys()));
 			return OptionsMapper
 				.of("kv.backup",
-						BackupOptions.of(location)
-							.withKeys(keys)
-							.withRestore(BackupOptions.Restore.valueOf(properties.getRestore().name())))
-				.set("interval", properties.getInterval(), BackupOptions::withInterval)
-				.set("snapshot-interval", properties.getSnapshotInterval(), BackupOptions::withSnapshotInterval)
-				.set("verify-interval", properties.getVerifyInterval(), BackupOptions::withVerifyInterval)
-				.set("retention", properties.getRetention(), BackupOptions::withRetention)
-				.get();
+						BackupOptions.builder(location)
+							.keys(keys)
+							.restore(BackupOptions.Restore.valueOf(properties.getRestore().name())))
+				.set("interval", properties.getInterval(), BackupOptions.Builder::interval)
+				.set("snapshot-interval", properties.getSnapshotInterval(), BackupOptions.Builder::snapshotInterval)
+				.set("verify-interval", properties.getVerifyInterval(), BackupOptions.Builder::verifyInterval)
+				.set("retention", properties.getRetention(), BackupOptions.Builder::retention)
+				.get()
+				.build();
 		}
 
 	}

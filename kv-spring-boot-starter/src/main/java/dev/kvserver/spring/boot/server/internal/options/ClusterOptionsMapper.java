@@ -41,7 +41,7 @@ final class ClusterOptionsMapper {
 		this.properties = properties;
 		this.name = known.name();
 		this.store = known.store();
-		this.snapshotEntries = known.log().entriesMax();
+		this.snapshotEntries = known.logEntriesMax();
 	}
 
 	private Map<String, List<String>> self() {
@@ -89,10 +89,15 @@ final class ClusterOptionsMapper {
 				: PeerAddresses.of(urls, members.values());
 		boolean growing = alone && data != null && !listen.isEmpty() && KvServer.supportsClusters();
 		PortOptions port = security.port(addresses);
-		return new ClusterOptions(urls, this.properties.getToken(), port, peers)
-			.withAuthAllowed(this.properties.isInsecure() || !port.acceptsClientsWithoutCertificate())
-			.withMaxLearners(this.properties.getMaxLearners())
-			.withGrowth(growing ? peers(Map.of(this.name, urls)).existing(true).build() : null);
+		return ClusterOptions.builder()
+			.peerUrls(urls)
+			.token(this.properties.getToken())
+			.port(port)
+			.peers(peers)
+			.authAllowed(this.properties.isInsecure() || !port.acceptsClientsWithoutCertificate())
+			.maxLearners(this.properties.getMaxLearners())
+			.growth(growing ? peers(Map.of(this.name, urls)).existing(true).build() : null)
+			.build();
 	}
 
 	/** Returns the name of the member on which a new cluster is forced, if any. */
@@ -122,7 +127,8 @@ final class ClusterOptionsMapper {
 						"Members that have lost their data could form an empty cluster, which the autopilot would "
 								+ "make the others join. Remove the property, or set 'kv.cluster.autopilot=false'.");
 			}
-			return peers.autopilot(new AutopilotOptions(replicas.spares(), forced)).build();
+			return peers.autopilot(AutopilotOptions.builder().spares(replicas.spares()).forcedMember(forced).build())
+				.build();
 		}
 		if (this.name.equals(forced) && !hasData) {
 			throw new InvalidConfigurationPropertyValueException(FORCE, forced,

@@ -166,7 +166,7 @@ public final class PeerSecurity {
 		}
 		// Whoever responds at the http URL of another member could send requests, too.
 		return (this.tls != null && !port.acceptsClientsWithoutCertificate())
-				? builder.tls(this.tls.withTlsForAllUrls()).build() : port;
+				? builder.tls(this.tls.toBuilder().tlsForAllUrls(true).build()).build() : port;
 	}
 
 	/**

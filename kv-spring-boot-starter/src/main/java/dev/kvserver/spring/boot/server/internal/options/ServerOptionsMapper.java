@@ -77,11 +77,11 @@ public final class ServerOptionsMapper {
 		KvServerOptions.Builder server = KvServerOptions.builder().store(store);
 		PortOptions.Builder port = PortOptions.builder().keepalive(keepalive);
 		properties.applyTo(server, port, defaultName);
-		KvServerOptions known = OptionsMapper
-			.of("kv.cluster", server.port(port.build()), KvServerOptions.Builder::build)
+		KvServerOptions known = OptionsMapper.of("kv.cluster", server.port(port.build()))
 			.set("name", cluster.getName(), KvServerOptions.Builder::name)
 			.set("peer-urls", cluster.getPeerUrls(),
-					(options, urls) -> options.cluster(new ClusterOptions(urls, cluster.getToken())))
+					(options, urls) -> options
+						.cluster(ClusterOptions.builder().peerUrls(urls).token(cluster.getToken()).build()))
 			.get()
 			.build();
 		if (known.advertisedUrls().isEmpty() && properties.getListen().isEnabled()) {

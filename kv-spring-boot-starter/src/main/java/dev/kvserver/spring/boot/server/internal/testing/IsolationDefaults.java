@@ -122,7 +122,7 @@ public final class IsolationDefaults {
 			return bean;
 		}
 		StoreOptions test = Binder.get(environment).bindOrCreate("kv.server.store", StoreProperties.class).options();
-		return test.withQuotaBytes(bean.quotaBytes()).withBlockCacheBytes(bean.blockCacheBytes());
+		return test.toBuilder().quotaBytes(bean.quotaBytes()).blockCacheBytes(bean.blockCacheBytes()).build();
 	}
 
 	/** The files may refer to variables that only a deployment has. */

@@ -72,8 +72,8 @@ class KvServerEndpointAutoConfigurationTests {
 	@Test
 	void reportHasTheStoreAndTheKeepalivePolicyInForce(@TempDir Path directory) {
 		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=kv")
-			.withBean(StoreOptions.class, () -> StoreOptions.DEFAULTS.withDirectories(directory, null))
-			.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.DEFAULTS.withInterval(Duration.ofMinutes(7)))
+			.withBean(StoreOptions.class, () -> StoreOptions.builder().dataDirectory(directory).build())
+			.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.builder().interval(Duration.ofMinutes(7)).build())
 			.run((context) -> {
 				KvReport report = context.getBean(KvServerEndpoint.class).kv();
 				assertThat(report.store()).isEqualTo(new KvReport.Store("rocksdb", directory.toString()));

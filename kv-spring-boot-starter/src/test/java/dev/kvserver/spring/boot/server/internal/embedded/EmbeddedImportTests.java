@@ -233,7 +233,7 @@ class EmbeddedImportTests {
 
 		@Bean
 		StoreOptions store(@Value("${own}") String directory) {
-			return StoreOptions.DEFAULTS.withDirectories(Path.of(directory), null);
+			return StoreOptions.builder().dataDirectory(Path.of(directory)).build();
 		}
 
 	}

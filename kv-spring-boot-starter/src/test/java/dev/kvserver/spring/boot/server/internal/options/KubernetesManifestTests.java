@@ -184,13 +184,13 @@ class KubernetesManifestTests {
 		KvClusterProperties cluster = new KvClusterProperties();
 		cluster.setService(service);
 		new PodDefaults(kubernetes, () -> fail("class path"), () -> fail("host"), this.volume)
-			.complete(new KvServerProperties(), cluster, StoreOptions.DEFAULTS.withDirectories(this.volume, null));
+			.complete(new KvServerProperties(), cluster, StoreOptions.builder().dataDirectory(this.volume).build());
 		assertThat(cluster.getService()).isEqualTo(service);
 	}
 
 	@Test
 	void storeOfTheApplicationDecidesWhetherThePodIsAMember(@TempDir Path own) {
-		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(own, null);
+		StoreOptions store = StoreOptions.builder().dataDirectory(own).build();
 		assertThat(serviceWith(store)).isNotNull();
 		assertThat(serviceWith(StoreOptions.DEFAULTS)).isNull();
 		KvServer.open(KvServerOptions.builder().store(store).build()).close();

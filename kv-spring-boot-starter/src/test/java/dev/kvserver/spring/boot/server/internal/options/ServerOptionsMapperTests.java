@@ -15,12 +15,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.options.AutopilotOptions;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.LeaseOptions;
-import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
@@ -108,7 +105,7 @@ class ServerOptionsMapperTests {
 						Map.of("name", "a", "store.data-dir", "d", "cluster.members",
 								"a=https://127.0.0.1:1,b=https://b:1")),
 				new Case("cluster.autopilot", "false", true, peers((peers) -> peers.autopilot() == null), others),
-				new Case("cluster.force-new-cluster", "b", new AutopilotOptions(Map.of(), "b"),
+				new Case("cluster.force-new-cluster", "b", AutopilotOptions.builder().forcedMember("b").build(),
 						(options) -> options.cluster().autopilot(), others));
 	}
 
@@ -141,19 +138,19 @@ class ServerOptionsMapperTests {
 				new Case("in-process.enabled", "true", "kv", KvServerOptions::inProcessName),
 				new Case("in-process.name", "flags", "flags", KvServerOptions::inProcessName,
 						Map.of("in-process.enabled", "true")),
-				new Case("listen.reuse-port", "true", true, port((port) -> port.sockets().reusePort())),
-				new Case("listen.reuse-address", "false", false, port((port) -> port.sockets().reuseAddress())),
-				new Case("grpc.max-request-size", "2MB", 2_097_152, port((port) -> port.limits().maxRequestBytes())),
-				new Case("grpc.max-metadata-size", "8KB", 8_192, port((port) -> port.limits().maxMetadataBytes())),
-				new Case("grpc.max-concurrent-streams", "7", 7, port((port) -> port.limits().maxConcurrentStreams())),
+				new Case("listen.reuse-port", "true", true, port((port) -> port.reusePort())),
+				new Case("listen.reuse-address", "false", false, port((port) -> port.reuseAddress())),
+				new Case("grpc.max-request-size", "2MB", 2_097_152, port((port) -> port.maxRequestBytes())),
+				new Case("grpc.max-metadata-size", "8KB", 8_192, port((port) -> port.maxMetadataBytes())),
+				new Case("grpc.max-concurrent-streams", "7", 7, port((port) -> port.maxConcurrentStreams())),
 				new Case("max-format-level", "2", 2, KvServerOptions::maxFormatLevel),
 				new Case("grpc.max-txn-ops", "9", 9, KvServerOptions::maxTxnOps),
-				new Case("grpc.max-resets", "8", 8, port((port) -> port.limits().maxResets())),
-				new Case("grpc.max-buffered-size", "9KB", 9_216L, port((port) -> port.limits().maxBufferedBytes())),
-				new Case("listen.max-connections", "6", 6, port((port) -> port.limits().maxConnections())),
+				new Case("grpc.max-resets", "8", 8, port((port) -> port.maxResets())),
+				new Case("grpc.max-buffered-size", "9KB", 9_216L, port((port) -> port.maxBufferedBytes())),
+				new Case("listen.max-connections", "6", 6, port((port) -> port.maxConnections())),
 				new Case("grpc.handshake-timeout", "3", Duration.ofSeconds(3), port(PortOptions::handshakeTimeout)),
-				new Case("grpc.transport", "nio", PortTransport.NIO, port((port) -> port.sockets().transport())),
-				new Case("grpc.event-loop-threads", "3", 3, port((port) -> port.sockets().eventLoopThreads())),
+				new Case("grpc.transport", "nio", PortTransport.NIO, port((port) -> port.transport())),
+				new Case("grpc.event-loop-threads", "3", 3, port((port) -> port.eventLoopThreads())),
 				new Case("grpc.reflection", "true", true, port(PortOptions::reflection)),
 				new Case("grpc.keepalive.min-time", "1", Duration.ofSeconds(1),
 						port((port) -> port.keepalive().minTime())),
@@ -195,11 +192,13 @@ class ServerOptionsMapperTests {
 						Map.of("store.data-dir", "d")),
 				new Case("store.restore-from", "f", RestoreOptions.of(Path.of("f")),
 						(options) -> options.store().restore(), Map.of("store.data-dir", "d")),
-				new Case("store.restore-bump-revision", "9", new RestoreOptions(Path.of("f"), 9),
+				new Case("store.restore-bump-revision", "9",
+						RestoreOptions.builder(Path.of("f")).bumpRevision(9).build(),
 						(options) -> options.store().restore(),
 						Map.of("store.data-dir", "d", "store.restore-from", "f", "store.restore-mark-compacted",
 								"true")),
-				new Case("store.restore-mark-compacted", "true", new RestoreOptions(Path.of("f"), 8),
+				new Case("store.restore-mark-compacted", "true",
+						RestoreOptions.builder(Path.of("f")).bumpRevision(8).build(),
 						(options) -> options.store().restore(),
 						Map.of("store.data-dir", "d", "store.restore-from", "f", "store.restore-bump-revision", "8")),
 				new Case("memory", "100MB", 104_857_600L, KvServerOptions::memoryBytes),
@@ -207,40 +206,32 @@ class ServerOptionsMapperTests {
 				new Case("store.discard-history", "5f3a9c01d2e4b687-29", List.of("5f3a9c01d2e4b687-29"),
 						(options) -> options.store().discardedBranches()),
 				new Case("store.quota", "7MB", 7_340_032L, (options) -> options.store().quotaBytes()),
-				new Case("snapshot.count", "100", new LogOptions(SyncPolicy.ALWAYS, 100, 5),
-						(options) -> options.log()),
-				new Case("snapshot.max-wals", "1", new LogOptions(SyncPolicy.ALWAYS, 0, 1), (options) -> options.log()),
+				new Case("snapshot.count", "100", 100, KvServerOptions::logEntriesMax),
+				new Case("snapshot.max-wals", "1", 1, KvServerOptions::logFilesMax),
 				new Case("compaction.mode", "revision", new CompactionPolicy.Revisions(30),
-						(options) -> options.compaction().policy(), Map.of("compaction.retention", "30")),
+						(options) -> options.compactionPolicy(), Map.of("compaction.retention", "30")),
 				new Case("compaction.retention", "30m", new CompactionPolicy.Periodic(Duration.ofMinutes(30)),
-						(options) -> options.compaction().policy()),
-				new Case("compaction.batch-limit", "17", 17, (options) -> options.compaction().batchLimit()),
+						(options) -> options.compactionPolicy()),
+				new Case("compaction.batch-limit", "17", 17, (options) -> options.compactionBatchLimit()),
 				new Case("watch.progress-notify-interval", "2", Duration.ofSeconds(2),
 						KvServerOptions::watchProgressNotifyInterval),
-				new Case("store.fsync", "never", SyncPolicy.NEVER, (options) -> options.log().sync()),
+				new Case("store.fsync", "never", SyncPolicy.NEVER, (options) -> options.sync()),
 				new Case("store.batch-interval", "7", new SyncPolicy.Interval(Duration.ofMillis(7), 10_000),
-						(options) -> options.log().sync(), Map.of("store.fsync", "interval")),
+						(options) -> options.sync(), Map.of("store.fsync", "interval")),
 				new Case("store.batch-limit", "8", new SyncPolicy.Interval(Duration.ofMillis(100), 8),
-						(options) -> options.log().sync(), Map.of("store.fsync", "interval")),
+						(options) -> options.sync(), Map.of("store.fsync", "interval")),
 				new Case("compaction.sleep-interval", "9", Duration.ofMillis(9),
-						(options) -> options.compaction().pause()),
-				new Case("lease.checkpoint", "false", LeaseOptions.DEFAULTS, KvServerOptions::lease),
-				new Case("lease.checkpoint-persist", "true",
-						LeaseOptions.DEFAULTS.withCheckpoint(true).withCheckpointPersist(true), KvServerOptions::lease,
+						(options) -> options.compactionPause()),
+				new Case("lease.checkpoint", "false", false, KvServerOptions::leaseCheckpoint),
+				new Case("lease.checkpoint-persist", "true", true, KvServerOptions::leaseCheckpointPersist,
 						Map.of("lease.checkpoint", "true")),
-				new Case("grpc.health", "false", false, (options) -> options.services().health()),
-				new Case("election.enabled", "false", false, (options) -> options.services().election()),
-				new Case("lock.enabled", "false", false, (options) -> options.services().lock()),
-				new Case("warnings.apply-duration", "7", Duration.ofMillis(7),
-						(options) -> options.requestLog().slowApply()),
-				new Case("warnings.request-duration", "7", Duration.ofMillis(7),
-						(options) -> options.requestLog().slowCall()),
-				new Case("on-failure", "stay",
-						new FailurePolicy(FailurePolicy.Action.STAY, FailurePolicy.DEFAULT.recoveryTimeout()),
-						KvServerOptions::onFailure),
-				new Case("lifecycle.recovery-timeout", "7",
-						new FailurePolicy(FailurePolicy.Action.REOPEN, Duration.ofSeconds(7)),
-						KvServerOptions::onFailure),
+				new Case("grpc.health", "false", false, (options) -> options.healthService()),
+				new Case("election.enabled", "false", false, (options) -> options.electionService()),
+				new Case("lock.enabled", "false", false, (options) -> options.lockService()),
+				new Case("warnings.apply-duration", "7", Duration.ofMillis(7), (options) -> options.slowApply()),
+				new Case("warnings.request-duration", "7", Duration.ofMillis(7), (options) -> options.slowCall()),
+				new Case("on-failure", "stay", FailurePolicy.STAY, KvServerOptions::onFailure),
+				new Case("lifecycle.recovery-timeout", "7", Duration.ofSeconds(7), KvServerOptions::recoveryTimeout),
 				new Case("lifecycle.shutdown-grace", "1", Duration.ofSeconds(1), KvServerOptions::shutdownGrace));
 	}
 
@@ -260,10 +251,10 @@ class ServerOptionsMapperTests {
 	@Test
 	void historyIsCompactedAndLeasesHaveCheckpointsByDefault() {
 		KvServerOptions options = options(Map.of());
-		assertThat(options.compaction())
-			.isEqualTo(CompactionOptions.DEFAULTS.withPolicy(new CompactionPolicy.Periodic(Duration.ofHours(1)))
-				.withEarly(true));
-		assertThat(options.lease().checkpoint()).isTrue();
+		assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(1)));
+		assertThat(options.earlyCompaction()).isTrue();
+		assertThat(options.compactionPause()).isZero();
+		assertThat(options.leaseCheckpoint()).isTrue();
 	}
 
 	@Test
@@ -415,7 +406,7 @@ class ServerOptionsMapperTests {
 
 	@Test
 	void aRetentionWithoutAUnitIsInHoursOrRevisions() {
-		assertThat(options(Map.of("compaction.retention", "2")).compaction().policy())
+		assertThat(options(Map.of("compaction.retention", "2")).compactionPolicy())
 			.isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(2)));
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 			.isThrownBy(() -> options(Map.of("compaction.mode", "revision", "compaction.retention", "30m")))

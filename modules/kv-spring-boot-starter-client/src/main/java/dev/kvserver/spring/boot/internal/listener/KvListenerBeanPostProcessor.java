@@ -106,9 +106,10 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 				throw new IllegalArgumentException("A key and a prefix cannot be used together");
 			}
 			KvWatchRequest request = key.isEmpty() ? KvWatchRequest.prefix(prefix) : KvWatchRequest.key(key);
-			return new KvWatchRequest(request.key(), request.rangeEnd(), annotation.fromRevision(), null,
-					annotation.initialValues(), annotation.previousValues(),
-					Set.copyOf(Arrays.asList(annotation.types())));
+			request = request.fromRevision(annotation.fromRevision())
+				.only(Set.copyOf(Arrays.asList(annotation.types())));
+			request = annotation.initialValues() ? request.initialValues() : request;
+			return annotation.previousValues() ? request.previousValues() : request;
 		}
 		catch (IllegalArgumentException ex) {
 			throw new IllegalStateException(

@@ -79,13 +79,15 @@ final class QueueListenerMethod {
 	private static KvRetryPolicy policy(KvQueueListener annotation, UnaryOperator<String> resolver) {
 		KvRetryPolicy defaults = KvRetryPolicy.DEFAULT;
 		Function<String, Duration> duration = DurationStyle::detectAndParse;
-		return new KvRetryPolicy(
-				parse("maxAttempts", resolver.apply(annotation.maxAttempts()), Integer::valueOf,
-						defaults.maxAttempts()),
-				parse("initialDelay", resolver.apply(annotation.initialDelay()), duration, defaults.initialDelay()),
-				parse("maxDelay", resolver.apply(annotation.maxDelay()), duration, defaults.maxDelay()),
-				parse("unreadableTimeout", resolver.apply(annotation.unreadableTimeout()), duration,
-						defaults.unreadableTimeout()));
+		return KvRetryPolicy.builder()
+			.maxAttempts(parse("maxAttempts", resolver.apply(annotation.maxAttempts()), Integer::valueOf,
+					defaults.maxAttempts()))
+			.initialDelay(
+					parse("initialDelay", resolver.apply(annotation.initialDelay()), duration, defaults.initialDelay()))
+			.maxDelay(parse("maxDelay", resolver.apply(annotation.maxDelay()), duration, defaults.maxDelay()))
+			.unreadableTimeout(parse("unreadableTimeout", resolver.apply(annotation.unreadableTimeout()), duration,
+					defaults.unreadableTimeout()))
+			.build();
 	}
 
 	private static <T> T parse(String attribute, String text, Function<String, T> parser, T standard) {

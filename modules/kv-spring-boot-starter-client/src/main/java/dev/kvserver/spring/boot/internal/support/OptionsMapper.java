@@ -1,10 +1,11 @@
 package dev.kvserver.spring.boot.internal.support;
 
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.KvOptions;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
@@ -12,40 +13,27 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  * the names of the properties. So they are checked after each property: if that fails,
  * this property is invalid. Not thread-safe.
  *
- * @param <O> the options, or their builder
+ * @param <B> the builder of the options
  */
-public final class OptionsMapper<O> {
+public final class OptionsMapper<B extends KvOptions.AbstractBuilder> {
 
 	private final String prefix;
 
-	private final Consumer<O> check;
+	private final B builder;
 
-	private O options;
-
-	private OptionsMapper(String prefix, O options, Consumer<O> check) {
+	private OptionsMapper(String prefix, B builder) {
 		this.prefix = prefix;
-		this.options = options;
-		this.check = check;
-	}
-
-	/**
-	 * Starts with a record, which checks each copy of itself.
-	 * @param prefix the prefix of the properties, without a final dot
-	 */
-	public static <O> OptionsMapper<O> of(String prefix, O options) {
-		return new OptionsMapper<>(prefix, options, (checked) -> {
-		});
+		this.builder = builder;
 	}
 
 	/**
 	 * Starts with a builder.
 	 * @param prefix the prefix of the properties, without a final dot
-	 * @param build the method of the builder that checks the values
 	 * @throws IllegalArgumentException if the builder is invalid already
 	 */
-	public static <O> OptionsMapper<O> of(String prefix, O builder, Consumer<O> build) {
-		build.accept(builder);
-		return new OptionsMapper<>(prefix, builder, build);
+	public static <B extends KvOptions.AbstractBuilder> OptionsMapper<B> of(String prefix, B builder) {
+		builder.build();
+		return new OptionsMapper<>(prefix, builder);
 	}
 
 	/**
@@ -54,20 +42,16 @@ public final class OptionsMapper<O> {
 	 * @param value the value of the property; {@code null} leaves the option as it is
 	 * @throws InvalidConfigurationPropertyValueException if the value is invalid
 	 */
-	public <T> OptionsMapper<O> set(String property, @Nullable T value, BiFunction<O, T, O> option) {
+	public <T> OptionsMapper<B> set(String property, @Nullable T value, BiFunction<B, T, B> option) {
 		if (value != null) {
-			this.options = convert(this.prefix + "." + property, value, () -> {
-				O changed = option.apply(this.options, value);
-				this.check.accept(changed);
-				return changed;
-			});
+			convert(this.prefix + "." + property, value, () -> option.apply(this.builder, value).build());
 		}
 		return this;
 	}
 
-	/** Returns the options with all values that were set. */
-	public O get() {
-		return this.options;
+	/** Returns the builder with all values that were set. */
+	public B get() {
+		return this.builder;
 	}
 
 	/**

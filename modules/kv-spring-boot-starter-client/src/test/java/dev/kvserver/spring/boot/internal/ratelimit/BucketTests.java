@@ -31,7 +31,6 @@ import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
@@ -87,8 +86,8 @@ class BucketTests {
 	@Test
 	void newNamesEndAtTheBudgetAndNoLimitIsReset() {
 		KvServerOptions small = KvServerOptions.builder()
-			.store(StoreOptions.DEFAULTS.withQuotaBytes(100_000))
-			.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+			.store(StoreOptions.builder().quotaBytes(100_000).build())
+			.earlyCompaction(true)
 			.build();
 		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
 			ProxyManager<String> manager = manager(own, 8192);

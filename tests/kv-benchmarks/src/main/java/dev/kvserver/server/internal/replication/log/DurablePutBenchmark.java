@@ -20,7 +20,7 @@ import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.loop.LoopThread;
-import dev.kvserver.server.options.LogOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -96,8 +96,10 @@ public class DurablePutBenchmark {
 		this.loop = started;
 		this.writer = new LoopThread("log", started, DurablePutBenchmark::fail);
 		started.onProposed(this.writer::wakeUp);
-		this.retention = new LoopThread("retention", new LogRetention(opened, openedStorage, () -> this.stored,
-				SegmentLog.SEGMENT_BYTES_DEFAULT, LogOptions.DEFAULTS), DurablePutBenchmark::fail);
+		this.retention = new LoopThread(
+				"retention", new LogRetention(opened, openedStorage, () -> this.stored,
+						SegmentLog.SEGMENT_BYTES_DEFAULT, KvServerOptions.builder().build()),
+				DurablePutBenchmark::fail);
 		this.writer.start();
 		this.retention.start();
 	}

@@ -12,7 +12,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.support.loop.LoopThread;
-import dev.kvserver.server.options.LogOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -79,7 +79,7 @@ public class LogBenchmark {
 		SegmentLog opened = SegmentLog.open(new FileDisk(), this.directory, SegmentLog.SEGMENT_BYTES_DEFAULT, true);
 		this.log = opened;
 		this.retention = new LoopThread("retention", new LogRetention(opened, new MemoryStorage(), opened::lastIndex,
-				SegmentLog.SEGMENT_BYTES_DEFAULT, LogOptions.DEFAULTS), (failure) -> {
+				SegmentLog.SEGMENT_BYTES_DEFAULT, KvServerOptions.builder().build()), (failure) -> {
 					throw new IllegalStateException(failure);
 				});
 		this.retention.start();
