@@ -8,28 +8,25 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 import io.grpc.EquivalentAddressGroup;
-import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.client.internal.endpoint.HostsResolver;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServiceListener;
 import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.client.watch.KvWatch;
 
-import static java.util.Objects.requireNonNull;
-
 /**
  * Resolves the instances of a service for a channel, and again after each change.
  * Channels share the watch of {@link KvServices}, which remains while they are idle.
  */
-final class ServiceResolver extends NameResolver {
+final class ServiceResolver extends HostsResolver<List<KvServiceInstance>> {
 
 	private final KvServices services;
 
@@ -39,25 +36,17 @@ final class ServiceResolver extends NameResolver {
 
 	private final SynchronizationContext context;
 
-	private final Executor lookups;
-
-	/** This and the following fields are only used in the synchronization context. */
-	private @Nullable Listener2 listener;
-
+	/** This and the following field are only used in the synchronization context. */
 	private @Nullable KvWatch watch;
 
 	private @Nullable List<KvServiceInstance> instances;
 
-	private boolean resolving;
-
-	private boolean stopped;
-
 	ServiceResolver(KvServices services, String service, Args args) {
+		super(args);
 		this.services = services;
 		this.service = service;
 		this.defaultPort = args.getDefaultPort();
 		this.context = args.getSynchronizationContext();
-		this.lookups = requireNonNull(args.getOffloadExecutor());
 	}
 
 	/** The name of the service, as in Go. */
@@ -66,26 +55,20 @@ final class ServiceResolver extends NameResolver {
 		return URLEncoder.encode(this.service, StandardCharsets.UTF_8);
 	}
 
-	@Override
-	public void start(Listener2 target) {
-		this.listener = target;
-		subscribe();
-	}
-
-	/** Called by gRPC when a connection was lost, or there are no addresses. */
+	/** Called at the start, when a connection was lost, or there are no addresses. */
 	@Override
 	public void refresh() {
 		if (this.watch == null || !this.watch.isRunning()) {
 			subscribe();
 		}
-		else {
-			resolve();
+		else if (this.instances != null) {
+			resolve(this.instances);
 		}
 	}
 
 	@Override
 	public void shutdown() {
-		this.stopped = true;
+		super.shutdown();
 		if (this.watch != null) {
 			this.watch.close();
 		}
@@ -115,33 +98,9 @@ final class ServiceResolver extends NameResolver {
 		}
 	}
 
-	private void resolve() {
-		List<KvServiceInstance> current = this.instances;
-		if (this.resolving || this.stopped || current == null) {
-			return;
-		}
-		this.resolving = true;
-		this.lookups.execute(() -> {
-			StatusOr<List<EquivalentAddressGroup>> found = find(current);
-			this.context.execute(() -> {
-				this.resolving = false;
-				publish(found);
-				if (this.instances != current) {
-					resolve();
-				}
-			});
-		});
-	}
-
-	private void publish(StatusOr<List<EquivalentAddressGroup>> found) {
-		Listener2 target = this.listener;
-		if (!this.stopped && target != null) {
-			target.onResult2(ResolutionResult.newBuilder().setAddressesOrError(found).build());
-		}
-	}
-
 	/** Returns one group for each instance, since calls are distributed over groups. */
-	private StatusOr<List<EquivalentAddressGroup>> find(List<KvServiceInstance> known) {
+	@Override
+	protected StatusOr<List<EquivalentAddressGroup>> find(List<KvServiceInstance> known) {
 		List<EquivalentAddressGroup> found = new ArrayList<>();
 		List<String> unknown = new ArrayList<>();
 		for (KvServiceInstance instance : known) {
@@ -174,7 +133,7 @@ final class ServiceResolver extends NameResolver {
 		public void onInstances(List<KvServiceInstance> known) {
 			ServiceResolver.this.context.execute(() -> {
 				ServiceResolver.this.instances = known;
-				resolve();
+				resolve(known);
 			});
 		}
 
