@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
@@ -189,7 +188,7 @@ final class PrefixRestore {
 			.addAllSuccess(write.companions())
 			.build();
 		Instant deadline = write.deadline();
-		return (deadline == null) ? commit(txn) : recover(commit(txn), EtcdError.LEASE_NOT_FOUND,
+		return (deadline == null) ? commit(txn) : Futures.recover(commit(txn), EtcdError.LEASE_NOT_FOUND,
 				() -> grant(write.lease(), deadline).thenCompose((granted) -> commit(txn)));
 	}
 
@@ -199,7 +198,7 @@ final class PrefixRestore {
 			return succeeded;
 		}
 		// The largest values leave no room for the comparison.
-		return recover(succeeded, EtcdError.REQUEST_TOO_LARGE,
+		return Futures.recover(succeeded, EtcdError.REQUEST_TOO_LARGE,
 				() -> this.store.put(txn.getSuccess(0).getRequestPut()).thenApply((response) -> true));
 	}
 
@@ -207,14 +206,8 @@ final class PrefixRestore {
 	private CompletableFuture<Boolean> grant(long lease, Instant deadline) {
 		long seconds = Math.max(0, Duration.between(Instant.now(), deadline).toSeconds()) + 1;
 		LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(lease).setTTL(seconds).build();
-		return recover(this.store.leaseGrant(request).thenApply((response) -> true), EtcdError.LEASE_EXISTS,
+		return Futures.recover(this.store.leaseGrant(request).thenApply((response) -> true), EtcdError.LEASE_EXISTS,
 				() -> CompletableFuture.completedFuture(false));
-	}
-
-	private static CompletableFuture<Boolean> recover(CompletableFuture<Boolean> call, EtcdError error,
-			Supplier<CompletableFuture<Boolean>> next) {
-		return call.exceptionallyCompose(
-				(failure) -> Futures.failedWith(failure, error) ? next.get() : CompletableFuture.failedFuture(failure));
 	}
 
 	private void awaitUntil(int left) {

@@ -79,6 +79,13 @@ public final class Futures {
 				: new KvException(Status.Code.UNKNOWN, cause.toString(), cause);
 	}
 
+	/** Continues with another call if one fails with an error of etcd. */
+	public static <T> CompletableFuture<T> recover(CompletableFuture<T> call, EtcdError error,
+			Supplier<CompletableFuture<T>> next) {
+		return call.exceptionallyCompose(
+				(failure) -> failedWith(failure, error) ? next.get() : CompletableFuture.failedFuture(failure));
+	}
+
 	/** Whether a call or its future has failed with an error of etcd. */
 	public static boolean failedWith(Throwable failure, EtcdError error) {
 		return unwrap(failure) instanceof EtcdException etcd && etcd.error() == error;

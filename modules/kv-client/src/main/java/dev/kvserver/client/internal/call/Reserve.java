@@ -2,7 +2,6 @@ package dev.kvserver.client.internal.call;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
@@ -23,18 +22,14 @@ public final class Reserve {
 
 	public static CompletableFuture<TxnResponse> txn(TxnRequest request,
 			Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
-		return orIfFull(send.apply(request), () -> send.apply(SpaceFields.fromReserve(request)));
+		return Futures.recover(send.apply(request), EtcdError.NO_SPACE,
+				() -> send.apply(SpaceFields.fromReserve(request)));
 	}
 
 	public static CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request,
 			Function<LeaseGrantRequest, CompletableFuture<LeaseGrantResponse>> send) {
-		return orIfFull(send.apply(request), () -> send.apply(SpaceFields.fromReserve(request)));
-	}
-
-	private static <T> CompletableFuture<T> orIfFull(CompletableFuture<T> first,
-			Supplier<CompletableFuture<T>> second) {
-		return first.exceptionallyCompose((failure) -> Futures.failedWith(failure, EtcdError.NO_SPACE) ? second.get()
-				: CompletableFuture.failedFuture(failure));
+		return Futures.recover(send.apply(request), EtcdError.NO_SPACE,
+				() -> send.apply(SpaceFields.fromReserve(request)));
 	}
 
 }

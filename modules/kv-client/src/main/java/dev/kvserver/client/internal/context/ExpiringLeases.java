@@ -127,10 +127,7 @@ public final class ExpiringLeases {
 	public <R> CompletableFuture<R> writeAsync(Instant end, double load, Function<Shared, CompletableFuture<R>> write) {
 		Instant deadline = roundUp(end);
 		Shared lease = take(deadline, load);
-		return lease.whenGranted(write).exceptionallyCompose((failure) -> {
-			if (!Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
-				return CompletableFuture.failedFuture(failure);
-			}
+		return Futures.recover(lease.whenGranted(write), EtcdError.LEASE_NOT_FOUND, () -> {
 			forget(Map.of(deadline, lease));
 			return take(deadline, load).whenGranted(write);
 		});

@@ -31,8 +31,7 @@ final class RejectingStore extends ForwardingKvStore {
 		SystemTimer timer = new SystemTimer();
 		ListenerExecutor listeners = new ListenerExecutor(DaemonThreads.cachedPool("kv-client-listener"), timer,
 				Backoff.DEFAULT_INITIAL, Backoff.DEFAULT_MAX);
-		RequestTimeout timeouts = new RequestTimeout(RequestTimeout.DEFAULT, false,
-				CompletableFuture.completedFuture(true));
+		RequestTimeout timeouts = new RequestTimeout(RequestTimeout.DEFAULT, false);
 		ValueEncryption encryption = new ValueEncryption("",
 				() -> List.of(UUID.randomUUID() + "/" + UUID.randomUUID()));
 		return new ClientContext(new ClientContext.Settings(new RejectingStore(), timeouts, timer, listeners,

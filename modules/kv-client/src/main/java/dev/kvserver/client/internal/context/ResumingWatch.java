@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
@@ -334,8 +333,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 					if (this.stream != checked) {
 						return;
 					}
-					if (failure != null && !Futures.failedWith(failure, EtcdError.FUTURE_REV)
-							&& !Futures.failedWith(failure, EtcdError.COMPACTED)) {
+					if (failure != null && !PagedRead.isRevisionLost(failure)) {
 						interrupted(Futures.unwrap(failure));
 					}
 					else if (response != null && !check.matches(response)) {

@@ -24,13 +24,7 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * range without an end is limited to the prefix. The rules are those of etcd's Go client,
  * so clients in both languages see the same keys.
  */
-final class Namespace {
-
-	private final ByteString prefix;
-
-	Namespace(ByteString prefix) {
-		this.prefix = prefix;
-	}
+record Namespace(ByteString prefix) {
 
 	RangeRequest addPrefix(RangeRequest request) {
 		return request.toBuilder().setKey(key(request.getKey())).setRangeEnd(end(request.getRangeEnd())).build();
