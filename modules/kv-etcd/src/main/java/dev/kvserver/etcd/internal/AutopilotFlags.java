@@ -134,7 +134,7 @@ final class AutopilotFlags {
 			}
 			ClusterFlags.check(values);
 		}
-		else if (directories.isOfCluster() || directories.isOfSingleServer()) {
+		else if (directories.data().isOfCluster() || directories.data().isOfSingleServer()) {
 			throw new FlagException("--initial-cluster does not contain --name " + GoText.quote(name)
 					+ ", which has data in " + directories.directory() + "; to remove a member, list it after the "
 					+ "first --cluster-size members; to use it as a client, remove its data");

@@ -163,16 +163,11 @@ final class ClusterFlags {
 	 * @throws FlagException if they contain other members
 	 */
 	static void requireStandalone(FlagValues values) throws FlagException {
-		String members = values.text(EtcdFlag.INITIAL_CLUSTER);
-		if (!members.isEmpty()) {
-			requireStandalone(EtcdUrl.parseMembers(members));
-		}
-	}
-
-	private static void requireStandalone(SortedMap<String, List<String>> members) throws FlagException {
-		if (members.size() > 1) {
+		String text = values.text(EtcdFlag.INITIAL_CLUSTER);
+		int members = text.isEmpty() ? 0 : EtcdUrl.parseMembers(text).size();
+		if (members > 1) {
 			throw new FlagException(
-					"--initial-cluster names " + members.size() + " members, but this server is a cluster of one");
+					"--initial-cluster names " + members + " members, but this server is a cluster of one");
 		}
 	}
 

@@ -21,7 +21,7 @@ import dev.kvserver.server.flags.FlagException;
 import static dev.kvserver.etcd.internal.BackupOutput.row;
 
 /** A call of {@code etcd data}. */
-final class DataCommand {
+record DataCommand(SubcommandArguments arguments) {
 
 	private static final String HELP = """
 			Usage:
@@ -47,12 +47,6 @@ final class DataCommand {
 
 	private static final Map<String, Set<String>> OF_COMMAND = Map.of("list", Set.of(), "snapshot",
 			Set.of("set-aside", "output"));
-
-	private final SubcommandArguments arguments;
-
-	private DataCommand(SubcommandArguments arguments) {
-		this.arguments = arguments;
-	}
 
 	/** Takes the arguments after {@code data}, and returns the exit code. */
 	static int run(List<String> arguments, Map<String, String> environment, OutputStream output, OutputStream errors) {

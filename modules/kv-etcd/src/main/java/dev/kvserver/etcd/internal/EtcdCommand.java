@@ -20,8 +20,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A call of the command, which results in a running server or an exit code.
+ *
+ * @param arguments the arguments, without the name of the command
+ * @param environment the environment variables
+ * @param out the standard output
+ * @param err the standard error
  */
-final class EtcdCommand {
+record EtcdCommand(List<String> arguments, Map<String, String> environment, OutputStream out, OutputStream err) {
 
 	/** Returned instead of an exit code if the server is running. */
 	static final int RUNNING = -1;
@@ -34,28 +39,6 @@ final class EtcdCommand {
 	static final int FAILED = 1;
 
 	static final int USAGE_ERROR = 2;
-
-	private final List<String> arguments;
-
-	private final Map<String, String> environment;
-
-	private final OutputStream out;
-
-	private final OutputStream err;
-
-	/**
-	 * Creates a call.
-	 * @param arguments the arguments, without the name of the command
-	 * @param environment the environment variables
-	 * @param out the standard output
-	 * @param err the standard error
-	 */
-	EtcdCommand(List<String> arguments, Map<String, String> environment, OutputStream out, OutputStream err) {
-		this.arguments = arguments;
-		this.environment = environment;
-		this.out = out;
-		this.err = err;
-	}
 
 	/**
 	 * Runs the command.
@@ -113,9 +96,12 @@ final class EtcdCommand {
 	}
 
 	private int start(CommandArguments line) throws IOException {
-		FlagValues values;
 		try {
-			values = values(line);
+			FlagValues values = values(line);
+			logArguments();
+			ServerProcess process = new ServerProcess(values, this.environment);
+			process.awaitReady(process.start());
+			return RUNNING;
 		}
 		catch (FlagException ex) {
 			if (String.valueOf(ex.getMessage()).startsWith(ConfigFile.WRONG_URL)) {
@@ -134,16 +120,8 @@ final class EtcdCommand {
 			return FAILED;
 		}
 		catch (FatalException ex) {
-			return fatal(String.valueOf(ex.getMessage()), ex.field(), ex.value());
-		}
-		logArguments();
-		try {
-			ServerProcess process = new ServerProcess(values, this.environment);
-			process.awaitReady(process.start());
-			return RUNNING;
-		}
-		catch (FatalException ex) {
-			return fatal(String.valueOf(ex.getMessage()), ex.field(), ex.value());
+			logger.atError().addMarker(FatalMarker.FATAL).addKeyValue(ex.field(), ex.value()).log(ex.getMessage());
+			return FAILED;
 		}
 	}
 
@@ -151,11 +129,6 @@ final class EtcdCommand {
 		List<String> all = new ArrayList<>(List.of(System.getProperty(COMMAND_NAME, "etcd")));
 		all.addAll(this.arguments);
 		logger.atInfo().addKeyValue("args", all).log("Running: ");
-	}
-
-	private static int fatal(String message, String field, String value) {
-		logger.atError().addMarker(FatalMarker.FATAL).addKeyValue(field, value).log(message);
-		return FAILED;
 	}
 
 	private FlagValues values(CommandArguments line) throws FlagException, FatalException {

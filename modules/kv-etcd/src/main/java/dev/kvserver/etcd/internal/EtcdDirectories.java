@@ -203,19 +203,9 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 				&& !Files.exists(member().resolve(COMPLETE));
 	}
 
-	/** Whether the data belongs to a member of a cluster that has formed. */
-	boolean isOfCluster() {
-		return new KvDataDirectory(member(), this.log).isOfCluster();
-	}
-
-	/** Whether the data belongs to a single server. */
-	boolean isOfSingleServer() {
-		return new KvDataDirectory(member(), this.log).isOfSingleServer();
-	}
-
-	/** Whether the data belongs to a member that waits for the other initial members. */
-	boolean isWaiting() {
-		return new KvDataDirectory(member(), this.log).isWaiting();
+	/** The data of this server, which tells how it has run so far. */
+	KvDataDirectory data() {
+		return new KvDataDirectory(member(), this.log);
 	}
 
 	/**

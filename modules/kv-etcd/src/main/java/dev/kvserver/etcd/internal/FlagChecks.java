@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Rejects invalid combinations of flags, in the order and with the messages of etcd. The
  * log must be configured before.
  */
-final class FlagChecks {
+record FlagChecks(FlagValues values) {
 
 	private static final Logger logger = LoggerFactory.getLogger(FlagChecks.class);
 
@@ -27,12 +27,6 @@ final class FlagChecks {
 			+ "explicitly";
 
 	private static final long ELECTION_MILLIS_MAX = 50_000;
-
-	private final FlagValues values;
-
-	private FlagChecks(FlagValues values) {
-		this.values = values;
-	}
 
 	/**
 	 * Checks all flags.

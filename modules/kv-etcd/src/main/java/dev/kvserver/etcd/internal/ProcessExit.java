@@ -25,14 +25,8 @@ final class ProcessExit {
 	 * another reason, or is not stopping
 	 */
 	static @Nullable String signal() {
-		ThreadGroup all = Thread.currentThread().getThreadGroup();
-		while (all.getParent() != null) {
-			all = all.getParent();
-		}
-		Thread[] threads = new Thread[all.activeCount() + 16];
-		int count = all.enumerate(threads);
-		for (int i = 0; i < count; i++) {
-			String name = threads[i].getName();
+		for (Thread thread : Thread.getAllStackTraces().keySet()) {
+			String name = thread.getName();
 			if (name.startsWith("SIG") && name.endsWith(HANDLER)) {
 				return name.substring("SIG".length(), name.length() - HANDLER.length());
 			}

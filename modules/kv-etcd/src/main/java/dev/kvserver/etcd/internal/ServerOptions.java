@@ -178,7 +178,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 			return AutopilotFlags.peers(this.values);
 		}
 		if (restore == null) {
-			return ClusterFlags.peers(this.values, this.directories.isOfCluster());
+			return ClusterFlags.peers(this.values, this.directories.data().isOfCluster());
 		}
 		return (!this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER) && KvDataDirectory.isOfRestoredCluster(restore.from()))
 				? ClusterFlags.peers(this.values, true) : null;

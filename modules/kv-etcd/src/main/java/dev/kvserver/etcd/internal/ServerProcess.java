@@ -170,7 +170,7 @@ final class ServerProcess {
 			return;
 		}
 		boolean forced = this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER);
-		if (!initialized || directories.isWaiting()) {
+		if (!initialized || directories.data().isWaiting()) {
 			ClusterFlags.discover(this.values);
 			ClusterFlags.check(this.values);
 		}

@@ -33,30 +33,25 @@ class SubcommandArguments {
 	void read(Predicate<String> allowed, Set<String> withoutValue) throws UsageException {
 		Iterator<String> rest = this.arguments.listIterator(1);
 		while (rest.hasNext()) {
-			read(rest, allowed, withoutValue);
-		}
-	}
-
-	private void read(Iterator<String> rest, Predicate<String> allowed, Set<String> withoutValue)
-			throws UsageException {
-		String[] parts = rest.next().split("=", 2);
-		String name = parts[0].startsWith("-") ? parts[0].replaceFirst("--?", "") : "";
-		if (!allowed.test(name)) {
-			throw new UsageException(
-					GoText.quote(parts[0]) + " is not a flag of 'etcd " + this.group + " " + command() + "'");
-		}
-		String value = "";
-		if (!withoutValue.contains(name)) {
-			value = (parts.length > 1) ? parts[1] : rest.hasNext() ? rest.next() : "";
-			if (value.isEmpty() || (parts.length == 1 && value.startsWith("--"))) {
-				throw new UsageException("--" + name + " needs a value");
+			String[] parts = rest.next().split("=", 2);
+			String name = parts[0].startsWith("-") ? parts[0].replaceFirst("--?", "") : "";
+			if (!allowed.test(name)) {
+				throw new UsageException(
+						GoText.quote(parts[0]) + " is not a flag of 'etcd " + this.group + " " + command() + "'");
 			}
-		}
-		else if (parts.length > 1) {
-			throw new UsageException("--" + name + " takes no value");
-		}
-		if (this.flags.put(name, value) != null) {
-			throw new UsageException("--" + name + " is given twice");
+			String value = "";
+			if (!withoutValue.contains(name)) {
+				value = (parts.length > 1) ? parts[1] : rest.hasNext() ? rest.next() : "";
+				if (value.isEmpty() || (parts.length == 1 && value.startsWith("--"))) {
+					throw new UsageException("--" + name + " needs a value");
+				}
+			}
+			else if (parts.length > 1) {
+				throw new UsageException("--" + name + " takes no value");
+			}
+			if (this.flags.put(name, value) != null) {
+				throw new UsageException("--" + name + " is given twice");
+			}
 		}
 	}
 
