@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -100,7 +100,7 @@ final class CacheWriter {
 		}).exceptionallyCompose((failure) -> {
 			// A full store rejects the announcement. Still delete values to free space.
 			CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(failure);
-			return (this.shared != null && isNoSpace(failure))
+			return (this.shared != null && Futures.failedWith(failure, EtcdError.NO_SPACE))
 					? sender.txnAsync(deletions).thenCompose((deleted) -> failed) : failed;
 		});
 	}
@@ -108,11 +108,6 @@ final class CacheWriter {
 	private TxnRequest.Builder deletions(EntryId id) {
 		return TxnRequest.newBuilder()
 			.addAllSuccess((this.shared != null && !id.isLocal()) ? this.shared.evict(id) : List.of());
-	}
-
-	private static boolean isNoSpace(Throwable failure) {
-		return NestedExceptionUtils.getMostSpecificCause(failure) instanceof EtcdException ex
-				&& ex.error() == EtcdError.NO_SPACE;
 	}
 
 	/**

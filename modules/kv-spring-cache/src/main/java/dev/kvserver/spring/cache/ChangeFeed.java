@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -76,7 +77,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	private final Map<String, NearCache> copies = new ConcurrentHashMap<>();
 
 	/** Keeps checks out of the trace, the gRPC context and the test of a caller. */
-	private final Executor threads = Executors.newCachedThreadPool(ChangeFeed::thread);
+	private final Executor threads = Executors.newCachedThreadPool((task) -> DaemonThreads.create("kv-cache", task));
 
 	/** The epoch of the watch stream. Written under the lock, like the next fields. */
 	private volatile @Nullable FeedEpoch epoch;
@@ -103,12 +104,6 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		this.timeoutNanos = Math.min(this.stalenessNanos, TimeUnit.NANOSECONDS.convert(client.requestTimeout()));
 		this.recoverables = client.recoverables();
 		this.recoverables.add(this);
-	}
-
-	private static Thread thread(Runnable task) {
-		Thread thread = new Thread(task, "kv-cache");
-		thread.setDaemon(true);
-		return thread;
 	}
 
 	void register(String cache, NearCache copy) {

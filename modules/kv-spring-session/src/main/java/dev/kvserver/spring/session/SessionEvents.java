@@ -51,10 +51,6 @@ final class SessionEvents implements RevisionPartListener {
 		this.publisher = publisher;
 	}
 
-	KvWatch watch() {
-		return watch(0);
-	}
-
 	/** Publishes the events from a revision on, or with 0 from now on. */
 	KvWatch watch(long revision) {
 		KvWatchRequest deletions = KvWatchRequest.prefix(this.store.keys().prefix()).onlyDeletes().previousValues();

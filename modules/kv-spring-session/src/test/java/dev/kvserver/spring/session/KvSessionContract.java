@@ -44,7 +44,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 	final FindByIndexNameSessionRepository<KvSession> open(String name, SaveMode saveMode,
 			ApplicationEventPublisher publisher) throws Exception {
 		SessionStore store = store(name, saveMode, UuidSessionIdGenerator.getInstance());
-		closeLater(new SessionEvents(store, publisher).watch()).started().get();
+		closeLater(new SessionEvents(store, publisher).watch(0)).started().get();
 		return repository(store);
 	}
 

@@ -9,17 +9,25 @@ import org.apache.commons.logging.LogFactory;
 
 import dev.kvserver.spring.boot.config.KvConfig;
 
-/** A value and its listeners. Thread-safe. */
+/** A value, the properties that it was bound from, and its listeners. Thread-safe. */
 final class ConfigHolder<T> implements KvConfig<T> {
 
 	private static final Log logger = LogFactory.getLog(KvConfig.class);
 
 	private final List<Consumer<T>> listeners = new CopyOnWriteArrayList<>();
 
+	private final ConfigBinder<T> binder;
+
+	/** Guarded by the {@link ConfigBindings}. */
+	private List<?> inputs;
+
 	private volatile T value;
 
-	ConfigHolder(T value) {
-		this.value = value;
+	/** Reads the inputs first, so that a change during the binding is not missed. */
+	ConfigHolder(ConfigBinder<T> binder) {
+		this.binder = binder;
+		this.inputs = binder.inputs();
+		this.value = binder.bind();
 	}
 
 	@Override
@@ -27,8 +35,28 @@ final class ConfigHolder<T> implements KvConfig<T> {
 		return this.value;
 	}
 
-	void set(T next) {
-		this.value = next;
+	void validate() {
+		if (!this.binder.inputs().equals(this.inputs)) {
+			this.binder.bind();
+		}
+	}
+
+	/** Rebinds the value. Can only fail if a non-imported property has changed. */
+	boolean update() {
+		T before = this.value;
+		try {
+			List<?> current = this.binder.inputs();
+			if (current.equals(this.inputs)) {
+				return false;
+			}
+			this.inputs = current;
+			this.value = this.binder.bind();
+			return !this.value.equals(before);
+		}
+		catch (RuntimeException ex) {
+			logger.error("KvConfig<" + before.getClass().getSimpleName() + "> keeps its previous value", ex);
+			return false;
+		}
 	}
 
 	@Override

@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.watch.KvEvent;
@@ -70,11 +71,7 @@ public final class KvConfigWatch implements SmartLifecycle, Recoverable {
 	}
 
 	private static ScheduledThreadPoolExecutor thread() {
-		return new ScheduledThreadPoolExecutor(1, (task) -> {
-			Thread thread = new Thread(task, "kv-config");
-			thread.setDaemon(true);
-			return thread;
-		});
+		return new ScheduledThreadPoolExecutor(1, (task) -> DaemonThreads.create("kv-config", task));
 	}
 
 	@Override

@@ -1,15 +1,14 @@
 package dev.kvserver.spring.boot.internal.config;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
@@ -18,6 +17,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.validation.FieldError;
+import org.springframework.validation.ObjectError;
 
 /**
  * Suggests an action if imported configuration may have caused a startup failure. The
@@ -42,7 +42,7 @@ final class StartupFailureExplainer {
 			return;
 		}
 		Set<String> values = causes.stream()
-			.flatMap((cause) -> rejectedValues(cause).stream())
+			.flatMap(StartupFailureExplainer::rejectedValues)
 			.map(Object::toString)
 			.collect(Collectors.toSet());
 		String suspects = imported.stream()
@@ -68,33 +68,25 @@ final class StartupFailureExplainer {
 		return List.copyOf(causes);
 	}
 
-	private static List<Object> rejectedValues(Throwable cause) {
-		List<Object> values = new ArrayList<>();
+	private static Stream<Object> rejectedValues(Throwable cause) {
 		// After a validation, the property is just the last one that was bound.
 		if (cause instanceof BindException binding && !(cause.getCause() instanceof BindValidationException)) {
-			ConfigurationProperty property = binding.getProperty();
-			add(values, (property != null) ? property.getValue() : null);
+			return Stream.ofNullable(binding.getProperty()).map(ConfigurationProperty::getValue);
 		}
-		else if (cause instanceof BindValidationException validation) {
-			validation.getValidationErrors()
-				.forEach((error) -> add(values, (error instanceof FieldError field) ? field.getRejectedValue() : null));
+		if (cause instanceof BindValidationException validation) {
+			List<ObjectError> errors = validation.getValidationErrors().getAllErrors();
+			return errors.stream()
+				.flatMap((error) -> Stream
+					.ofNullable((error instanceof FieldError field) ? field.getRejectedValue() : null));
 		}
-		else if (cause instanceof InvalidConfigurationPropertyValueException invalid) {
-			add(values, invalid.getValue());
+		if (cause instanceof InvalidConfigurationPropertyValueException invalid) {
+			return Stream.ofNullable(invalid.getValue());
 		}
-		else if (cause instanceof TypeMismatchException mismatch) {
-			add(values, mismatch.getValue());
+		if (cause instanceof TypeMismatchException mismatch) {
+			return Stream.ofNullable(mismatch.getValue());
 		}
-		else if (cause instanceof ConversionFailedException conversion) {
-			add(values, conversion.getValue());
-		}
-		return values;
-	}
-
-	private static void add(List<Object> values, @Nullable Object value) {
-		if (value != null) {
-			values.add(value);
-		}
+		return Stream
+			.ofNullable((cause instanceof ConversionFailedException conversion) ? conversion.getValue() : null);
 	}
 
 }

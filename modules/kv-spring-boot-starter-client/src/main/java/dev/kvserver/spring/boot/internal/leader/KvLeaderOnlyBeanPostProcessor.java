@@ -20,6 +20,7 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
 
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 
@@ -118,11 +119,8 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 		if (!AnnotationUtils.isCandidateClass(type, KvLeaderOnly.class)) {
 			return Set.of();
 		}
-		return MethodIntrospector
-			.selectMethods(type,
-					(MethodIntrospector.MetadataLookup<@Nullable KvLeaderOnly>) (method) -> AnnotatedElementUtils
-						.findMergedAnnotation(method, KvLeaderOnly.class))
-			.keySet();
+		MethodFilter annotated = (method) -> AnnotatedElementUtils.hasAnnotation(method, KvLeaderOnly.class);
+		return MethodIntrospector.selectMethods(type, annotated);
 	}
 
 	private static void check(Method method, String beanName) {

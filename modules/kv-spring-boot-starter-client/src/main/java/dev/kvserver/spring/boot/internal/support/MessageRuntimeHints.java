@@ -25,6 +25,8 @@ import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * Runtime hints for native images: protobuf accesses messages by reflection, to print
  * them and to convert them to JSON.
@@ -49,11 +51,7 @@ public final class MessageRuntimeHints implements RuntimeHintsRegistrar {
 	}
 
 	private static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
-		Object prototype = ((MethodDescriptor.PrototypeMarshaller<?>) marshaller).getMessagePrototype();
-		if (prototype instanceof Message message) {
-			return message;
-		}
-		throw new IllegalStateException("Method without protobuf messages");
+		return (Message) requireNonNull(((MethodDescriptor.PrototypeMarshaller<?>) marshaller).getMessagePrototype());
 	}
 
 	/** Registers a message and the types of its fields. */
