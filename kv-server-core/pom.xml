@@ -142,7 +142,7 @@
 						</goals>
 						<configuration>
 							<sources>
-								<source>src/testFixtures/java</source>
+								<source>src/test/fixtures/java</source>
 							</sources>
 						</configuration>
 					</execution>

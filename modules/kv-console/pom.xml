@@ -335,7 +335,7 @@
 						</goals>
 						<configuration>
 							<sources>
-								<source>../../kv-server-core/src/testFixtures/java</source>
+								<source>../../kv-server-core/src/test/fixtures/java</source>
 							</sources>
 						</configuration>
 					</execution>
