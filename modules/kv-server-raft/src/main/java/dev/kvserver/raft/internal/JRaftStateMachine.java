@@ -22,7 +22,6 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.LogEntry;
-import dev.kvserver.server.internal.replication.log.PendingProposals;
 import dev.kvserver.server.internal.support.loop.StallDetector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

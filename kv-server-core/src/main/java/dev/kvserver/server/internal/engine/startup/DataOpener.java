@@ -10,7 +10,6 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.consensus.MemberLogReader;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
@@ -19,6 +18,7 @@ import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.MemberData;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.RocksLibrary;
 import dev.kvserver.server.internal.support.loop.Closer;
@@ -128,7 +128,7 @@ public final class DataOpener implements AutoCloseable {
 	public static BackupOwner backupOwner(KvServerOptions options) {
 		ClusterOptions cluster = options.cluster();
 		DataLayout layout = DataLayout.of(options.store());
-		return new BackupOwner(ConfiguredCluster.identity(cluster).clusterId(), cluster.token(), options.name(),
+		return new BackupOwner(MemberIdentity.of(cluster).clusterId(), cluster.token(), options.name(),
 				cluster.peers() == null, (layout != null) ? layout.path(DataFile.BACKUP_WORK) : null, options.clock());
 	}
 

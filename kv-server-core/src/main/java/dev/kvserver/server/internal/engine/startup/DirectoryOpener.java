@@ -11,7 +11,6 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.TermStart;
 import dev.kvserver.server.internal.replication.log.Log;
@@ -101,7 +100,7 @@ public class DirectoryOpener {
 
 	/** Returns the ids for a directory that has none yet. */
 	protected MemberIdentity identity() {
-		return ConfiguredCluster.identity(this.options.cluster());
+		return MemberIdentity.of(this.options.cluster());
 	}
 
 	/** Called when an existing directory is locked, before its database is opened. */
@@ -144,7 +143,7 @@ public class DirectoryOpener {
 
 	/** Returns the ids for restored data, or refuses it before any file is changed. */
 	protected MemberIdentity identity(DatabaseImport restored, RestoreOptions source) {
-		return ConfiguredCluster.identity(this.options.cluster());
+		return MemberIdentity.of(this.options.cluster());
 	}
 
 	/** Writes restored data to the new database. */

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.MemoryLog;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
@@ -47,8 +46,8 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 		storage.resume();
 		return new OpenedData(storage,
 				closer.add(MemoryLog.after(AppliedIndex.read(storage), AppliedIndex.readTerm(storage))),
-				ConfiguredCluster.identity(options.cluster()), new FormatLevel(storage, build), null, null, null, null,
-				null, start);
+				MemberIdentity.of(options.cluster()), new FormatLevel(storage, build), null, null, null, null, null,
+				start);
 	}
 
 	/**

@@ -8,8 +8,7 @@
  * member has caught up, since the files of a follower can lack committed writes.
  * <p>
  * A snapshot of the leader ends the engine with a {@code NewerSnapshotException}. The
- * next engine verifies all checksums ({@code ReceivedState}), and opens the new database
- * ({@code SavedDatabase}).
+ * next engine verifies all checksums and opens the new database.
  * <p>
  * Internal: may change in every release.
  */

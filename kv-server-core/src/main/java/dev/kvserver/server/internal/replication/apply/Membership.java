@@ -316,7 +316,7 @@ public final class Membership {
 	}
 
 	/** Applies a request that concerns the cluster. Returns false for other requests. */
-	boolean apply(InternalRaftRequest request, WriteBatch batch) {
+	public boolean apply(InternalRaftRequest request, WriteBatch batch) {
 		if (request.hasMemberAdd()) {
 			add(request.getMemberAdd(), batch);
 		}

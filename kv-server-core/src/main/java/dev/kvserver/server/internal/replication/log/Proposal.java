@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * A request that is to be logged. It is also a node of the {@link ProposalQueue}, and the
  * completion that records metrics before it passes the outcome on.
  */
-final class Proposal implements Completion {
+public final class Proposal implements Completion {
 
 	/** The approximate memory of a request and its call, without keys and values. */
 	static final long OBJECT_BYTES = 1_024;
@@ -52,11 +52,11 @@ final class Proposal implements Completion {
 		this.sizeBytes = request.getSerializedSize();
 	}
 
-	InternalRaftRequest request() {
+	public InternalRaftRequest request() {
 		return this.request;
 	}
 
-	void pending() {
+	public void pending() {
 		this.metrics.pending().increment();
 	}
 
@@ -122,7 +122,7 @@ final class Proposal implements Completion {
 		return this.sizeBytes;
 	}
 
-	long memoryBytes() {
+	public long memoryBytes() {
 		return OBJECT_BYTES + this.sizeBytes;
 	}
 

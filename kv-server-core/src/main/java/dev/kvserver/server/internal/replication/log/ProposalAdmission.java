@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Decides what is logged: removes unknown fields, and rejects requests with etcd's errors
  * and counters.
  */
-record ProposalAdmission(LogLimits limits, ProposalMetrics metrics) {
+public record ProposalAdmission(LogLimits limits, ProposalMetrics metrics) {
 
 	/** Creates a proposal. If the request is rejected, fails it and returns null. */
-	@Nullable Proposal admit(InternalRaftRequest request, Completion completion) {
+	public @Nullable Proposal admit(InternalRaftRequest request, Completion completion) {
 		if (request.hasTxn() && !NestingLimit.fits(request.getTxn())) {
 			completion.failed(EtcdError.NESTED_TOO_DEEP.exception());
 			return null;

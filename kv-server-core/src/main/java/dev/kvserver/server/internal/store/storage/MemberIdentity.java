@@ -10,6 +10,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.PeerOptions;
+
 /**
  * The identity of a member. It is computed once, as etcd does for initial members
  * (etcd-contract section 2.11), and then stored with the data. Both ids are unsigned.
@@ -18,6 +21,13 @@ import java.util.stream.LongStream;
  * @param memberId the id of this member
  */
 public record MemberIdentity(long clusterId, long memberId) {
+
+	/** Returns the identity that the options give a member at its first start. */
+	public static MemberIdentity of(ClusterOptions cluster) {
+		PeerOptions peers = cluster.peers();
+		return (peers != null) ? of(cluster.peerUrls(), peers.initialMembers().values(), cluster.token())
+				: ofOnlyMember(cluster.peerUrls(), cluster.token());
+	}
 
 	/**
 	 * The identity of the only member of a new cluster.

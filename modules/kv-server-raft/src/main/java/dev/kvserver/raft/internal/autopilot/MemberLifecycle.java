@@ -17,7 +17,6 @@ import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.MembershipException;
-import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.MemberData;
@@ -268,7 +267,7 @@ final class MemberLifecycle {
 
 	private void resume(boolean force, boolean admitted) {
 		ClusterOptions cluster = this.host.options().cluster();
-		boolean initial = ConfiguredCluster.identity(cluster).equals(this.own.directory().identity());
+		boolean initial = MemberIdentity.of(cluster).equals(this.own.directory().identity());
 		open(new StartParameters(null, initial ? null : requireNonNull(cluster.peers()).initialMembers(), force,
 				admitted), this.own.hasData());
 	}

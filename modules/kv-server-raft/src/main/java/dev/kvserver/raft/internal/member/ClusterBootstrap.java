@@ -18,7 +18,6 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.flags.HostNames;
-import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -178,7 +177,7 @@ public final class ClusterBootstrap {
 	}
 
 	private MemberIdentity begin(List<MemberList> responses) {
-		MemberIdentity self = ConfiguredCluster.identity(this.options);
+		MemberIdentity self = MemberIdentity.of(this.options);
 		requireUnused(self.memberId(), responses);
 		List<MemberList> others = ofOthers(responses);
 		List<MemberList> foreign = others.stream()

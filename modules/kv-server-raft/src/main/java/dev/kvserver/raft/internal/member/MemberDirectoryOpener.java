@@ -9,9 +9,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.snapshot.SavedState;
 import dev.kvserver.server.failure.RestoreException;
-import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
-import dev.kvserver.server.internal.replication.apply.RestoredMembers;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
@@ -23,12 +21,13 @@ import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
-import dev.kvserver.server.internal.store.storage.SavedDatabase;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
+
+import static java.util.Objects.requireNonNull;
 
 /** Opens the data directory of a member of a cluster, or creates it from a snapshot. */
 final class MemberDirectoryOpener extends DirectoryOpener {
@@ -120,8 +119,8 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 		}
 		ClusterOptions configured = this.options.cluster();
 		RestoredCluster prepared = restored.cluster();
-		MemberIdentity self = ConfiguredCluster.identity(configured);
-		List<Member> members = ConfiguredCluster.members(configured)
+		MemberIdentity self = MemberIdentity.of(configured);
+		List<Member> members = InitialCluster.members(requireNonNull(configured.peers()), configured.token())
 			.stream()
 			.filter((member) -> source.backup() == null || member.getID() == self.memberId())
 			.toList();

@@ -8,7 +8,6 @@ import org.slf4j.Logger;
 import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.peer.ClusterMember;
-import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.engine.startup.DataStart;
@@ -67,8 +66,7 @@ public final class RaftLogSource implements LogSource {
 	public Membership members(KvServerOptions options, OpenedData data) {
 		Membership members = (data.log() != null) ? OwnLog.INSTANCE.members(options, data)
 				: Membership.loadOfCluster(data.storage(), data.memberId(),
-						ConfiguredCluster.members(options.cluster().toBuilder().peers(this.peers).build()),
-						options.version());
+						InitialCluster.members(this.peers, options.cluster().token()), options.version());
 		members.requireMember();
 		members.requireOwnUrls(options.cluster().peerUrls());
 		if (isForced(data.start())) {

@@ -10,15 +10,16 @@ import org.slf4j.event.Level;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.member.InitialCluster;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
-import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.SimulatedMemberFiles;
+import dev.kvserver.server.options.ClusterOptions;
 
 import static java.util.Objects.requireNonNull;
 
@@ -112,7 +113,8 @@ final class ModelMember {
 	private void campaign() {
 		List<ModelMember> peers = peers();
 		if (this.replica.log == null) {
-			List<Member> initial = ConfiguredCluster.members(this.replica.options().cluster());
+			ClusterOptions configured = this.replica.options().cluster();
+			List<Member> initial = InitialCluster.members(requireNonNull(configured.peers()), configured.token());
 			if (this.startParameters.existing() != null
 					|| peers.stream().filter((each) -> each.replica.log == null).count() < initial.size()) {
 				return;

@@ -16,7 +16,6 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.MembershipException;
-import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.MemberData;
@@ -280,7 +279,7 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 
 	private MemberIdentity identify(StartParameters startParameters) {
 		if (startParameters.existing() == null) {
-			return ConfiguredCluster.identity(this.options.cluster());
+			return MemberIdentity.of(this.options.cluster());
 		}
 		long id = startParameters.existing()
 			.entrySet()

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.store.storage;
+package dev.kvserver.raft.internal.member;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,13 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.DiskFile;
+import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
  * Replaces a database by files that {@link Storage#save} has created, here or on another
  * member. The old database is kept until the new one is complete. If this is interrupted,
  * it must be repeated. Blocks on the disk.
  */
-public final class SavedDatabase {
+final class SavedDatabase {
 
 	/** The files with nearly all data, which never change. */
 	private static final String TABLE = ".sst";

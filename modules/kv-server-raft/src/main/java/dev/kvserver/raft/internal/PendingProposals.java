@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.replication.log;
+package dev.kvserver.raft.internal;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +11,13 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.replication.log.LogLimits;
+import dev.kvserver.server.internal.replication.log.Proposal;
+import dev.kvserver.server.internal.replication.log.ProposalAdmission;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.RequestKind;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,11 @@
-package dev.kvserver.server.internal.replication.apply;
+package dev.kvserver.raft.internal.member;
 
 import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.membershippb.ClusterVersionSetRequest;
+import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
@@ -15,7 +16,7 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
  * Completes restored data to the first state of a cluster. That state counts as the first
  * entry of the log, so a member that lacks it receives it as a snapshot.
  */
-public final class RestoredMembers {
+final class RestoredMembers {
 
 	private RestoredMembers() {
 	}
@@ -34,9 +35,9 @@ public final class RestoredMembers {
 				membership.apply(InternalRaftRequest.newBuilder().setMemberAdd(member.toBuilder().clearName()).build(),
 						batch);
 			}
-			membership.version()
-				.apply(ClusterVersionSetRequest.newBuilder().setVer(membership.version().now().toString()).build(),
-						batch);
+			ClusterVersionSetRequest.Builder initial = ClusterVersionSetRequest.newBuilder()
+				.setVer(membership.version().now().toString());
+			membership.apply(InternalRaftRequest.newBuilder().setClusterVersionSet(initial).build(), batch);
 			AppliedIndex.put(batch, MemberProgress.RESTORED, MemberProgress.RESTORED);
 			storage.write(batch);
 		}

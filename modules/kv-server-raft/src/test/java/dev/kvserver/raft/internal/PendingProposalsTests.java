@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.replication.log;
+package dev.kvserver.raft.internal;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +12,9 @@ import dev.kvserver.proto.etcdserverpb.EmptyResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestHeader;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import org.junit.jupiter.api.Test;
 
