@@ -109,7 +109,7 @@ public final class DataOpener implements AutoCloseable {
 		RestoreOptions source = used.restore();
 		if (source != null) {
 			try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision(), build())) {
-				restored.into(this.memory);
+				restored.into(this.memory, false);
 			}
 		}
 		return OpenedData.inMemory(options, used, this.memory, build(), closer);

@@ -21,15 +21,10 @@ record BoltMeta(int pageBytes, long root, long pages, long transaction) {
 	/** Reads the newer of the valid meta pages. */
 	static BoltMeta read(BoltFile file) {
 		BoltMeta first = readAt(file, 0);
-		BoltMeta newest = first;
-		if (first != null) {
-			newest = newer(first, readAt(file, first.pageBytes));
-		}
-		else {
-			// Only the first page contains the page size, so the second one is searched.
-			for (int size = PAGE_BYTES_MIN; newest == null && size <= PAGE_BYTES_MAX; size *= 2) {
-				newest = readAt(file, size);
-			}
+		BoltMeta newest = (first != null) ? newer(first, readAt(file, first.pageBytes)) : null;
+		// Only the first page contains the page size, so the second one is searched.
+		for (int size = PAGE_BYTES_MIN; newest == null && size <= PAGE_BYTES_MAX; size *= 2) {
+			newest = readAt(file, size);
 		}
 		if (newest == null) {
 			throw absent(file);

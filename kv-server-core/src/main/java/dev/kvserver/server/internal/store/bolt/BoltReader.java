@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Reads a bbolt file that is not being written to. The content is not trusted: any file
@@ -78,7 +79,7 @@ public final class BoltReader implements AutoCloseable {
 			return;
 		}
 		BoltWalk walk = new BoltWalk(this.file, this.meta);
-		ElementVisitor elements = (page, index) -> {
+		ObjIntConsumer<BoltPage> elements = (page, index) -> {
 			if (page.isBucket(index)) {
 				throw page.damaged(index, "expected a value, but found a bucket");
 			}
@@ -112,14 +113,6 @@ public final class BoltReader implements AutoCloseable {
 		 * @param value the value, possibly empty
 		 */
 		void entry(byte[] key, byte[] value);
-
-	}
-
-	/** Receives the elements of leaves. */
-	@FunctionalInterface
-	interface ElementVisitor {
-
-		void element(BoltPage page, int index);
 
 	}
 

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.store.bolt;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.ObjIntConsumer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +32,12 @@ final class BoltWalk {
 		this.meta = meta;
 	}
 
-	void tree(long root, BoltReader.ElementVisitor visitor) {
+	void tree(long root, ObjIntConsumer<BoltPage> visitor) {
 		walk(page(root), null, 1, visitor);
 	}
 
 	/** Reads a small bucket, which is stored in the value of its element. */
-	void inline(ByteBuffer value, long offset, BoltReader.ElementVisitor visitor) {
+	void inline(ByteBuffer value, long offset, ObjIntConsumer<BoltPage> visitor) {
 		int base = BoltFormat.BUCKET_HEADER_BYTES;
 		if (value.limit() < base + BoltFormat.PAGE_HEADER_BYTES) {
 			throw this.file.damaged(offset, "an incomplete bucket of " + value.limit() + " bytes");
@@ -48,7 +49,7 @@ final class BoltWalk {
 		walk(page, null, 1, visitor);
 	}
 
-	private void walk(BoltPage page, byte @Nullable [] end, int depth, BoltReader.ElementVisitor visitor) {
+	private void walk(BoltPage page, byte @Nullable [] end, int depth, ObjIntConsumer<BoltPage> visitor) {
 		for (int i = 0; i < page.count(); i++) {
 			byte[] key = page.key(i);
 			boolean ascends = this.lastKey == null || Arrays.compareUnsigned(this.lastKey, key) < 0;
@@ -57,7 +58,7 @@ final class BoltWalk {
 			}
 			if (page.isLeaf()) {
 				this.lastKey = key;
-				visitor.element(page, i);
+				visitor.accept(page, i);
 			}
 			else {
 				if (depth == DEPTH_MAX) {
@@ -68,8 +69,7 @@ final class BoltWalk {
 		}
 	}
 
-	private void child(BoltPage branch, int index, byte @Nullable [] end, int depth,
-			BoltReader.ElementVisitor visitor) {
+	private void child(BoltPage branch, int index, byte @Nullable [] end, int depth, ObjIntConsumer<BoltPage> visitor) {
 		boolean last = index + 1 == branch.count();
 		byte[] childEnd = last ? end : branch.key(index + 1);
 		BoltPage page = page(branch.child(index));

@@ -2,14 +2,13 @@ package dev.kvserver.server.internal.store.snapshot;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
 
@@ -32,7 +31,7 @@ final class DatabaseCheck {
 	/** The minor version of the newest supported format. */
 	private static final int MINOR_MAX = 7;
 
-	private final String file;
+	private final Path file;
 
 	private long entries;
 
@@ -49,7 +48,7 @@ final class DatabaseCheck {
 	/** The members as JSON, by their ids in hexadecimal. */
 	private final Map<String, String> members = new TreeMap<>();
 
-	DatabaseCheck(String file) {
+	DatabaseCheck(Path file) {
 		this.file = file;
 	}
 
@@ -110,30 +109,38 @@ final class DatabaseCheck {
 
 	void entry(DatabaseBucket bucket, byte[] key, byte[] value) {
 		this.entries++;
-		boolean valid = switch (bucket) {
-			case KEY -> isKeyValue(key, value);
-			case LEASE -> isLease(key, value);
-			case ALARM -> isMessage(AlarmMember.parser(), key);
-			case AUTH_USERS -> isMessage(User.parser(), value);
-			case AUTH_ROLES -> isMessage(Role.parser(), value);
-			case AUTH -> isAuth(text(key), value);
-			case META -> isMeta(text(key), value);
-			case CLUSTER, MEMBERS, MEMBERS_REMOVED -> true;
-		};
-		if (!valid) {
-			throw new RestoreException("%s cannot be restored: in bucket '%s', the entry at key %s is invalid"
-				.formatted(this.file, bucket.text(), HexFormat.of().formatHex(key)), null);
+		if (!isValid(bucket, key, value)) {
+			throw refusal(this.file, "in bucket '%s', the entry at key %s is invalid".formatted(bucket.text(),
+					HexFormat.of().formatHex(key)));
 		}
 		this.leases += (bucket == DatabaseBucket.LEASE) ? 1 : 0;
 		this.users += (bucket == DatabaseBucket.AUTH_USERS) ? 1 : 0;
 		if (bucket == DatabaseBucket.MEMBERS) {
 			this.members.put(text(key), text(value));
+			this.voters += text(value).contains("\"isLearner\":true") ? 0 : 1;
 		}
-		this.voters += (bucket == DatabaseBucket.MEMBERS && !text(value).contains("\"isLearner\":true")) ? 1 : 0;
+	}
+
+	private boolean isValid(DatabaseBucket bucket, byte[] key, byte[] value) {
+		try {
+			return switch (bucket) {
+				case KEY -> isKeyValue(key, value);
+				case LEASE -> isLease(key, Lease.parseFrom(value).getID());
+				case ALARM -> AlarmMember.parseFrom(key).isInitialized();
+				case AUTH_USERS -> User.parseFrom(value).isInitialized();
+				case AUTH_ROLES -> Role.parseFrom(value).isInitialized();
+				case AUTH -> isAuth(text(key), value);
+				case META -> isMeta(text(key), value);
+				case CLUSTER, MEMBERS, MEMBERS_REMOVED -> true;
+			};
+		}
+		catch (InvalidProtocolBufferException ex) {
+			return false;
+		}
 	}
 
 	/** A restore with {@code --bump-revision} creates an entry with an empty value. */
-	private boolean isKeyValue(byte[] key, byte[] value) {
+	private boolean isKeyValue(byte[] key, byte[] value) throws InvalidProtocolBufferException {
 		if (!isRevision(key)) {
 			return false;
 		}
@@ -145,13 +152,8 @@ final class DatabaseCheck {
 			return false;
 		}
 		this.revision = main;
-		try {
-			KeyValue stored = KeyValue.parseFrom(value);
-			return tombstone || value.length == 0 || stored.getModRevision() == main;
-		}
-		catch (InvalidProtocolBufferException ex) {
-			return false;
-		}
+		KeyValue stored = KeyValue.parseFrom(value);
+		return tombstone || value.length == 0 || stored.getModRevision() == main;
 	}
 
 	private static boolean isRevision(byte[] key) {
@@ -160,31 +162,15 @@ final class DatabaseCheck {
 		return length && key[Long.BYTES] == '_';
 	}
 
-	private static boolean isLease(byte[] key, byte[] value) {
-		try {
-			long id = Lease.parseFrom(value).getID();
-			return id != 0 && key.length == Long.BYTES && ByteBuffer.wrap(key).getLong() == id;
-		}
-		catch (InvalidProtocolBufferException ex) {
-			return false;
-		}
+	private static boolean isLease(byte[] key, long id) {
+		return id != 0 && key.length == Long.BYTES && ByteBuffer.wrap(key).getLong() == id;
 	}
 
-	private static boolean isMessage(Parser<? extends MessageLite> parser, byte[] bytes) {
-		try {
-			parser.parseFrom(bytes);
-			return true;
-		}
-		catch (InvalidProtocolBufferException ex) {
-			return false;
-		}
-	}
-
-	private static boolean isAuth(String name, byte[] value) {
+	private static boolean isAuth(String name, byte[] value) throws InvalidProtocolBufferException {
 		return switch (name) {
 			case "authEnabled" -> value.length == 1;
 			case "authRevision" -> value.length == Long.BYTES;
-			case "kvserverDeclarations" -> isMessage(DeclarationNotes.parser(), value);
+			case "kvserverDeclarations" -> DeclarationNotes.parseFrom(value).isInitialized();
 			default -> true;
 		};
 	}
@@ -204,11 +190,13 @@ final class DatabaseCheck {
 
 	private void requireSupported(String version) {
 		if (!version.matches("3\\.[0-" + MINOR_MAX + "]\\.\\d+")) {
-			throw new RestoreException(
-					"%s cannot be restored: it has the format of etcd %s, but only those up to 3.%d are supported"
-						.formatted(this.file, version, MINOR_MAX),
-					null);
+			throw refusal(this.file, "it has the format of etcd %s, but only those up to 3.%d are supported"
+				.formatted(version, MINOR_MAX));
 		}
+	}
+
+	static RestoreException refusal(Path file, String reason) {
+		return new RestoreException(file + " cannot be restored: " + reason, null);
 	}
 
 	private static String text(byte[] bytes) {

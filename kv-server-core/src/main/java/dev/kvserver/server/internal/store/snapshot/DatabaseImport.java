@@ -7,10 +7,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
@@ -108,7 +108,7 @@ public final class DatabaseImport implements AutoCloseable {
 		this.path = path;
 		this.reader = reader;
 		this.bumpRevision = bumpRevision;
-		this.check = new DatabaseCheck(path.toString());
+		this.check = new DatabaseCheck(path);
 	}
 
 	/**
@@ -122,14 +122,11 @@ public final class DatabaseImport implements AutoCloseable {
 	 */
 	public static DatabaseImport open(Path path, long bumpRevision, Build build) {
 		if (Files.isDirectory(path)) {
-			throw new RestoreException(
-					"%s cannot be restored: it is a directory. The database of etcd is the file ".formatted(path)
-							+ "member/snap/db in its data directory",
-					null);
+			throw DatabaseCheck.refusal(path,
+					"it is a directory. The database of etcd is the file member/snap/db in its data directory");
 		}
 		if (!Files.isReadable(path)) {
-			throw new RestoreException(
-					"%s cannot be restored: the file does not exist or is not readable".formatted(path), null);
+			throw DatabaseCheck.refusal(path, "the file does not exist or is not readable");
 		}
 		try {
 			logger.info("Checking {}", path);
@@ -162,7 +159,7 @@ public final class DatabaseImport implements AutoCloseable {
 	}
 
 	private static DatabaseCheck members(Path path) {
-		DatabaseCheck members = new DatabaseCheck(path.toString());
+		DatabaseCheck members = new DatabaseCheck(path);
 		try (BoltReader reader = BoltReader.open(path, Files.size(path) / SECTOR_BYTES * SECTOR_BYTES)) {
 			for (DatabaseBucket bucket : List.of(DatabaseBucket.MEMBERS, DatabaseBucket.META)) {
 				reader.read(bucket.bytes(), (key, value) -> members.entry(bucket, key, value));
@@ -205,20 +202,16 @@ public final class DatabaseImport implements AutoCloseable {
 	}
 
 	private void readLog(Path log) throws IOException {
-		List<InternalRaftRequest> requests = new ArrayList<>();
 		EtcdLog read = EtcdLog.read(log, this.check.consistentIndex());
 		MemberIdentity identity = read.identity();
 		if (identity != null && this.check.isOfRestoredCluster()) {
 			this.cluster = new RestoredCluster(identity, this.check.members());
 		}
-		for (ByteString entry : read.requests(this.check.voters() <= 1)) {
-			InternalRaftRequest request = request(entry, log);
-			if (request != null) {
-				requests.add(request);
-			}
-		}
-		this.unsaved = List.copyOf(requests);
-		logger.info("Found {} writes in the log of etcd that its database does not contain", requests.size());
+		this.unsaved = read.requests(this.check.voters() <= 1)
+			.stream()
+			.flatMap((entry) -> Stream.ofNullable(request(entry, log)))
+			.toList();
+		logger.info("Found {} writes in the log of etcd that its database does not contain", this.unsaved.size());
 	}
 
 	/**
@@ -281,18 +274,16 @@ public final class DatabaseImport implements AutoCloseable {
 			this.reader.read(bucket.bytes(), (key, value) -> this.check.entry(bucket, key, value));
 		}
 		if (this.check.revision() > Long.MAX_VALUE - this.bumpRevision) {
-			throw new RestoreException("%s cannot be restored: its revision %d cannot be increased by %d"
-				.formatted(this.path, this.check.revision(), this.bumpRevision), null);
+			throw DatabaseCheck.refusal(this.path,
+					"its revision %d cannot be increased by %d".formatted(this.check.revision(), this.bumpRevision));
 		}
 	}
 
 	private void require(DatabaseBucket bucket) {
 		byte[] name = bucket.bytes();
 		if (this.reader.buckets().stream().noneMatch((each) -> Arrays.equals(each, name))) {
-			throw new RestoreException(
-					"%s cannot be restored: it is a bbolt file, but not one of etcd: it has no bucket '%s'"
-						.formatted(this.path, bucket.text()),
-					null);
+			throw DatabaseCheck.refusal(this.path,
+					"it is a bbolt file, but not one of etcd: it has no bucket '%s'".formatted(bucket.text()));
 		}
 	}
 
@@ -300,17 +291,10 @@ public final class DatabaseImport implements AutoCloseable {
 	 * Writes all entries to a store and makes them durable. Blocks, and logs the
 	 * progress. After a failure, the store must not be used.
 	 * @param storage the store, which must be empty
-	 * @return a hash of the imported data, never 0
-	 * @throws RestoreException if the file has changed since it was checked
-	 */
-	public long into(Storage storage) {
-		return into(storage, false);
-	}
-
-	/**
-	 * Like {@link #into(Storage)}.
 	 * @param recovering whether the revision has to be raised before the data is served,
 	 * unless the file was restored from backups
+	 * @return a hash of the imported data, never 0
+	 * @throws RestoreException if the file has changed since it was checked
 	 */
 	public long into(Storage storage, boolean recovering) {
 		long origin;

@@ -44,15 +44,14 @@ final class DatabaseWalk implements AutoCloseable {
 		this.writer = writer;
 	}
 
-	/** Writes the next entry. Returns false after the last one. */
+	/** Writes the next entry, or a generated bucket. Returns false after the last one. */
 	boolean next() {
 		if (this.scan == null) {
 			this.bucket++;
 			if (this.bucket == BUCKETS.length) {
 				return false;
 			}
-			this.scan = scan(BUCKETS[this.bucket]);
-			this.writer.beginBucket(BUCKETS[this.bucket].bytes());
+			begin(BUCKETS[this.bucket]);
 			return true;
 		}
 		if (this.scan.next()) {
@@ -80,9 +79,15 @@ final class DatabaseWalk implements AutoCloseable {
 		}
 	}
 
-	private Storage.Scan scan(DatabaseBucket bucket) {
+	private void begin(DatabaseBucket bucket) {
+		this.writer.beginBucket(bucket.bytes());
 		Bucket stored = bucket.copyOf();
-		return (stored != null) ? this.pin.scan(stored) : new MapScan(generate(bucket));
+		if (stored != null) {
+			this.scan = this.pin.scan(stored);
+			return;
+		}
+		generate(bucket).forEach((name, value) -> this.writer.put(bytes(name), value));
+		this.writer.endBucket();
 	}
 
 	private SortedMap<String, byte[]> generate(DatabaseBucket bucket) {

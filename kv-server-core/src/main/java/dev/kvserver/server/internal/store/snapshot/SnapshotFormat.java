@@ -7,7 +7,6 @@ import java.util.Map;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.store.bolt.BoltReader;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 
@@ -27,7 +26,7 @@ final class SnapshotFormat {
 		reader.read(DatabaseBucket.META.bytes(), (key, value) -> meta.put(text(key), text(value)));
 		String stated = meta.getOrDefault(FormatLevel.NAME, Integer.toString(build.minLevel()));
 		if (!stated.matches("[1-9]\\d{0,8}")) {
-			throw new RestoreException("%s cannot be restored: its format level is invalid".formatted(file), null);
+			throw DatabaseCheck.refusal(file, "its format level is invalid");
 		}
 		int level = Integer.parseInt(stated);
 		build.requireSupport("The snapshot " + file, level, meta.getOrDefault(MetaNames.WRITER, ""));
