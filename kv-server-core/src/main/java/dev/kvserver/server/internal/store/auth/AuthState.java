@@ -358,25 +358,17 @@ public final class AuthState {
 		List<KeyRange> readable = new ArrayList<>();
 		List<KeyRange> writable = new ArrayList<>();
 		for (Permission permission : role.getKeyPermissionList()) {
-			addTo(readable, writable, permission);
-		}
-		return new ResolvedRole(role, KeyIntervals.of(readable), KeyIntervals.of(writable));
-	}
-
-	private static void addTo(List<KeyRange> readable, List<KeyRange> writable, Permission permission) {
-		ByteString end = permission.getRangeEnd();
-		KeyRange range = KeyRange.of(permission.getKey(), end);
-		switch (permission.getPermType()) {
-			case READ -> readable.add(range);
-			case WRITE -> writable.add(range);
-			case READWRITE -> {
+			KeyRange range = KeyRange.of(permission.getKey(), permission.getRangeEnd());
+			// An unknown type grants nothing.
+			Permission.Type type = permission.getPermType();
+			if (type == Permission.Type.READ || type == Permission.Type.READWRITE) {
 				readable.add(range);
+			}
+			if (type == Permission.Type.WRITE || type == Permission.Type.READWRITE) {
 				writable.add(range);
 			}
-			case UNRECOGNIZED -> {
-				// An unknown type grants nothing.
-			}
 		}
+		return new ResolvedRole(role, KeyIntervals.of(readable), KeyIntervals.of(writable));
 	}
 
 	/**

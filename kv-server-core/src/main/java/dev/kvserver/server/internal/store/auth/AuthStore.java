@@ -2,8 +2,10 @@ package dev.kvserver.server.internal.store.auth;
 
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 
 import com.google.protobuf.ByteString;
 
@@ -11,7 +13,6 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
-import dev.kvserver.proto.authpb.UserAddOptions;
 import dev.kvserver.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
@@ -31,6 +32,8 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
  * Corresponds to etcd's {@code auth/store.go}. Callers check the permission for changes.
  */
 public final class AuthStore {
+
+	private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
 	private final TokenProvider tokens;
 
@@ -197,9 +200,7 @@ public final class AuthStore {
 		if (root == null) {
 			throw EtcdError.ROOT_USER_NOT_EXIST.exception();
 		}
-		if (!root.getRolesList().contains(AuthState.ROOT)) {
-			throw EtcdError.ROOT_ROLE_NOT_EXIST.exception();
-		}
+		refuseIf(!root.getRolesList().contains(AuthState.ROOT), EtcdError.ROOT_ROLE_NOT_EXIST);
 		AuthBuckets.putEnabled(batch, true);
 		this.current = this.current.withEnabled(true);
 	}
@@ -227,9 +228,7 @@ public final class AuthStore {
 	 * {@code AUTH_FAILED}
 	 */
 	public String login(String user, String random, long index) {
-		if (!this.current.enabled()) {
-			throw EtcdError.AUTH_NOT_ENABLED.exception();
-		}
+		refuseIf(!this.current.enabled(), EtcdError.AUTH_NOT_ENABLED);
 		User stored = this.current.user(user);
 		if (stored == null || stored.getOptions().getNoPassword()) {
 			throw EtcdError.AUTH_FAILED.exception();
@@ -250,16 +249,12 @@ public final class AuthStore {
 	 * {@code USER_ALREADY_EXIST} or {@code NO_PASSWORD_USER}
 	 */
 	public void addUser(AuthUserAddRequest request, WriteBatch batch) {
-		if (request.getName().isEmpty()) {
-			throw EtcdError.USER_EMPTY.exception();
-		}
+		refuseIf(request.getName().isEmpty(), EtcdError.USER_EMPTY);
 		AuthState.requireStorable(request.getName());
-		if (this.current.user(request.getName()) != null) {
-			throw EtcdError.USER_ALREADY_EXIST.exception();
-		}
+		refuseIf(this.current.user(request.getName()) != null, EtcdError.USER_ALREADY_EXIST);
 		User.Builder user = User.newBuilder()
 			.setName(ByteString.copyFromUtf8(request.getName()))
-			.setOptions(request.hasOptions() ? request.getOptions() : UserAddOptions.getDefaultInstance());
+			.setOptions(request.getOptions());
 		if (!user.getOptions().getNoPassword()) {
 			user.setPassword(decode(request.getHashedPassword()));
 		}
@@ -274,9 +269,7 @@ public final class AuthStore {
 	 * {@code USER_NOT_FOUND}
 	 */
 	public void deleteUser(String name, WriteBatch batch) {
-		if (this.current.enabled() && name.equals(AuthState.ROOT)) {
-			throw EtcdError.INVALID_AUTH_MGMT.exception();
-		}
+		refuseIf(this.current.enabled() && name.equals(AuthState.ROOT), EtcdError.INVALID_AUTH_MGMT);
 		existingUser(name);
 		AuthBuckets.deleteUser(batch, name);
 		this.tokens.invalidate(name);
@@ -342,13 +335,10 @@ public final class AuthStore {
 	 * {@code USER_NOT_FOUND} or {@code ROLE_NOT_GRANTED}
 	 */
 	public void revokeRole(String name, String role, WriteBatch batch) {
-		if (this.current.enabled() && name.equals(AuthState.ROOT) && role.equals(AuthState.ROOT)) {
-			throw EtcdError.INVALID_AUTH_MGMT.exception();
-		}
+		refuseIf(this.current.enabled() && name.equals(AuthState.ROOT) && role.equals(AuthState.ROOT),
+				EtcdError.INVALID_AUTH_MGMT);
 		User user = existingUser(name);
-		if (!user.getRolesList().contains(role)) {
-			throw EtcdError.ROLE_NOT_GRANTED.exception();
-		}
+		refuseIf(!user.getRolesList().contains(role), EtcdError.ROLE_NOT_GRANTED);
 		putUser(without(user, role), batch);
 	}
 
@@ -366,13 +356,9 @@ public final class AuthStore {
 	 * {@code ROLE_ALREADY_EXIST}
 	 */
 	public void addRole(String name, WriteBatch batch) {
-		if (name.isEmpty()) {
-			throw EtcdError.ROLE_EMPTY.exception();
-		}
+		refuseIf(name.isEmpty(), EtcdError.ROLE_EMPTY);
 		AuthState.requireStorable(name);
-		if (this.current.role(name) != null) {
-			throw EtcdError.ROLE_ALREADY_EXIST.exception();
-		}
+		refuseIf(this.current.role(name) != null, EtcdError.ROLE_ALREADY_EXIST);
 		putRole(Role.newBuilder().setName(ByteString.copyFromUtf8(name)).build(), batch);
 	}
 
@@ -384,9 +370,7 @@ public final class AuthStore {
 	 * {@code ROLE_NOT_FOUND}
 	 */
 	public void deleteRole(String name, WriteBatch batch) {
-		if (this.current.enabled() && name.equals(AuthState.ROOT)) {
-			throw EtcdError.INVALID_AUTH_MGMT.exception();
-		}
+		refuseIf(this.current.enabled() && name.equals(AuthState.ROOT), EtcdError.INVALID_AUTH_MGMT);
 		existingRole(name);
 		AuthBuckets.deleteRole(batch, name);
 		List<User> changed = new ArrayList<>();
@@ -409,47 +393,31 @@ public final class AuthStore {
 	 * {@code INVALID_AUTH_MGMT} or {@code ROLE_NOT_FOUND}
 	 */
 	public void grantPermission(AuthRoleGrantPermissionRequest request, WriteBatch batch) {
-		if (!request.hasPerm()) {
-			throw EtcdError.PERMISSION_NOT_GIVEN.exception();
-		}
+		refuseIf(!request.hasPerm(), EtcdError.PERMISSION_NOT_GIVEN);
 		Permission granted = request.getPerm();
-		if (granted.getKey().isEmpty() || KeyRange.of(granted.getKey(), granted.getRangeEnd()).isEmpty()) {
-			throw EtcdError.INVALID_AUTH_MGMT.exception();
-		}
+		refuseIf(granted.getKey().isEmpty() || KeyRange.of(granted.getKey(), granted.getRangeEnd()).isEmpty(),
+				EtcdError.INVALID_AUTH_MGMT);
 		Role role = existingRole(request.getName());
 		List<Permission> permissions = new ArrayList<>(role.getKeyPermissionList());
-		int position = lowerBound(permissions, granted.getKey());
+		int position = skip(permissions, 0, (key) -> KEY_ORDER.compare(key, granted.getKey()) < 0);
 		if (position < permissions.size() && isOn(permissions.get(position), granted.getKey(), granted.getRangeEnd())) {
 			permissions.set(position, granted);
 		}
 		else {
-			permissions.add(upperBound(permissions, granted.getKey(), position), granted);
+			// After all permissions on the same key. As in etcd, only the first of them
+			// is ever replaced.
+			permissions.add(skip(permissions, position, granted.getKey()::equals), granted);
 		}
 		putRole(role.toBuilder().clearKeyPermission().addAllKeyPermission(permissions).build(), batch);
 	}
 
-	private static int lowerBound(List<Permission> permissions, ByteString key) {
-		int position = 0;
-		while (position < permissions.size() && compare(permissions.get(position).getKey(), key) < 0) {
-			position++;
-		}
-		return position;
-	}
-
-	/**
-	 * The position after all permissions on the same key. As in etcd, only the first of
-	 * them is ever replaced.
-	 */
-	private static int upperBound(List<Permission> permissions, ByteString key, int from) {
+	/** Returns the first position from an index on whose key does not match. */
+	private static int skip(List<Permission> permissions, int from, Predicate<ByteString> skipped) {
 		int position = from;
-		while (position < permissions.size() && permissions.get(position).getKey().equals(key)) {
+		while (position < permissions.size() && skipped.test(permissions.get(position).getKey())) {
 			position++;
 		}
 		return position;
-	}
-
-	private static int compare(ByteString left, ByteString right) {
-		return ByteString.unsignedLexicographicalComparator().compare(left, right);
 	}
 
 	private static boolean isOn(Permission permission, ByteString key, ByteString rangeEnd) {
@@ -466,9 +434,9 @@ public final class AuthStore {
 	public void revokePermission(AuthRoleRevokePermissionRequest request, WriteBatch batch) {
 		Role role = existingRole(request.getRole());
 		List<Permission> permissions = new ArrayList<>(role.getKeyPermissionList());
-		if (!permissions.removeIf((permission) -> isOn(permission, request.getKey(), request.getRangeEnd()))) {
-			throw EtcdError.PERMISSION_NOT_GRANTED.exception();
-		}
+		boolean removed = permissions
+			.removeIf((permission) -> isOn(permission, request.getKey(), request.getRangeEnd()));
+		refuseIf(!removed, EtcdError.PERMISSION_NOT_GRANTED);
 		putRole(role.toBuilder().clearKeyPermission().addAllKeyPermission(permissions).build(), batch);
 	}
 
@@ -477,6 +445,12 @@ public final class AuthStore {
 		AuthState next = this.current.withNotes(List.of(note));
 		AuthBuckets.putNotes(batch, next.notes());
 		change(next, batch);
+	}
+
+	private static void refuseIf(boolean condition, EtcdError error) {
+		if (condition) {
+			throw error.exception();
+		}
 	}
 
 	private User existingUser(String name) {

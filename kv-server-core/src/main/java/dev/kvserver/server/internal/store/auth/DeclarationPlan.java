@@ -79,9 +79,7 @@ final class DeclarationPlan {
 
 	/** Enables auth, which needs a root. */
 	void enable() {
-		if (!this.notes.has(DeclarationMetadata.ENABLED)) {
-			putNote(DeclarationMetadata.ENABLED, ByteString.EMPTY);
-		}
+		claim(DeclarationMetadata.ENABLED, "");
 		if (this.state.role(ROOT) == null) {
 			add("", request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(ROOT)));
 		}

@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.store.auth;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
@@ -70,8 +69,7 @@ enum JwtAlgorithm {
 			return mac(keys, content);
 		}
 		Signature signature = signature();
-		PrivateKey key = requireNonNull(keys.privateKey());
-		signature.initSign(key);
+		signature.initSign(requireNonNull(keys.privateKey()));
 		signature.update(content);
 		return signature.sign();
 	}

@@ -12,6 +12,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import dev.kvserver.api.EtcdError;
 import org.jspecify.annotations.Nullable;
 
@@ -75,12 +76,12 @@ public final class JwtTokens implements TokenProvider {
 	}
 
 	private @Nullable AuthInfo caller(JsonObject claims) {
-		JsonElement user = claims.get("username");
-		JsonElement revision = claims.get("revision");
-		if (user == null || revision == null || !isCurrent(claims) || !isString(user) || !isNumber(revision)) {
-			return null;
+		if (claims.get("username") instanceof JsonPrimitive user && user.isString()
+				&& claims.get("revision") instanceof JsonPrimitive revision && revision.isNumber()
+				&& isCurrent(claims)) {
+			return new AuthInfo(user.getAsString(), (long) revision.getAsDouble());
 		}
-		return new AuthInfo(user.getAsString(), (long) revision.getAsDouble());
+		return null;
 	}
 
 	private boolean isCurrent(JsonObject claims) {
@@ -88,14 +89,6 @@ public final class JwtTokens implements TokenProvider {
 		JsonElement expires = claims.get("exp");
 		JsonElement starts = claims.get("nbf");
 		return (expires == null || now < expires.getAsDouble()) && (starts == null || now >= starts.getAsDouble());
-	}
-
-	private static boolean isString(JsonElement element) {
-		return element.isJsonPrimitive() && element.getAsJsonPrimitive().isString();
-	}
-
-	private static boolean isNumber(JsonElement element) {
-		return element.isJsonPrimitive() && element.getAsJsonPrimitive().isNumber();
 	}
 
 	@Override

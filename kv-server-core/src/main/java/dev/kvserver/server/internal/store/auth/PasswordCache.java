@@ -1,13 +1,10 @@
 package dev.kvserver.server.internal.store.auth;
 
-import java.security.InvalidKeyException;
-import java.security.NoSuchAlgorithmException;
-
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
-
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -23,27 +20,25 @@ final class PasswordCache {
 
 	static final int ENTRIES_MAX = 1_000;
 
-	private static final String HMAC = "HmacSHA256";
+	private final HashFunction hmac;
 
-	private final SecretKeySpec key;
+	private final Cache<HashCode, Boolean> correct = newCache();
 
-	private final Cache<ByteString, Boolean> correct = newCache();
-
-	private final Cache<ByteString, Boolean> wrong = newCache();
+	private final Cache<HashCode, Boolean> wrong = newCache();
 
 	PasswordCache(byte[] secret) {
-		this.key = new SecretKeySpec(secret, HMAC);
+		this.hmac = Hashing.hmacSha256(secret);
 	}
 
 	/**
 	 * One segment, so that the entry that was not used for the longest time is evicted.
 	 */
-	private static Cache<ByteString, Boolean> newCache() {
+	private static Cache<HashCode, Boolean> newCache() {
 		return CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(ENTRIES_MAX).build();
 	}
 
 	@Nullable Boolean find(ByteString hash, byte[] password) {
-		ByteString digest = digest(hash, password);
+		HashCode digest = digest(hash, password);
 		Boolean known = this.correct.getIfPresent(digest);
 		return (known != null) ? known : this.wrong.getIfPresent(digest);
 	}
@@ -52,17 +47,8 @@ final class PasswordCache {
 		(isCorrect ? this.correct : this.wrong).put(digest(hash, password), isCorrect);
 	}
 
-	private ByteString digest(ByteString hash, byte[] password) {
-		try {
-			Mac mac = Mac.getInstance(HMAC);
-			mac.init(this.key);
-			mac.update(hash.asReadOnlyByteBuffer());
-			mac.update((byte) 0);
-			return ByteString.copyFrom(mac.doFinal(password));
-		}
-		catch (NoSuchAlgorithmException | InvalidKeyException ex) {
-			throw new IllegalStateException(ex);
-		}
+	private HashCode digest(ByteString hash, byte[] password) {
+		return this.hmac.newHasher().putBytes(hash.toByteArray()).putByte((byte) 0).putBytes(password).hash();
 	}
 
 }
