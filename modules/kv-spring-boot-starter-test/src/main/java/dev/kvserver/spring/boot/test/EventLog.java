@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** All changes from a revision on, in order. Thread-safe. */
 final class EventLog implements KvStore.Watch {
-
-	private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
 	private final String namespace;
 
@@ -41,8 +39,8 @@ final class EventLog implements KvStore.Watch {
 		this.revision = startRevision - 1;
 		// Watches all keys, to know up to which revision the changes are complete.
 		WatchCreateRequest request = WatchCreateRequest.newBuilder()
-			.setKey(ALL)
-			.setRangeEnd(ALL)
+			.setKey(Keys.OPEN_END)
+			.setRangeEnd(Keys.OPEN_END)
 			.setStartRevision(startRevision)
 			.setFragment(true)
 			.build();

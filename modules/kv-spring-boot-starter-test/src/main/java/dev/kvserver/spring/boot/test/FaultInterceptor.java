@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.test;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.extension.KvServerInterceptor;
@@ -146,23 +147,17 @@ final class FaultInterceptor implements KvServerInterceptor {
 
 		private final Runnable onEnd;
 
-		private boolean ended;
+		private final AtomicBoolean ended = new AtomicBoolean();
 
 		StreamListener(Listener<Q> delegate, Runnable onEnd) {
 			super(delegate);
 			this.onEnd = onEnd;
 		}
 
-		private synchronized boolean end() {
-			boolean first = !this.ended;
-			this.ended = true;
-			return first;
-		}
-
 		@Override
 		public void onCancel() {
 			this.onEnd.run();
-			if (end()) {
+			if (this.ended.compareAndSet(false, true)) {
 				super.onCancel();
 			}
 		}
@@ -170,7 +165,7 @@ final class FaultInterceptor implements KvServerInterceptor {
 		@Override
 		public void onComplete() {
 			this.onEnd.run();
-			if (end()) {
+			if (this.ended.compareAndSet(false, true)) {
 				super.onComplete();
 			}
 		}

@@ -1,7 +1,8 @@
 package dev.kvserver.spring.boot.test;
 
-import java.lang.reflect.Parameter;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * JUnit extension with an in-memory server for tests without Spring. With
  * {@code @ExtendWith(KvServerExtension.class)}, or as a static field, the methods of a
@@ -33,6 +36,10 @@ public final class KvServerExtension
 		implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
 
 	private static final ExtensionContext.Namespace STORE = ExtensionContext.Namespace.create(KvServerExtension.class);
+
+	private static final Map<Class<?>, Function<TestServer, Object>> PARAMETERS = Map.of(TestKv.class, TestServer::kv,
+			KvClient.class, TestServer::client, KvServer.class, TestServer::server, KvStore.class,
+			(open) -> open.kv().store(), String.class, (open) -> open.kv().endpoint());
 
 	private final Builder settings;
 
@@ -138,24 +145,12 @@ public final class KvServerExtension
 	@Override
 	public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
 		Class<?> type = parameter.getParameter().getType();
-		return type == TestKv.class || type == KvClient.class || type == KvStore.class || type == KvServer.class
-				|| (type == String.class && parameter.isAnnotated(KvEndpoint.class));
+		return PARAMETERS.containsKey(type) && (type != String.class || parameter.isAnnotated(KvEndpoint.class));
 	}
 
 	@Override
 	public Object resolveParameter(ParameterContext context, ExtensionContext extensionContext) {
-		Parameter parameter = context.getParameter();
-		TestServer current = open(extensionContext);
-		if (parameter.getType() == TestKv.class) {
-			return current.kv();
-		}
-		if (parameter.getType() == KvClient.class) {
-			return current.client();
-		}
-		if (parameter.getType() == KvStore.class) {
-			return current.kv().store();
-		}
-		return (parameter.getType() == KvServer.class) ? current.server() : current.kv().endpoint();
+		return requireNonNull(PARAMETERS.get(context.getParameter().getType())).apply(open(extensionContext));
 	}
 
 	/** Builder for the settings. Not thread-safe. */

@@ -1,9 +1,9 @@
 package dev.kvserver.spring.boot.test;
 
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.KvClientBuilder;
 
 /**
@@ -17,11 +17,7 @@ record TestClients(TestScopes scopes, Clock clock) {
 
 	/** Runs listeners in the scope of the test that has registered them. */
 	void setThreads(KvClientBuilder client) {
-		ExecutorService threads = Executors.newCachedThreadPool((task) -> {
-			Thread thread = new Thread(task, "kv-test-listener");
-			thread.setDaemon(true);
-			return thread;
-		});
+		ExecutorService threads = DaemonThreads.cachedPool("kv-test-listener");
 		client.executor((task) -> threads.execute(this.scopes.keep(task))).onClose(threads::shutdown);
 	}
 

@@ -19,6 +19,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
@@ -52,9 +53,6 @@ import org.jspecify.annotations.Nullable;
 public final class TestKv implements AssertProvider<KvAssert> {
 
 	static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-	/** As the key and the end of a range, this selects all keys. */
-	private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
 	private final KvServer server;
 
@@ -207,7 +205,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	}
 
 	static DeleteRangeRequest all() {
-		return DeleteRangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
+		return Requests.deletePrefix(ByteString.EMPTY);
 	}
 
 	/**
@@ -264,7 +262,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	}
 
 	private CompletableFuture<PutResponse> begin(String key, String value, long lease) {
-		PutRequest request = Requests.put(utf8(key), utf8(value), lease);
+		PutRequest request = Requests.put(Keys.of(key), ByteString.copyFromUtf8(value), lease);
 		return this.scopes.current().store().put(request);
 	}
 
@@ -280,7 +278,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 
 	/** Returns a key with its metadata, or {@code null}. */
 	@Nullable KeyValue find(String key) {
-		RangeResponse response = range(Requests.range(utf8(key)));
+		RangeResponse response = range(Requests.range(Keys.of(key)));
 		return (response.getKvsCount() > 0) ? response.getKvs(0) : null;
 	}
 
@@ -290,7 +288,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * @return whether it existed
 	 */
 	public boolean delete(String key) {
-		DeleteRangeRequest request = Requests.delete(utf8(key));
+		DeleteRangeRequest request = Requests.delete(Keys.of(key));
 		return await(this.scopes.current().store().deleteRange(request)).getDeleted() > 0;
 	}
 
@@ -299,7 +297,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * @return the keys with their values, a copy
 	 */
 	public SortedMap<String, String> dump() {
-		RangeResponse response = range(RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build());
+		RangeResponse response = range(Requests.prefix(ByteString.EMPTY).build());
 		SortedMap<String, String> dump = new TreeMap<>();
 		for (KeyValue kv : response.getKvsList()) {
 			dump.put(kv.getKey().toStringUtf8(), kv.getValue().toStringUtf8());
@@ -312,7 +310,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * @return the revision, at least 1
 	 */
 	public long revision() {
-		RangeRequest request = RangeRequest.newBuilder().setKey(ALL).setCountOnly(true).build();
+		RangeRequest request = RangeRequest.newBuilder().setKey(Keys.OPEN_END).setCountOnly(true).build();
 		return await(this.plain.range(request)).getHeader().getRevision();
 	}
 
@@ -538,10 +536,6 @@ public final class TestKv implements AssertProvider<KvAssert> {
 			}
 			throw ex;
 		}
-	}
-
-	private static ByteString utf8(String text) {
-		return ByteString.copyFromUtf8(text);
 	}
 
 }

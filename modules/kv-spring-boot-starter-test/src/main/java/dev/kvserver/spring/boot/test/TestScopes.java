@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import org.jspecify.annotations.Nullable;
 
@@ -49,21 +50,13 @@ final class TestScopes {
 	}
 
 	/** Wraps a future to run dependent stages in the scope of the calling thread. */
-	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are propagated
 	<T> CompletableFuture<T> keep(CompletableFuture<T> response) {
 		if (response.isDone()) {
 			return response;
 		}
 		CompletableFuture<T> kept = new CompletableFuture<>();
 		TestScope scope = this.bound.get();
-		response.whenComplete((value, failure) -> run(scope, () -> {
-			if (failure != null) {
-				kept.completeExceptionally(failure);
-			}
-			else {
-				kept.complete(value);
-			}
-		}));
+		Futures.onDone(response, (value, failure) -> run(scope, () -> Futures.complete(kept, value, failure)));
 		return kept;
 	}
 
