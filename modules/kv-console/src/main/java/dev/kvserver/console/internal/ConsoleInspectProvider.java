@@ -17,10 +17,7 @@ public final class ConsoleInspectProvider implements InspectProvider {
 	@Override
 	public BindableService create(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
 			Supplier<@Nullable KvClusterStatus> cluster) {
-		LimitedReads reads = new LimitedReads(engine.auth().authorizer(), engine.workers().inspection(),
-				engine.memory());
-		return new InspectService(reads, engine.store(), engine.lessor(), engine.revisionTimes(), engine.clock(),
-				new MemberInspection(options, engine, clientUrls, cluster, reads));
+		return new InspectService(options, engine, clientUrls, cluster);
 	}
 
 }

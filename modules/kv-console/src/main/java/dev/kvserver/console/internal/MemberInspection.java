@@ -43,7 +43,7 @@ import dev.kvserver.server.report.KvServerStatus;
  * page repeats Overview once a second. It has its own thread, so that it does not wait
  * behind searches, and cannot keep the metrics from being scraped.
  */
-final class MemberInspection extends BackUpService {
+abstract class MemberInspection extends BackUpService {
 
 	private static final int BUSY_MAX = 50;
 
@@ -51,27 +51,28 @@ final class MemberInspection extends BackUpService {
 
 	private static final int WATCHERS_MAX = 200;
 
-	private final KvServerOptions options;
+	final Engine engine;
 
-	private final Engine engine;
+	/** Identifies callers and executes their requests. */
+	final LimitedReads reads;
+
+	private final KvServerOptions options;
 
 	private final Supplier<List<String>> clientUrls;
 
 	/** Returns {@code null} without autopilot. */
 	private final Supplier<@Nullable KvClusterStatus> cluster;
 
-	private final LimitedReads reads;
-
 	private final LimitedReads overviews;
 
 	MemberInspection(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
-			Supplier<@Nullable KvClusterStatus> cluster, LimitedReads reads) {
+			Supplier<@Nullable KvClusterStatus> cluster) {
 		super(engine);
 		this.options = options;
 		this.engine = engine;
 		this.clientUrls = clientUrls;
 		this.cluster = cluster;
-		this.reads = reads;
+		this.reads = new LimitedReads(engine.auth().authorizer(), engine.workers().inspection(), engine.memory());
 		this.overviews = new LimitedReads(engine.auth().authorizer(), engine.workers().overviews(), engine.memory());
 	}
 
