@@ -181,7 +181,7 @@ class PeerPortTests {
 						.port(PORT)
 						.build())
 					.build()))) {
-			InetSocketAddress address = (InetSocketAddress) port.addresses().get(0);
+			InetSocketAddress address = (InetSocketAddress) port.port().addresses().get(0);
 			ManagedChannel channel = NettyChannelBuilder.forAddress(address).usePlaintext().build();
 			HealthGrpc.HealthBlockingStub stub = HealthGrpc.newBlockingStub(channel);
 			assertThatExceptionOfType(StatusRuntimeException.class)

@@ -101,12 +101,9 @@ final class IdentityCheck implements Agent {
 	}
 
 	private MembershipException duplicate() {
-		return this.state.members()
-			.stream()
-			.filter((member) -> member.getID() == this.memberId)
-			.findFirst()
-			.map((self) -> MembershipException.ofDuplicate(self.getName(), self.getPeerURLsList()))
-			.orElseGet(MembershipException::ofRemoved);
+		Member self = MemberLists.find(this.state.members(), this.memberId);
+		return (self != null) ? MembershipException.ofDuplicate(self.getName(), self.getPeerURLsList())
+				: MembershipException.ofRemoved();
 	}
 
 	private void leave(MembershipException reason) {

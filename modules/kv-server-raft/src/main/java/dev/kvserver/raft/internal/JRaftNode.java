@@ -27,6 +27,7 @@ import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.raft.internal.peer.JRaftFilter;
 import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.raft.internal.peer.PeerNodeOptions;
+import dev.kvserver.raft.internal.peer.PeerRequests;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import org.jspecify.annotations.Nullable;
@@ -191,6 +192,11 @@ final class JRaftNode {
 		return this.node.getCurrentConf().contains(this.name);
 	}
 
+	/** Returns the voting members of the current configuration. */
+	List<Long> voters() {
+		return this.node.getCurrentConf().listPeers().stream().map(MemberNames::id).toList();
+	}
+
 	private void reset(Configuration members) {
 		Status status = this.node.resetPeers(members);
 		if (!status.isOk()) {
@@ -321,10 +327,8 @@ final class JRaftNode {
 	/** A node that refuses entries while it has no memory for them. */
 	private static final class LimitedNode extends NodeImpl {
 
-		private static final ErrorResponse BUSY = ErrorResponse.newBuilder()
-			.setErrorCode(RaftError.EBUSY.getNumber())
-			.setErrorMsg("this member has not applied the earlier entries yet")
-			.build();
+		private static final ErrorResponse BUSY = PeerRequests
+			.error(new Status(RaftError.EBUSY, "this member has not applied the earlier entries yet"));
 
 		private final EntryMemory memory;
 

@@ -74,7 +74,7 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 			// tolerated until the snapshot is discarded below.
 			member.progress().create(progress);
 		}
-		else if (fresh && state.appliedIndex() > 0 && others(state, memberId).stream().anyMatch(MemberFiles::hasRun)) {
+		else if (fresh && state.appliedIndex() > 0 && others(state, memberId).stream().anyMatch(MemberLists::hasRun)) {
 			throw CorruptionErrors.ofMember(vote(directory) + " is missing, although the store belongs to a cluster");
 		}
 		Disk disk = new FileDisk();
@@ -87,8 +87,9 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		long term = state.appliedTerm();
 		boolean restored = progress != null && progress.history().isRestored();
 		if (state.appliedIndex() > 0) {
-			List<PeerId> voters = voters(
-					state.members().stream().filter((known) -> restored || known.getID() == memberId || hasRun(known)));
+			List<PeerId> voters = voters(state.members()
+				.stream()
+				.filter((known) -> restored || known.getID() == memberId || MemberLists.hasRun(known)));
 			SnapshotStore.begin(snapshots, voters, state.appliedIndex(), term);
 		}
 		RaftLog.create(disk, log(directory));
@@ -101,11 +102,6 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 	/** The other members according to the state. */
 	static List<Member> others(StateMachine state, long memberId) {
 		return state.members().stream().filter((member) -> member.getID() != memberId).toList();
-	}
-
-	/** A member adds its name when it runs for the first time. */
-	private static boolean hasRun(Member member) {
-		return !member.getName().isEmpty();
 	}
 
 	/** The names of the voting members according to the state. */

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -22,7 +22,6 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.raft.internal.peer.ClusterMember;
-import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerRequests;
 import dev.kvserver.raft.internal.peer.Peers;
@@ -189,12 +188,8 @@ final class RaftMember implements RaftConsensus {
 				(mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
 	}
 
-	private static Agent agents(Agent first, Agent... others) {
-		Agent all = new RetryingAgent(first);
-		for (Agent other : others) {
-			all = new CompositeAgent(all, new RetryingAgent(other));
-		}
-		return all;
+	private static Agent agents(Agent... agents) {
+		return Stream.of(agents).<Agent>map(RetryingAgent::new).reduce(CompositeAgent::new).orElseThrow();
 	}
 
 	private int resetLastLeaderTime() {
@@ -212,13 +207,8 @@ final class RaftMember implements RaftConsensus {
 	 * by trying all addresses, since members reject connections to another id.
 	 */
 	private List<String> urls(long id) {
-		List<String> known = this.state.members()
-			.stream()
-			.filter((member) -> member.getID() == id)
-			.findFirst()
-			.map(Member::getPeerURLsList)
-			.map(List::<String>copyOf)
-			.orElse(List.of());
+		Member member = MemberLists.find(this.state.members(), id);
+		List<String> known = (member != null) ? List.copyOf(member.getPeerURLsList()) : List.of();
 		return (known.isEmpty() && this.state.appliedIndex() == 0)
 				? this.options.initialMembers().values().stream().flatMap(List::stream).toList() : known;
 	}
@@ -398,13 +388,7 @@ final class RaftMember implements RaftConsensus {
 
 	@Override
 	public Set<Long> voters() {
-		return (this.node.running() == null) ? Set.of()
-				: this.node.jraft()
-					.getCurrentConf()
-					.listPeers()
-					.stream()
-					.map(MemberNames::id)
-					.collect(Collectors.toUnmodifiableSet());
+		return (this.node.running() == null) ? Set.of() : Set.copyOf(this.node.voters());
 	}
 
 	@Override

@@ -1,27 +1,20 @@
 package dev.kvserver.raft.internal;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.raft.internal.peer.ClusterMember;
-import dev.kvserver.raft.internal.peer.GrpcReplicaLink;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerService;
-import dev.kvserver.raft.internal.peer.ReplicaLink;
-import dev.kvserver.raft.internal.snapshot.ReceivedSnapshot;
-import dev.kvserver.raft.internal.snapshot.SavedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.MemberLogReader;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.CommitSink;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
-import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -75,35 +68,12 @@ public final class RaftProvider implements MemberLogReader {
 		return Files.exists(vote) ? VoteFile.open(vote).getTerm() == 0 : !Files.exists(MemberFiles.log(directory));
 	}
 
-	/**
-	 * Returns the newest complete snapshot. Called before the database is opened, which
-	 * is replaced if the snapshot is newer. Blocks on the disk.
-	 * @param directory the directory of {@link ClusterMember#snapshots()}, which may not
-	 * exist
-	 * @return the snapshot, {@code null} if there is none
-	 */
-	public @Nullable SavedState snapshot(Path directory) {
-		return ReceivedSnapshot.find(directory);
-	}
-
 	@Override
 	public void replay(Path directory, @Nullable MemberProgress progress, long appliedIndex, long appliedTerm,
 			CommitSink sink) {
 		try (OfflineLog log = new OfflineLog(MemberFiles.log(directory))) {
 			log.replay(progress, appliedIndex, appliedTerm, sink);
 		}
-	}
-
-	/**
-	 * Creates a connection to another replica. Blocks to load the credentials.
-	 * @param url its peer URL, whose scheme says whether to use TLS
-	 * @param address the resolved address of that URL
-	 * @param tls the options of the peer port, {@code null} for none
-	 * @param timeout the time for a call of its store
-	 * @return the link, which connects with the first call
-	 */
-	public ReplicaLink link(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout) {
-		return new GrpcReplicaLink(url, address, tls, timeout);
 	}
 
 	/**

@@ -160,10 +160,7 @@ final class ReadIndexBatcher implements Agent {
 			end(current, false);
 		}
 		synchronized (this) {
-			this.next.removeIf((waiting) -> {
-				boolean isLate = now - waiting.startNanos >= this.timeoutNanos;
-				return isLate && late.add(waiting);
-			});
+			this.next.removeIf((waiting) -> now - waiting.startNanos >= this.timeoutNanos && late.add(waiting));
 		}
 		if (!late.isEmpty()) {
 			this.metrics.slowReads().increment();

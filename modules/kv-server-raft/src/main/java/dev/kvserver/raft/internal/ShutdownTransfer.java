@@ -28,11 +28,8 @@ record ShutdownTransfer(JRaftNode node, Peers peers, long memberId, Duration tim
 	 * @param term the term in which this member leads
 	 */
 	void run(long term) {
-		long next = this.node.jraft()
-			.getCurrentConf()
-			.listPeers()
+		long next = this.node.voters()
 			.stream()
-			.map(MemberNames::id)
 			.filter((id) -> id != this.memberId && this.peers.isActive(id))
 			.max(Comparator.comparingLong((id) -> this.peers.matchIndex(id, term)))
 			.orElse(Leadership.NO_LEADER);

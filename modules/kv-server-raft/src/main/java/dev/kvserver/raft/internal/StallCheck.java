@@ -11,7 +11,6 @@ import java.util.concurrent.Executor;
 import com.alipay.sofa.jraft.core.State;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Empty;
-import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -163,11 +162,7 @@ final class StallCheck implements Agent, AutoCloseable {
 
 	/** The other healthy voting members; empty unless they form a quorum. */
 	private List<Long> successors(long now) {
-		List<Long> voters = this.state.members()
-			.stream()
-			.filter((member) -> !member.getIsLearner())
-			.map(Member::getID)
-			.toList();
+		List<Long> voters = MemberLists.voterIds(this.state.members());
 		if (now - this.askedNanos >= this.electionNanos / CHECKS) {
 			this.askedNanos = now;
 			voters.stream().filter((id) -> id != this.memberId).forEach((id) -> ask(id, now));

@@ -185,10 +185,7 @@ final class Voters implements Agent {
 		// Count the callers first, so that the member list includes their changes.
 		int settled = this.waiting.size();
 		Collection<Member> members = this.state.members();
-		Set<Long> listed = members.stream()
-			.filter((member) -> !member.getIsLearner())
-			.map(Member::getID)
-			.collect(Collectors.toSet());
+		Set<Long> listed = new HashSet<>(MemberLists.voterIds(members));
 		Set<Long> receivers = receivers(members);
 		VoterPlan plan = plan(term, receivers);
 		if (this.current == null) {

@@ -32,6 +32,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.raft.internal.peer.ClusterMember;
+import dev.kvserver.raft.internal.peer.Following;
 import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerRequests;
@@ -310,7 +311,7 @@ class ClusterSafetyTests {
 	}
 
 	/** Responds to no request. */
-	private static final class NoLeader implements PeerRequests.Leading {
+	private static final class NoLeader implements Following {
 
 		@Override
 		public void log(ByteBuffer entry, Runnable notTaken) {

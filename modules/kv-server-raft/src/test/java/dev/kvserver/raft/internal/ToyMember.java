@@ -20,6 +20,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.ToyState.Applied;
 import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.peer.DroppedEntries;
+import dev.kvserver.raft.internal.snapshot.ReceivedSnapshot;
 import dev.kvserver.raft.internal.snapshot.SavedState;
 import dev.kvserver.server.HangingDisk;
 import dev.kvserver.server.internal.replication.log.LogLimits;
@@ -154,7 +155,7 @@ final class ToyMember implements AutoCloseable {
 	void start(UnaryOperator<PeerOptions.Builder> custom) {
 		Path files = this.directory.resolve("raft");
 		Path snapshots = this.directory.resolve("snapshot");
-		SavedState snapshot = this.provider.snapshot(snapshots);
+		SavedState snapshot = ReceivedSnapshot.find(snapshots);
 		if (snapshot != null) {
 			ToyState.replace(this.directory, snapshot.files());
 		}

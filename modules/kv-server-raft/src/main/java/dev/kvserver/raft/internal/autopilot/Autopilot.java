@@ -23,7 +23,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
-import dev.kvserver.raft.internal.RaftProvider;
+import dev.kvserver.raft.internal.peer.ReplicaLink;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
@@ -105,7 +105,7 @@ public final class Autopilot implements AutoCloseable {
 	private volatile boolean targetHasSpace;
 
 	/** Blocks on the disk. */
-	public Autopilot(Server server, DataOpener opener, RaftProvider provider) {
+	public Autopilot(Server server, DataOpener opener) {
 		PeerOptions peers = requireNonNull(server.options().cluster().peers());
 		// Slightly longer than the request timeout of a member.
 		Duration timeout = peers.electionTimeout().multipliedBy(2).plusSeconds(6);
@@ -120,7 +120,7 @@ public final class Autopilot implements AutoCloseable {
 		this.own = new ReplicaStateService(server, this.lifecycle, opener.build());
 		this.poller = new ReplicaPoller((url) -> {
 			TlsOptions tls = server.options().cluster().port().tls();
-			return new ReplicaClient(url, tls, (tried, address) -> provider.link(tried, address,
+			return new ReplicaClient(url, tls, (tried, address) -> new ReplicaLink(tried, address,
 					server.options().cluster().port().tls(), timeout));
 		}, peers.electionTimeout().plusSeconds(1), peers.existing());
 		this.routes = new MemberRouter(timeout.minusSeconds(1));
@@ -178,7 +178,7 @@ public final class Autopilot implements AutoCloseable {
 			// The rejection may come from this replica's own cluster, if that responded
 			// too late or has changed since the poll.
 			this.poller.awaitResponses();
-			if (pollAtStart().replicas().stream().skip(1).noneMatch(ReplicaState::getHasData)) {
+			if (pollAtStart().others().noneMatch(ReplicaState::getHasData)) {
 				throw ex;
 			}
 		}
@@ -187,8 +187,7 @@ public final class Autopilot implements AutoCloseable {
 	private ClusterView pollAtStart() {
 		ClusterView view = this.rounds.poll(true);
 		Place self = view.self().getPlace();
-		if (ClusterView.wantsToVote(view.self())
-				&& view.replicas().stream().skip(1).anyMatch((other) -> other.getPlace().equals(self))) {
+		if (ClusterView.wantsToVote(view.self()) && view.others().anyMatch((other) -> other.getPlace().equals(self))) {
 			throw MembershipException.ofDuplicate(self.getName(), self.getPeerUrlsList());
 		}
 		return view;
@@ -435,9 +434,7 @@ public final class Autopilot implements AutoCloseable {
 		 */
 		private void route(ClusterView view) {
 			ReplicaState leader = view.leader();
-			List<ReplicaState> serving = view.replicas()
-				.stream()
-				.skip(1)
+			List<ReplicaState> serving = view.others()
 				.filter((each) -> Autopilot.this.unsupported == null)
 				.filter((each) -> each.getServing() && view.isRelated(each) && view.mayForwardTo(each)
 						&& (leader == null || each.getLeaderId() == leader.getMemberId()))

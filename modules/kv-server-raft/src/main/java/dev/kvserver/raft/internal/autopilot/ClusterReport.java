@@ -17,6 +17,7 @@ import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
 import dev.kvserver.server.internal.engine.StatusReader;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
@@ -47,7 +48,7 @@ final class ClusterReport {
 		this.view = view;
 		this.leader = view.leader();
 		this.members = view.members().stream().sorted(Comparator.comparing(ClusterReport::name)).toList();
-		this.voters = this.members.stream().filter((member) -> !member.getIsLearner()).toList();
+		this.voters = MemberLists.voters(this.members);
 	}
 
 	/** A member has no name until it has run. */
@@ -149,11 +150,7 @@ final class ClusterReport {
 
 	private Role role() {
 		ReplicaState self = this.view.self();
-		Member own = self.getMembersList()
-			.stream()
-			.filter((member) -> member.getID() == self.getMemberId())
-			.findFirst()
-			.orElse(null);
+		Member own = MemberLists.find(self.getMembersList(), self.getMemberId());
 		if (own != null && !own.getIsLearner() && self.getHasData()) {
 			return Role.VOTER;
 		}

@@ -16,6 +16,7 @@ import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.server.backup.EpochHistory;
 
 /**
@@ -123,8 +124,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 	 * Returns the voters that a replica knows, or the configured ones if it does not run.
 	 */
 	private List<Member> voters(ReplicaState replica) {
-		return (replica.getMembersCount() > 0)
-				? replica.getMembersList().stream().filter((each) -> !each.getIsLearner()).toList()
+		return (replica.getMembersCount() > 0) ? MemberLists.voters(replica.getMembersList())
 				: self().getVotersList().stream().map(ClusterView::asMember).toList();
 	}
 

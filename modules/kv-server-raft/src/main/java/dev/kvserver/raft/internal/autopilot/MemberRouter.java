@@ -96,20 +96,7 @@ public final class MemberRouter {
 	}
 
 	/** The connection through which calls are forwarded to one member. */
-	public static final class Route {
-
-		private final ReplicaClient replicaClient;
-
-		private final ReplicaLink link;
-
-		private Route(ReplicaClient replicaClient, ReplicaLink link) {
-			this.replicaClient = replicaClient;
-			this.link = link;
-		}
-
-		public ReplicaLink link() {
-			return this.link;
-		}
+	public record Route(ReplicaClient replicaClient, ReplicaLink link) {
 
 		/** The forwarded calls whose end the member may not have seen yet. */
 		public CancellationLimiter cancelled() {

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
@@ -93,7 +94,7 @@ final class MembershipPlanner {
 		if (isLost(learner) || isScaledDown(learner) || isSurplus(learner)) {
 			return Optional.of(new Step(Action.REMOVE, learner, "which cannot become a voting member any more"));
 		}
-		if (this.view.isCurrent(learner) && hasRun(learner) && this.view.isWanted(learner)
+		if (this.view.isCurrent(learner) && MemberLists.hasRun(learner) && this.view.isWanted(learner)
 				&& SpaceRule.hasSpace(requireNonNull(this.view.running(learner)))) {
 			return Optional.of(new Step(Action.PROMOTE, learner, "which has caught up"));
 		}
@@ -147,8 +148,8 @@ final class MembershipPlanner {
 	private boolean isLost(Member member) {
 		return !answers(member) && this.view.replicas()
 			.stream()
-			.anyMatch((each) -> isFree(each) && ClusterView.isAt(member, each.getPlace())
-					&& (hasRun(member) || each.getMemberId() == member.getID() || !ClusterView.wantsToVote(each)));
+			.anyMatch((each) -> isFree(each) && ClusterView.isAt(member, each.getPlace()) && (MemberLists.hasRun(member)
+					|| each.getMemberId() == member.getID() || !ClusterView.wantsToVote(each)));
 	}
 
 	/** A replica with data first checks that the cluster has its writes. */
@@ -184,10 +185,6 @@ final class MembershipPlanner {
 
 	private boolean answers(Member member) {
 		return this.view.running(member) != null || this.connected.test(member.getID());
-	}
-
-	static boolean hasRun(Member member) {
-		return !member.getName().isEmpty();
 	}
 
 	/** The kinds of changes. */

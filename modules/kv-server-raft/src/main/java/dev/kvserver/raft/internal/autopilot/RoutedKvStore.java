@@ -104,7 +104,8 @@ final class RoutedKvStore extends ForwardingKvStore {
 					.whenComplete((response, failure) -> respond(route, response, failure));
 			}
 			else if (own != null && own.hasCaughtUp()) {
-				this.send.apply(own.embedded()).whenComplete(this::complete);
+				this.send.apply(own.embedded())
+					.whenComplete((response, failure) -> Futures.complete(this.result, response, failure));
 			}
 			else {
 				LATER.execute(this::attempt);
@@ -119,16 +120,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 				attempt();
 			}
 			else {
-				complete(response, cause);
-			}
-		}
-
-		private void complete(T response, @Nullable Throwable failure) {
-			if (failure != null) {
-				this.result.completeExceptionally(failure);
-			}
-			else {
-				this.result.complete(response);
+				Futures.complete(this.result, response, cause);
 			}
 		}
 

@@ -8,6 +8,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -81,17 +82,12 @@ final class SpaceRule {
 	}
 
 	static boolean majorityHasSpace(ClusterView view) {
-		long voters = view.members().stream().filter((member) -> !member.getIsLearner()).count();
+		int voters = MemberLists.voters(view.members()).size();
 		return runningVoters(view).stream().filter(SpaceRule::hasSpace).count() > voters / 2;
 	}
 
 	static List<ReplicaState> runningVoters(ClusterView view) {
-		return view.members()
-			.stream()
-			.filter((member) -> !member.getIsLearner())
-			.map(view::running)
-			.filter(Objects::nonNull)
-			.toList();
+		return MemberLists.voters(view.members()).stream().map(view::running).filter(Objects::nonNull).toList();
 	}
 
 	private static void propose(AlarmAction action, ClusterView view, Engine engine) {

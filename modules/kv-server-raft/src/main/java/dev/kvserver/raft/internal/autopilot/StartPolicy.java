@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.options.PeerOptions;
@@ -132,8 +133,8 @@ final class StartPolicy {
 			return onSpare ? new StartAction.Leave("a spare replica has data") : StartAction.NONE;
 		}
 		Member listed = this.view.memberAt(this.self.getPlace());
-		boolean expected = listed != null && listed.getID() == this.self.getMemberId()
-				&& !MembershipPlanner.hasRun(listed) && this.leader.getClusterId() == this.self.getClusterId();
+		boolean expected = listed != null && listed.getID() == this.self.getMemberId() && !MemberLists.hasRun(listed)
+				&& this.leader.getClusterId() == this.self.getClusterId();
 		return expected ? StartAction.NONE : new StartAction.Leave("the cluster has formed before");
 	}
 
@@ -168,7 +169,7 @@ final class StartPolicy {
 		String defect = this.now.own().defect();
 		if (this.leader != null && mayReplace(this.leader)) {
 			Member listed = this.view.memberAt(this.self.getPlace());
-			return (listed == null || (!MembershipPlanner.hasRun(listed) && listed.getID() != this.self.getMemberId()))
+			return (listed == null || (!MemberLists.hasRun(listed) && listed.getID() != this.self.getMemberId()))
 					? new StartAction.SetAside(defect, !ClusterView.history(this.leader).continues(this.history))
 					: new StartAction.Release(defect);
 		}
@@ -210,8 +211,8 @@ final class StartPolicy {
 		if (this.leader != null) {
 			Member listed = this.view.memberAt(this.self.getPlace());
 			// A client can have added this member with other names for its addresses.
-			boolean added = (listed != null) ? !MembershipPlanner.hasRun(listed)
-					: this.peers.existing() && !this.view.members().stream().allMatch(MembershipPlanner::hasRun);
+			boolean added = (listed != null) ? !MemberLists.hasRun(listed)
+					: this.peers.existing() && !this.view.members().stream().allMatch(MemberLists::hasRun);
 			return added ? new StartAction.Join("the leader has added it", this.view.members()) : StartAction.NONE;
 		}
 		if (this.now.isNamedToForce()) {

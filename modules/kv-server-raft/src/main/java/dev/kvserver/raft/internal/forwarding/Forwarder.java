@@ -147,22 +147,19 @@ public final class Forwarder implements AutoCloseable {
 			@Override
 			public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 					ServerCallHandler<Q, A> next) {
-				return divert(before, call, headers, next);
+				return isDiverted(call.getMethodDescriptor().getFullMethodName()) ? start(before, call, headers)
+						: next.startCall(call, headers);
 			}
-
 		};
 	}
 
-	private <Q, A> ServerCall.Listener<Q> divert(ServerInterceptor before, ServerCall<Q, A> call, Metadata headers,
-			ServerCallHandler<Q, A> next) {
-		String method = call.getMethodDescriptor().getFullMethodName();
+	private boolean isDiverted(String method) {
 		if (method.equals(OF_LEADER) && isLedByOther()) {
 			// The routes prefer the leader.
-			return start(before, call, headers);
+			return true;
 		}
-		return (this.autopilot.forwards() && !method.startsWith("grpc.") && !OF_MEMBER.contains(method)
-				&& !method.startsWith(MaintenanceGrpc.SERVICE_NAME)) ? start(before, call, headers)
-						: next.startCall(call, headers);
+		return this.autopilot.forwards() && !method.startsWith("grpc.") && !OF_MEMBER.contains(method)
+				&& !method.startsWith(MaintenanceGrpc.SERVICE_NAME);
 	}
 
 	private boolean isLedByOther() {

@@ -10,7 +10,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
@@ -94,12 +93,8 @@ public final class ReplicaBackend implements PortBackend {
 
 	private ServerServiceDefinition forwarding(ServiceDescriptor service) {
 		ServerServiceDefinition.Builder builder = ServerServiceDefinition.builder(service);
-		service.getMethods().forEach((method) -> add(builder, method));
+		service.getMethods().forEach((method) -> builder.addMethod(method, this.forwarder::forward));
 		return builder.build();
-	}
-
-	private <Q, A> void add(ServerServiceDefinition.Builder builder, MethodDescriptor<Q, A> method) {
-		builder.addMethod(method, this.forwarder::forward);
 	}
 
 	@Override

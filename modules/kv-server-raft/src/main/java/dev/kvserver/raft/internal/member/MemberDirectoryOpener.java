@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.raft.internal.RaftProvider;
+import dev.kvserver.raft.internal.snapshot.ReceivedSnapshot;
 import dev.kvserver.raft.internal.snapshot.SavedState;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
@@ -34,17 +34,14 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 
 	private static final Logger logger = LimitedLogger.withoutLimits(MemberDirectoryOpener.class);
 
-	private final RaftProvider consensus;
-
 	private final PeerOptions peers;
 
 	private final DirectoryState found;
 
 	private final MemberStart decision;
 
-	MemberDirectoryOpener(DirectoryOpener.Context context, RaftProvider consensus, PeerOptions peers, boolean force) {
+	MemberDirectoryOpener(DirectoryOpener.Context context, PeerOptions peers, boolean force) {
 		super(context);
-		this.consensus = consensus;
 		this.peers = peers;
 		this.found = context.found();
 		this.decision = MemberStart.of(this.found, this.disk.exists(this.files.layout().path(DataFile.META)),
@@ -67,7 +64,7 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 		if (this.decision == MemberStart.WAITING) {
 			directory.identify(computed);
 		}
-		installNewer(this.consensus.snapshot(directory.snapshotDirectory()), directory);
+		installNewer(ReceivedSnapshot.find(directory.snapshotDirectory()), directory);
 	}
 
 	/**
@@ -140,7 +137,7 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 
 	@Override
 	protected ProgressFiles openProgress(DataDirectory directory) {
-		return this.closer.add(directory.progress(this.consensus.snapshot(directory.snapshotDirectory()) != null));
+		return this.closer.add(directory.progress(ReceivedSnapshot.find(directory.snapshotDirectory()) != null));
 	}
 
 	/** Only the autopilot needs the file. */

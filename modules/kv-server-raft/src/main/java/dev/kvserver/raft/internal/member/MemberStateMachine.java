@@ -15,6 +15,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -51,14 +52,13 @@ final class MemberStateMachine implements StateMachine, Agent {
 	 */
 	private boolean inconsistent;
 
-	MemberStateMachine(ReplicatedState state, Storage storage, Supplier<EpochHistory> acknowledged, ApplyLoop apply,
-			LeaderCallHandler leaderCalls, Consumer<Throwable> onFailure) {
-		this.state = state;
-		this.storage = storage;
-		this.acknowledged = acknowledged;
-		this.apply = apply;
-		this.leaderCalls = leaderCalls;
-		this.onFailure = onFailure;
+	MemberStateMachine(ConsensusParts parts) {
+		this.state = parts.state();
+		this.storage = parts.data().storage();
+		this.acknowledged = parts.data()::acknowledged;
+		this.apply = parts.apply();
+		this.leaderCalls = parts.leaderCalls();
+		this.onFailure = parts.onFailure();
 	}
 
 	@Override

@@ -53,7 +53,7 @@ public final class RaftLogSource implements LogSource {
 
 	@Override
 	public DirectoryOpener directory(DirectoryOpener.Context context) {
-		return new MemberDirectoryOpener(context, this.provider, this.peers, isForced(context.start()));
+		return new MemberDirectoryOpener(context, this.peers, isForced(context.start()));
 	}
 
 	/** The option stays set, so a marker file prevents forcing a new cluster twice. */
@@ -110,8 +110,7 @@ public final class RaftLogSource implements LogSource {
 			own.replay(parts.appliedIndex(), parts.apply()::apply);
 			data.storage().flush();
 		}
-		MemberStateMachine state = new MemberStateMachine(parts.state(), data.storage(), data::acknowledged,
-				parts.apply(), parts.leaderCalls(), parts.onFailure());
+		MemberStateMachine state = new MemberStateMachine(parts);
 		state.verifyAfterDamage();
 		this.remover = parts.scheduler().blocking("kv-compaction", state);
 		parts.apply().onCompacting(this.remover::wakeUp);

@@ -14,6 +14,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.HashKVResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.replication.apply.Membership;
@@ -138,10 +139,9 @@ public final class RaftTasks implements MemberTasks {
 		if (!change.hasMemberRemove() || !this.peers.strictReconfigCheck() || !votes.contains(removed)) {
 			return;
 		}
-		List<Long> left = this.membership.members()
+		List<Long> left = MemberLists.voterIds(this.membership.members())
 			.stream()
-			.filter((member) -> !member.getIsLearner() && member.getID() != removed)
-			.map(Member::getID)
+			.filter((id) -> id != removed)
 			.toList();
 		long voting = left.stream()
 			.filter((id) -> votes.contains(id)
@@ -175,10 +175,7 @@ public final class RaftTasks implements MemberTasks {
 	public static String missingMajority(RaftConsensus consensus, Membership membership) {
 		// An added member has no name until it has run, and does not enlarge the
 		// majority.
-		List<Member> voters = membership.members()
-			.stream()
-			.filter((member) -> !member.getIsLearner() && !member.getName().isEmpty())
-			.toList();
+		List<Member> voters = MemberLists.voters(membership.members()).stream().filter(MemberLists::hasRun).toList();
 		List<String> missing = unconnected(consensus, membership, voters);
 		return (!missing.isEmpty() && 2 * missing.size() >= voters.size()) ? "waiting for " + String.join(", ", missing)
 				: "";

@@ -3,6 +3,7 @@ package dev.kvserver.raft.internal.peer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.Empty;
@@ -22,10 +23,8 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 public record PeerReceiver(MemberIdentity self, String version, long process, LongPredicate removed,
 		PeerRequests requests, Consumer<SnapshotSink> snapshots, Peers peers) {
 
-	private static final ErrorResponse ONE_WAY = ErrorResponse.newBuilder()
-		.setErrorCode(RaftError.EHOSTDOWN.getNumber())
-		.setErrorMsg("this member cannot send requests to the sender")
-		.build();
+	private static final ErrorResponse ONE_WAY = PeerRequests
+		.error(new Status(RaftError.EHOSTDOWN, "this member cannot send requests to the sender"));
 
 	/**
 	 * Processes a message. This member neither elects nor follows one that takes none of

@@ -203,7 +203,8 @@ public final class PeerRequests {
 		return error(new Status(RaftError.EINTERNAL, String.valueOf(failure.getMessage())));
 	}
 
-	private static ErrorResponse error(Status status) {
+	/** Returns a refusal as SOFAJRaft expects it. */
+	public static ErrorResponse error(Status status) {
 		return ErrorResponse.newBuilder()
 			.setErrorCode(status.getCode())
 			.setErrorMsg(String.valueOf(status.getErrorMsg()))
@@ -221,26 +222,18 @@ public final class PeerRequests {
 		void log(ByteBuffer entry, Runnable notTaken);
 
 		/** Whether this member has taken part in a cluster, or was a single server. */
-		default boolean hasData() {
-			return true;
-		}
+		boolean hasData();
 
-		default boolean isLeading() {
-			return false;
-		}
+		boolean isLeading();
 
 		/** Whether SOFAJRaft may tell other members the index for their reads. */
-		default boolean mayConfirmReads() {
-			return true;
-		}
+		boolean mayConfirmReads();
 
 		/**
 		 * Whether a candidate may lead, although SOFAJRaft has refused it.
 		 * @param candidate the request of the candidate, which has a term that is not old
 		 */
-		default boolean mayLead(RequestVoteRequest candidate) {
-			return false;
-		}
+		boolean mayLead(RequestVoteRequest candidate);
 
 		/**
 		 * Processes a call. Does not block.

@@ -32,7 +32,7 @@ final class PeerEndpoints {
 
 	private final Supplier<@Nullable PeerMember> member;
 
-	private final RaftRequests raft = new RaftRequests(System::nanoTime);
+	private final RaftRequests raft = new RaftRequests();
 
 	/**
 	 * The supplier is called for each request. It returns null while an engine is

@@ -1,6 +1,5 @@
 package dev.kvserver.raft.internal.port;
 
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -14,7 +13,6 @@ import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -120,36 +118,9 @@ public final class PeerPort implements AutoCloseable {
 		}, headers);
 	}
 
-	/**
-	 * The addresses that the port listens on.
-	 * @return the addresses in the order of the options, with the actual port numbers
-	 * @throws IllegalStateException if it does not listen
-	 */
-	public List<SocketAddress> addresses() {
-		return this.port.addresses();
-	}
-
-	/**
-	 * Loads keys and certificates again. New connections use them.
-	 * @throws dev.kvserver.server.failure.TlsException if they cannot be used; the port
-	 * then keeps the previous ones
-	 */
-	public void reloadTls() {
-		this.port.reloadTls();
-	}
-
-	/**
-	 * Replaces the TLS options by equal ones, from which keys and certificates are
-	 * reloaded.
-	 * @param same the options
-	 */
-	public void replaceTls(@Nullable TlsOptions same) {
-		this.port.replaceTls(same);
-	}
-
-	/** Returns the memory that is in use. Does not block. */
-	public KvPort.Usage usage() {
-		return this.port.usage();
+	/** Returns the port itself, for its addresses, its TLS and its use of memory. */
+	public KvPort port() {
+		return this.port;
 	}
 
 	/** Closes the port and its connections. Has no effect if it is closed. */

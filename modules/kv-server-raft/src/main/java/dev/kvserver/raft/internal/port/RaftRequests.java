@@ -1,7 +1,6 @@
 package dev.kvserver.raft.internal.port;
 
 import java.time.Instant;
-import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,11 +28,7 @@ final class RaftRequests {
 	/** The assumed version of a member that does not send one. */
 	private static final MinorVersion UNKNOWN = new MinorVersion(2, 0);
 
-	private final LogLimit limit;
-
-	RaftRequests(LongSupplier nanos) {
-		this.limit = new LogLimit(LogLimit.LINES_MAX, nanos);
-	}
+	private final LogLimit limit = new LogLimit(LogLimit.LINES_MAX, System::nanoTime);
 
 	KvHttpResponse probe(PeerMember self, KvHttpRequest request) {
 		return KvHttpResponse.text(200, "{\"OK\":true,\"Now\":\"" + Instant.now() + "\"}\n");

@@ -114,24 +114,24 @@ abstract class PeerTopology implements Topology {
 
 	@Override
 	public Map<MemoryShare, Long> memoryUse() {
-		KvPort.Usage usage = this.port.usage();
+		KvPort.Usage usage = this.port.port().usage();
 		return Map.of(MemoryShare.PEER_RESPONSES, usage.responseBytes(), MemoryShare.PEER_REQUESTS,
 				usage.requestBytes(), MemoryShare.PEER_OPEN, usage.openBytes());
 	}
 
 	@Override
 	public List<SocketAddress> addresses() {
-		return this.port.addresses();
+		return this.port.port().addresses();
 	}
 
 	@Override
 	public void reloadTls() {
-		this.port.reloadTls();
+		this.port.port().reloadTls();
 	}
 
 	@Override
 	public void optionsReplaced() {
-		this.port.replaceTls(this.server.options().cluster().port().tls());
+		this.port.port().replaceTls(this.server.options().cluster().port().tls());
 	}
 
 	@Override

@@ -62,7 +62,7 @@ final class Replica extends PeerTopology {
 	Replica(CurrentEngine server, RaftProvider raft) {
 		super(server, raft);
 		try {
-			this.autopilot = new Autopilot(new AutopilotServer(), server.opener(), raft);
+			this.autopilot = new Autopilot(new AutopilotServer(), server.opener());
 		}
 		catch (Throwable ex) {
 			super.close();

@@ -10,6 +10,7 @@ import org.slf4j.event.Level;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.member.InitialCluster;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
@@ -101,7 +102,7 @@ final class ModelMember {
 		if (hasLeader() && equals(this.replica.member)) {
 			ModelMember current = requireNonNull(this.leader);
 			Member listed = requireNonNull(current.last().member(id()));
-			if (!MembershipPlanner.hasRun(listed)) {
+			if (!MemberLists.hasRun(listed)) {
 				current.commit((entry) -> entry.with(listed.toBuilder().setName(this.replica.name).build()));
 			}
 			if (!this.serving && current.replicate() && equals(this.replica.member)) {
@@ -149,7 +150,7 @@ final class ModelMember {
 
 	private boolean hasLostItsLog(ModelMember peer) {
 		Member listed = last().member(peer.id());
-		return peer.replica.log == null && listed != null && MembershipPlanner.hasRun(listed);
+		return peer.replica.log == null && listed != null && MemberLists.hasRun(listed);
 	}
 
 	/** Returns whether this member still leads a majority. */

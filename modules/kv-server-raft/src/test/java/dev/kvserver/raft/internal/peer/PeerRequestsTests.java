@@ -92,7 +92,7 @@ class PeerRequestsTests {
 	}
 
 	/** A leader that removes itself. */
-	private static final class Removed implements PeerRequests.Leading {
+	private static final class Removed implements Following {
 
 		@Override
 		public boolean mayConfirmReads() {

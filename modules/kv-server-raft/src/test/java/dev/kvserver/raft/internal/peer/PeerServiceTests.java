@@ -208,7 +208,7 @@ class PeerServiceTests {
 		return ((ServerMethodDefinition<byte[], byte[]>) method).getServerCallHandler().startCall(call, headers);
 	}
 
-	private static final class NotLeading implements PeerRequests.Leading {
+	private static final class NotLeading implements Following {
 
 		@Override
 		public void log(ByteBuffer entry, Runnable notTaken) {
