@@ -48,7 +48,7 @@ class KvConsoleTests {
 			.endpoints(HttpEndpoints.builder().gateway(false).build())
 			.build();
 		assertThat(KvConsole.of(options, null, null)).isNull();
-		assertThat(KvConsole.of(options, true, null)).isEqualTo(KvConsole.of(false));
+		assertThat(KvConsole.of(options, true, null)).returns(false, KvConsole::readOnly);
 	}
 
 	@Test
