@@ -16,8 +16,8 @@ import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataLayout;
-import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.OfflineFiles;
 
@@ -38,7 +38,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * @return {@code false} if it is new, or was used by a member of a cluster
 	 */
 	public boolean isOfSingleServer() {
-		return kind() == DirectoryState.Kind.SINGLE;
+		return kind() == MemberData.Kind.SINGLE;
 	}
 
 	/**
@@ -46,7 +46,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * @return {@code true} if the initial members are not needed any more
 	 */
 	public boolean isOfCluster() {
-		return kind() == DirectoryState.Kind.MEMBER;
+		return kind() == MemberData.Kind.MEMBER;
 	}
 
 	/**
@@ -55,7 +55,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * @return {@code true} if the initial members are still needed and can be changed
 	 */
 	public boolean isWaiting() {
-		return kind() == DirectoryState.Kind.WAITING;
+		return kind() == MemberData.Kind.WAITING;
 	}
 
 	/**
@@ -67,9 +67,9 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 		return DataDirectory.level(new FileDisk(), this.dataDirectory);
 	}
 
-	private DirectoryState.Kind kind() {
+	private MemberData.Kind kind() {
 		DataDirectory.requireSupport(new FileDisk(), this.dataDirectory, Build.CURRENT);
-		return DataOpener.files(new FileDisk(), DataLayout.of(this.dataDirectory, this.walDirectory)).read().kind();
+		return DataOpener.files(new FileDisk(), DataLayout.of(this.dataDirectory, this.walDirectory)).kind();
 	}
 
 	/**

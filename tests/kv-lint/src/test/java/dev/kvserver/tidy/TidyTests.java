@@ -97,7 +97,7 @@ class TidyTests {
 		List<String> paths = SourceFile.ofRepository()
 			.stream()
 			.filter(SourceFile::isJava)
-			.map((file) -> file.path().replaceFirst(".*/src/(main|test)/", ""))
+			.map((file) -> file.path().replaceFirst(".*/src/(main|test|test/fixtures)/java/", ""))
 			.toList();
 		assertThat(paths.stream().map((path) -> path.replaceAll("[^/]+$", "package-info.java")).distinct())
 			.filteredOn((info) -> !paths.contains(info))

@@ -113,10 +113,12 @@ public final class OfflineSnapshot {
 			.add(DataDirectory.open(disk, copy, null, new MemberIdentity(0, 0), Build.CURRENT));
 		Storage storage = closer.add(RocksStorage.open(directory.databaseDirectory(), RocksOptions.DEFAULTS));
 		MemberData files = DataOpener.files(disk, DataLayout.of(copy, null));
-		Log log = files.read().isOfMember() ? null : closer.add(SegmentLog.open(disk, directory.logDirectory(),
-				SegmentLog.SEGMENT_BYTES_DEFAULT, false, false, AppliedIndex.read(storage)));
+		MemberData.Kind kind = files.kind();
+		Log log = (kind == MemberData.Kind.MEMBER || kind == MemberData.Kind.WAITING) ? null
+				: closer.add(SegmentLog.open(disk, directory.logDirectory(), SegmentLog.SEGMENT_BYTES_DEFAULT, false,
+						false, AppliedIndex.read(storage)));
 		return new OpenedData(storage, log, directory.identity(), new FormatLevel(storage, Build.CURRENT), null, null,
-				files, closer.add(directory.progress(false)), null, DataStart.restoring(null));
+				files, DataStart.restoring(null));
 	}
 
 	private static Membership members(KvServerOptions options, OpenedData data) {
@@ -134,8 +136,8 @@ public final class OfflineSnapshot {
 		else {
 			MemberLogReader.find()
 				.orElseThrow(MissingLibraryException::ofCluster)
-				.replay(requireNonNull(data.files()).layout().consensus(), requireNonNull(data.progress()).read(),
-						stored.appliedIndex(), stored.appliedTerm(), apply::apply);
+				.replay(requireNonNull(data.files()).layout(), data.identity(), stored.appliedIndex(),
+						stored.appliedTerm(), apply::apply);
 		}
 	}
 

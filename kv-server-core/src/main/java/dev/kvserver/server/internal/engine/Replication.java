@@ -87,9 +87,6 @@ final class Replication {
 		this.data = data;
 		this.resources = resources;
 		this.apply = new ApplyLoop(state, data.clusterId(), data.memberId());
-		if (data.history() != null) {
-			state.epochs().reportTo(data.history()::write);
-		}
 		if (journal != null) {
 			this.apply.reportTo(journal);
 		}

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.raft.internal.files.MemberProgress;
+import dev.kvserver.raft.internal.files.MemberProgress.LogIdentity;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
-import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
 
 /**
  * Checks the requests of Raft against what this member has promised. Raft relies on disks

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.files.MemberProgress;
+import dev.kvserver.raft.internal.files.MemberProgress.LogIdentity;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.peer.MemberNames;
@@ -20,8 +22,6 @@ import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
-import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,11 +7,11 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.CommitSink;
 import dev.kvserver.server.internal.store.storage.FileDisk;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
 
 /** The log of a member that does not run. Used by one thread; blocks on the disk. */
 final class OfflineLog implements AutoCloseable {

@@ -3,12 +3,12 @@ package dev.kvserver.raft.internal;
 import java.util.concurrent.atomic.AtomicReference;
 
 import com.alipay.sofa.jraft.entity.LogId;
+import dev.kvserver.raft.internal.files.MemberProgress;
+import dev.kvserver.raft.internal.files.MemberProgress.LogIdentity;
+import dev.kvserver.raft.internal.files.ProgressFiles;
 import dev.kvserver.raft.internal.log.LogListener;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
-import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
-import dev.kvserver.server.internal.store.storage.ProgressFiles;
 
 import static java.util.Objects.requireNonNull;
 

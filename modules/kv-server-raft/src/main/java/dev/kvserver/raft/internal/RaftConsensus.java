@@ -2,12 +2,16 @@ package dev.kvserver.raft.internal;
 
 import java.util.Set;
 
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 
 /** What a {@link Consensus} with Raft offers beyond other replicated logs. */
 public interface RaftConsensus extends Consensus {
+
+	/** Returns {@link StateMachine#history()}. */
+	EpochHistory history();
 
 	/**
 	 * Returns the members whose votes count now, as seen by the leader. A new member can

@@ -20,12 +20,14 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerRequests;
 import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.raft.internal.snapshot.SnapshotStore;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -34,7 +36,6 @@ import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
@@ -394,6 +395,11 @@ final class RaftMember implements RaftConsensus {
 	@Override
 	public String failure(long id) {
 		return this.peers.failure(id);
+	}
+
+	@Override
+	public EpochHistory history() {
+		return this.state.history();
 	}
 
 	@Override

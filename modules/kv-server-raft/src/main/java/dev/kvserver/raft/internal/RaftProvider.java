@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.raft.internal.files.MemberDirectory;
+import dev.kvserver.raft.internal.files.MemberProgress;
+import dev.kvserver.raft.internal.files.ProgressFiles;
 import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerService;
@@ -13,7 +16,11 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.MemberLogReader;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.CommitSink;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
+import dev.kvserver.server.internal.store.storage.DataLayout;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.MemberData;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
@@ -61,17 +68,27 @@ public final class RaftProvider implements MemberLogReader {
 		return JRaftOptions.REQUEST_BYTES_MAX;
 	}
 
+	/** Returns access to the files of a member in a data directory. */
+	public static MemberDirectory directory(MemberData files) {
+		return new MemberDirectory(files.disk(), files.layout(), RaftProvider::neverVoted);
+	}
+
 	@Override
-	public boolean isWaiting(Path directory) {
+	public boolean isWaiting(Disk disk, DataLayout layout) {
+		return !ProgressFiles.hasTerm(disk, layout.progress()) && neverVoted(layout.consensus());
+	}
+
+	private static boolean neverVoted(Path directory) {
 		Path vote = MemberFiles.vote(directory);
 		// Only the first start creates the directory before the log.
 		return Files.exists(vote) ? VoteFile.open(vote).getTerm() == 0 : !Files.exists(MemberFiles.log(directory));
 	}
 
 	@Override
-	public void replay(Path directory, @Nullable MemberProgress progress, long appliedIndex, long appliedTerm,
+	public void replay(DataLayout layout, MemberIdentity identity, long appliedIndex, long appliedTerm,
 			CommitSink sink) {
-		try (OfflineLog log = new OfflineLog(MemberFiles.log(directory))) {
+		MemberProgress progress = ProgressFiles.read(new FileDisk(), layout.progress(), identity);
+		try (OfflineLog log = new OfflineLog(MemberFiles.log(layout.consensus()))) {
 			log.replay(progress, appliedIndex, appliedTerm, sink);
 		}
 	}

@@ -14,13 +14,15 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.raft.internal.files.MemberProgress;
+import dev.kvserver.raft.internal.files.ProgressFiles;
 import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,7 +154,8 @@ class LostFilesTests {
 		MemberIdentity any = new MemberIdentity(0, 0);
 		try (DataDirectory data = DataDirectory.open(new FileDisk(), this.cluster.directory(DAMAGED), null, any,
 				Build.CURRENT)) {
-			return requireNonNull(data.progress(false).read());
+			return requireNonNull(
+					ProgressFiles.of(data, DataLayout.of(this.cluster.directory(DAMAGED), null), false).read());
 		}
 	}
 

@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.engine.startup;
 
-import dev.kvserver.server.internal.store.storage.DirectoryState;
+import dev.kvserver.server.internal.store.storage.MemberData;
 
 /** How a server begins that has only its options and its own files to go by. */
 public enum ConfiguredStart {
@@ -24,8 +24,8 @@ public enum ConfiguredStart {
 	 * @param found what the data directory contains; empty for data in memory
 	 * @param hasLog whether there is a log, which can have writes that the store lacks
 	 */
-	public static ConfiguredStart of(boolean hasBackups, boolean restores, DirectoryState.Kind found, boolean hasLog) {
-		boolean empty = found == DirectoryState.Kind.RESTORING || (found == DirectoryState.Kind.EMPTY && !hasLog);
+	public static ConfiguredStart of(boolean hasBackups, boolean restores, MemberData.Kind found, boolean hasLog) {
+		boolean empty = found == MemberData.Kind.RESTORING || (found == MemberData.Kind.EMPTY && !hasLog);
 		if (!empty || !hasBackups) {
 			return OPEN;
 		}

@@ -51,7 +51,7 @@ public final class DataOpener implements AutoCloseable {
 	/** Returns access to the files of a data directory without opening the store. */
 	public static MemberData files(Disk disk, DataLayout layout) {
 		return new MemberData(disk, layout,
-				(directory) -> MemberLogReader.find().map((found) -> found.isWaiting(directory)).orElse(false));
+				() -> MemberLogReader.find().map((found) -> found.isWaiting(disk, layout)).orElse(false));
 	}
 
 	/** Returns {@code null} for data in memory. */
@@ -98,8 +98,7 @@ public final class DataOpener implements AutoCloseable {
 		DataStart used = start(options);
 		MemberData files = files(options);
 		OpenedData data = (files != null)
-				? log.directory(new DirectoryOpener.Context(options, used, files, files.read(), this.disk, closer))
-					.open()
+				? log.directory(new DirectoryOpener.Context(options, used, files, this.disk, closer)).open()
 				: openInMemory(options, used, closer);
 		this.start = new DataStart(null, used.forced(), used.admitted());
 		return data;

@@ -22,13 +22,10 @@ import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataFile;
-import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
-import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
@@ -184,9 +181,10 @@ public class DirectoryOpener {
 		FormatLevel format = new FormatLevel(storage, this.build, directory::raiseLevel);
 		Log log = openLog(directory, storage, withoutLog);
 		directory.complete();
+		opened(directory);
 		return new OpenedData(storage, log, directory.identity(), format,
 				new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.CHANGES_MIN_DEFAULT),
-				directory.freeSpace(), this.files, openProgress(directory), openHistory(), this.start);
+				directory.freeSpace(), this.files, this.start);
 	}
 
 	/**
@@ -197,21 +195,15 @@ public class DirectoryOpener {
 				this.options.sync() instanceof SyncPolicy.Interval, AppliedIndex.read(storage)));
 	}
 
-	/** Returns {@link OpenedData#progress()}. */
-	protected @Nullable ProgressFiles openProgress(DataDirectory directory) {
-		return null;
-	}
-
 	/**
-	 * Returns {@link OpenedData#history()}. A file that is not kept up to date is
-	 * deleted, since it would mislead a later start.
+	 * Called when the directory is complete. The history of a member is deleted unless it
+	 * is kept up to date, since it would mislead a later start.
 	 */
-	protected @Nullable HistoryFile openHistory() {
+	protected void opened(DataDirectory directory) {
 		Path path = this.files.layout().path(DataFile.HISTORY);
 		if (this.disk.exists(path)) {
 			this.disk.delete(path);
 		}
-		return null;
 	}
 
 	/**
@@ -220,12 +212,10 @@ public class DirectoryOpener {
 	 * @param options the options of the engine
 	 * @param start how it starts from its data
 	 * @param files the data directory
-	 * @param found what the directory contains before it is opened
 	 * @param disk the disk and the build
 	 * @param closer receives everything that is opened
 	 */
-	public record Context(KvServerOptions options, DataStart start, MemberData files, DirectoryState found,
-			DiskOptions disk, Closer closer) {
+	public record Context(KvServerOptions options, DataStart start, MemberData files, DiskOptions disk, Closer closer) {
 	}
 
 }

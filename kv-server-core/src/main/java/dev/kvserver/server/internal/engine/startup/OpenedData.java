@@ -3,18 +3,15 @@ package dev.kvserver.server.internal.engine.startup;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.MemoryLog;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.FreeSpace;
-import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
-import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -30,15 +27,11 @@ import dev.kvserver.server.options.KvServerOptions;
  * @param checkpoint the file for the index, {@code null} for data in memory
  * @param freeSpace the free space on the disk, {@code null} for data in memory
  * @param files the data directory, {@code null} for data in memory
- * @param progress what a member of a cluster has promised, {@code null} for a single
- * server
- * @param history records the applied writes so that they outlast the data, {@code null}
- * if nobody needs that
  * @param start how the data was opened
  */
 public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity identity, FormatLevel format,
 		@Nullable CheckpointFile checkpoint, @Nullable FreeSpace freeSpace, @Nullable MemberData files,
-		@Nullable ProgressFiles progress, @Nullable HistoryFile history, DataStart start) {
+		DataStart start) {
 
 	/** Uses the existing data of a storage, which is closed by the caller. */
 	static OpenedData inMemory(KvServerOptions options, DataStart start, MemoryStorage storage, Build build,
@@ -46,15 +39,7 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 		storage.resume();
 		return new OpenedData(storage,
 				closer.add(MemoryLog.after(AppliedIndex.read(storage), AppliedIndex.readTerm(storage))),
-				MemberIdentity.of(options.cluster()), new FormatLevel(storage, build), null, null, null, null, null,
-				start);
-	}
-
-	/**
-	 * Returns the writes that {@link #history()} has recorded, also before this start.
-	 */
-	public EpochHistory acknowledged() {
-		return (this.history != null) ? this.history.history() : EpochHistory.BLANK;
+				MemberIdentity.of(options.cluster()), new FormatLevel(storage, build), null, null, null, start);
 	}
 
 	boolean durable() {

@@ -23,7 +23,6 @@ import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
-import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
@@ -122,7 +121,7 @@ public final class CurrentEngine implements AutoCloseable {
 		KvServerOptions first = options();
 		MemberData files = this.opener.files(first);
 		ConfiguredStart start = ConfiguredStart.of(first.store().backup() != null, first.store().restoresBackup(),
-				((files != null) ? files.read() : DirectoryState.NONE).kind(), files != null && files.hasOwnLog());
+				(files != null) ? files.kind() : MemberData.Kind.EMPTY, files != null && files.hasOwnLog());
 		boolean restoring = start == ConfiguredStart.RESTORE_BACKUP;
 		if (restoring) {
 			this.opener.location(first).await(StartAdmission::ofTakeOver);

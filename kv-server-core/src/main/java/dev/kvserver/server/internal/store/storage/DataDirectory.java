@@ -335,7 +335,7 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private synchronized void raftCreated() {
+	public synchronized void raftCreated() {
 		update(new MetaFile.Content(this.meta.level(), this.meta.writer(), true, identity()));
 	}
 
@@ -346,15 +346,9 @@ public final class DataDirectory implements AutoCloseable {
 		this.meta = next;
 	}
 
-	/**
-	 * Returns the progress of a member of a cluster.
-	 * @param replacing whether the store is being replaced, which removes the copy in it
-	 * @return the files, to be closed
-	 */
-	public ProgressFiles progress(boolean replacing) {
-		List<Path> paths = new DataLayout(this.directory, this.logDirectory).progress();
-		int expected = !this.meta.raft() ? 0 : replacing ? 1 : paths.size();
-		return new ProgressFiles(paths, identity(), paths.subList(0, expected), this::raftCreated);
+	/** Whether a member of a cluster has completed its first start here. */
+	public boolean isRaftCreated() {
+		return this.meta.raft();
 	}
 
 	/**

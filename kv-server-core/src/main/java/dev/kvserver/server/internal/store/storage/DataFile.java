@@ -24,10 +24,10 @@ public enum DataFile {
 	/** The snapshots that members send to each other. */
 	SNAPSHOT("snapshot", true),
 
-	/** A member's vote and log end, see {@link ProgressFiles}. The store has a copy. */
+	/** A member's vote and log end, in {@code ProgressFiles}. The store has a copy. */
 	PROGRESS("progress", true),
 
-	/** The writes that a member has applied, see {@link HistoryFile}. */
+	/** The writes that a member has applied, see {@code HistoryFile}. */
 	HISTORY("history", true),
 
 	/** Exists while data is being restored, and if that was interrupted. */

@@ -41,7 +41,7 @@ public record DataLayout(Path root, Path log) {
 		return this.log.resolve(CONSENSUS);
 	}
 
-	List<Path> progress() {
+	public List<Path> progress() {
 		return List.of(path(DataFile.PROGRESS), DataFile.PROGRESS.in(path(DataFile.DATABASE)));
 	}
 

@@ -1,15 +1,13 @@
 package dev.kvserver.server.internal.store.storage;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +16,10 @@ import dev.kvserver.server.failure.StorageException;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Accesses a data directory without opening it: reads its {@link DirectoryState}, records
- * forced clusters, and sets data aside. All methods block on the disk.
+ * Accesses a data directory without opening it: finds out whose it is, and sets data
+ * aside. All methods block on the disk.
  */
-public final class MemberData {
+public class MemberData {
 
 	static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'")
 		.withZone(ZoneOffset.UTC);
@@ -30,57 +28,45 @@ public final class MemberData {
 
 	private final DataLayout layout;
 
-	private final Predicate<Path> neverVoted;
+	private final BooleanSupplier neverVoted;
 
 	/**
 	 * Creates an instance.
 	 * @param disk the disk
 	 * @param layout the directories, which may not exist
-	 * @param neverVoted whether the directory of the consensus is before its first term
+	 * @param neverVoted whether the member of a cluster is before its first term
 	 */
-	public MemberData(Disk disk, DataLayout layout, Predicate<Path> neverVoted) {
+	public MemberData(Disk disk, DataLayout layout, BooleanSupplier neverVoted) {
 		this.disk = disk;
 		this.layout = layout;
 		this.neverVoted = neverVoted;
+	}
+
+	public Disk disk() {
+		return this.disk;
 	}
 
 	public DataLayout layout() {
 		return this.layout;
 	}
 
-	/** Changes nothing. Damage is only reported when the directory is opened. */
-	public DirectoryState read() {
-		MemberIdentity identity = identity(this.disk, this.layout.root());
-		HistoryFile.Content history = HistoryFile.read(this.disk, this.layout.path(DataFile.HISTORY));
-		return new DirectoryState(kind(), identity, (identity != null) ? progress(identity) : null,
-				history.position().history(), history.written(), has(DataFile.FORCED), text(DataFile.FORCE_DONE));
-	}
-
 	/** Returns the ids, {@code null} if they are missing or damaged. */
-	static @Nullable MemberIdentity identity(Disk disk, Path directory) {
+	protected static @Nullable MemberIdentity identity(Disk disk, Path directory) {
 		Path meta = DataFile.META.in(directory);
 		return disk.exists(meta) ? unlessDamaged(() -> MetaFile.read(disk, meta).identity()) : null;
 	}
 
-	/** Returns a member's Raft progress, {@code null} if it is missing or damaged. */
-	public @Nullable MemberProgress progress(MemberIdentity identity) {
-		return unlessDamaged(() -> ProgressFiles.read(this.disk, this.layout.progress(), identity));
-	}
-
-	private DirectoryState.Kind kind() {
+	/** Changes nothing. Damage is only reported when the directory is opened. */
+	public Kind kind() {
 		if (!has(DataFile.META) && has(DataFile.RESTORE)) {
-			return DirectoryState.Kind.RESTORING;
+			return Kind.RESTORING;
 		}
-		Path consensus = this.layout.consensus();
 		// Both logs exist if a single server crashed while it was becoming a member.
-		if (this.disk.exists(consensus) && !hasOwnLog()) {
-			boolean waiting = Boolean.TRUE
-				.equals(unlessDamaged(() -> !ProgressFiles.hasTerm(this.disk, this.layout.progress())
-						&& this.neverVoted.test(consensus)));
-			return waiting ? DirectoryState.Kind.WAITING : DirectoryState.Kind.MEMBER;
+		if (this.disk.exists(this.layout.consensus()) && !hasOwnLog()) {
+			boolean waiting = Boolean.TRUE.equals(unlessDamaged(this.neverVoted::getAsBoolean));
+			return waiting ? Kind.WAITING : Kind.MEMBER;
 		}
-		return hasFilesOfMember() ? DirectoryState.Kind.MEMBER
-				: has(DataFile.META) ? DirectoryState.Kind.SINGLE : DirectoryState.Kind.EMPTY;
+		return hasFilesOfMember() ? Kind.MEMBER : has(DataFile.META) ? Kind.SINGLE : Kind.EMPTY;
 	}
 
 	/** Whether a member of a cluster has written any of its own files. */
@@ -92,33 +78,6 @@ public final class MemberData {
 	/** Whether the directory of the log has the entries of a single server. */
 	public boolean hasOwnLog() {
 		return list(this.layout.log()).stream().anyMatch(DataLayout::isSegment);
-	}
-
-	/** Returns the members without which a cluster is forced, {@code null} if none is. */
-	public @Nullable Set<Long> forcedWithout() {
-		try {
-			return has(DataFile.FORCED) ? text(DataFile.FORCED).lines()
-				.map((id) -> Long.parseUnsignedLong(id, 16))
-				.collect(Collectors.toSet()) : null;
-		}
-		catch (NumberFormatException ex) {
-			throw new StorageException(this.layout.path(DataFile.FORCED) + " is damaged", ex);
-		}
-	}
-
-	/** Notes that a cluster is being forced without some members. */
-	public void beginForce(Set<Long> others) {
-		write(DataFile.FORCED, others.stream().map(Long::toHexString).collect(Collectors.joining("\n")));
-	}
-
-	/** Notes that no cluster is being forced. */
-	public void endForce() {
-		write(DataFile.FORCED, null);
-	}
-
-	/** Notes which request to force has been dealt with; {@code null} for none. */
-	public void setForceDone(@Nullable String member) {
-		write(DataFile.FORCE_DONE, member);
 	}
 
 	/** Whether {@link #setAside} was interrupted, and has to be called again. */
@@ -184,7 +143,7 @@ public final class MemberData {
 		}
 	}
 
-	private boolean has(DataFile file) {
+	protected final boolean has(DataFile file) {
 		return this.disk.exists(this.layout.path(file));
 	}
 
@@ -192,28 +151,33 @@ public final class MemberData {
 		return this.disk.exists(directory) ? this.disk.list(directory) : List.of();
 	}
 
-	private String text(DataFile file) {
-		return has(file) ? StandardCharsets.UTF_8.decode(this.disk.read(this.layout.path(file))).toString() : "";
-	}
-
-	private void write(DataFile file, @Nullable String text) {
-		if (text != null) {
-			this.disk.createDirectories(this.layout.root());
-			this.disk.replace(this.layout.path(file), StandardCharsets.UTF_8.encode(text));
-		}
-		else if (has(file)) {
-			this.disk.delete(this.layout.path(file));
-			this.disk.syncDirectory(this.layout.root());
-		}
-	}
-
-	private static <T> @Nullable T unlessDamaged(Supplier<@Nullable T> reader) {
+	protected static <T> @Nullable T unlessDamaged(Supplier<@Nullable T> reader) {
 		try {
 			return reader.get();
 		}
 		catch (StorageException ex) {
 			return null;
 		}
+	}
+
+	/** Whose data a directory has. */
+	public enum Kind {
+
+		/** No server has completed its first start with it. */
+		EMPTY,
+
+		/** A restore was interrupted. */
+		RESTORING,
+
+		/** A member is waiting for a new cluster to form, and has never voted. */
+		WAITING,
+
+		/** A single server has used it. */
+		SINGLE,
+
+		/** A member of a cluster has used it. */
+		MEMBER
+
 	}
 
 }

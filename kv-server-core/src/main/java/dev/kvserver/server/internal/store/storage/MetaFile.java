@@ -147,7 +147,7 @@ final class MetaFile {
 	 *
 	 * @param level the highest format level that any file in the directory can have
 	 * @param writer the version of KV Server that has set the level
-	 * @param raft whether the log, the vote and the {@link ProgressFiles} of a member of
+	 * @param raft whether the log, the vote and the {@code ProgressFiles} of a member of
 	 * a cluster have been created
 	 * @param identity the ids of cluster and member
 	 */

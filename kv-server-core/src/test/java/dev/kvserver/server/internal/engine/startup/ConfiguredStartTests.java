@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.engine.startup;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import dev.kvserver.server.internal.store.storage.DirectoryState;
+import dev.kvserver.server.internal.store.storage.MemberData;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,7 @@ class ConfiguredStartTests {
 			if-empty, EMPTY,     true,  OPEN
 			if-empty, WAITING,   false, OPEN
 			""")
-	void onlyAServerWithoutAnyWriteTurnsToItsBackups(String backups, DirectoryState.Kind found, boolean hasLog,
+	void onlyAServerWithoutAnyWriteTurnsToItsBackups(String backups, MemberData.Kind found, boolean hasLog,
 			ConfiguredStart expected) {
 		assertThat(ConfiguredStart.of(!backups.equals("none"), backups.equals("if-empty"), found, hasLog))
 			.isEqualTo(expected);

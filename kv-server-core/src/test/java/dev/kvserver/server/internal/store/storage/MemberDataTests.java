@@ -38,7 +38,7 @@ class MemberDataTests {
 		List<Path> places = member.setAside(Instant.now());
 		assertThat(member.hasOwnLog()).isFalse();
 		assertThat(member.isMoving()).isFalse();
-		assertThat(member.read()).isEqualTo(DirectoryState.NONE);
+		assertThat(member.kind()).isEqualTo(MemberData.Kind.EMPTY);
 		assertThat(other).exists();
 		assertThat(data.resolve("revision-times.tmp")).doesNotExist();
 		assertThat(places.get(0)).startsWith(data).isDirectoryContaining("glob:**/meta");

@@ -23,10 +23,12 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.peer.ReplicaLink;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -115,8 +117,9 @@ public final class Autopilot implements AutoCloseable {
 		BackupFetch backup = new BackupFetch(
 				() -> requireNonNull(options.store().backup()).fetch(DataOpener.backupOwner(options)), Clock.system(),
 				DataOpener.FETCHING);
-		this.lifecycle = new MemberLifecycle(server, opener.files(options), opener.location(options), backup,
-				Clock.system());
+		MemberData files = opener.files(options);
+		this.lifecycle = new MemberLifecycle(server, (files != null) ? RaftProvider.directory(files) : null,
+				opener.location(options), backup, Clock.system());
 		this.own = new ReplicaStateService(server, this.lifecycle, opener.build());
 		this.poller = new ReplicaPoller((url) -> {
 			TlsOptions tls = server.options().cluster().port().tls();

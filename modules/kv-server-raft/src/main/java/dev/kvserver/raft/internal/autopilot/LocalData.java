@@ -1,6 +1,7 @@
 package dev.kvserver.raft.internal.autopilot;
 
-import dev.kvserver.server.internal.store.storage.DirectoryState;
+import dev.kvserver.raft.internal.files.DirectoryState;
+import dev.kvserver.server.internal.store.storage.MemberData;
 
 /**
  * The data of this replica, and what became of it.
@@ -14,7 +15,7 @@ import dev.kvserver.server.internal.store.storage.DirectoryState;
 record LocalData(DirectoryState directory, boolean open, boolean hasData, String defect, int generation) {
 
 	boolean isEmpty() {
-		return !this.open && this.directory.kind() == DirectoryState.Kind.EMPTY;
+		return !this.open && this.directory.kind() == MemberData.Kind.EMPTY;
 	}
 
 	boolean isUnusable() {

@@ -14,14 +14,15 @@ import org.slf4j.event.Level;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.files.DirectoryState;
+import dev.kvserver.raft.internal.files.MemberDirectory;
+import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
-import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -41,7 +42,7 @@ final class MemberLifecycle {
 	private final Host host;
 
 	/** None for a replica without a data directory. */
-	private final @Nullable MemberData data;
+	private final @Nullable MemberDirectory data;
 
 	private final BackupLocationReader location;
 
@@ -63,7 +64,7 @@ final class MemberLifecycle {
 	/** When the member was last seen not to be superseded. */
 	private long listedNanos;
 
-	MemberLifecycle(Host host, @Nullable MemberData data, BackupLocationReader location, BackupFetch backup,
+	MemberLifecycle(Host host, @Nullable MemberDirectory data, BackupLocationReader location, BackupFetch backup,
 			Clock clock) {
 		this.host = host;
 		this.data = data;
@@ -145,14 +146,14 @@ final class MemberLifecycle {
 				logger.info("The data of the former member is in {} now", this.data.setAside(this.clock.now()));
 			}
 			found = this.data.read();
-			if (found.kind() == DirectoryState.Kind.RESTORING || found.kind() == DirectoryState.Kind.WAITING) {
+			if (found.kind() == MemberData.Kind.RESTORING || found.kind() == MemberData.Kind.WAITING) {
 				// The member has acknowledged nothing yet, and may need different IDs.
 				this.data.discard(this.clock.now());
 				found = this.data.read();
 			}
 		}
-		this.own = new LocalData(found, false, found.hasData(),
-				(found.kind() != DirectoryState.Kind.EMPTY) ? defect : "", this.own.generation() + 1);
+		this.own = new LocalData(found, false, found.hasData(), (found.kind() != MemberData.Kind.EMPTY) ? defect : "",
+				this.own.generation() + 1);
 	}
 
 	/**

@@ -12,9 +12,10 @@ import dev.kvserver.proto.replicapb.DescribeRequest;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaGrpc;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.RaftConsensus;
+import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
@@ -120,7 +121,8 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 		boolean led = leadership.hasLeader() && engine.hasCaughtUp() && engine.membership().isBootstrapped();
 		KvBackupStatus backup = state.getVoterOnly() ? engine.backupStatus() : null;
 		state.setRunning(true)
-			.setHistory((state.getHasData() || led) ? engine.data().acknowledged().epochs() : state.getHistory())
+			.setHistory((state.getHasData() || led) ? ((RaftConsensus) engine.consensus()).history().epochs()
+					: state.getHistory())
 			.setHasData(state.getHasData() || led)
 			.setCurrent(led && isCurrent(engine))
 			.setServing(this.calls.isServing())

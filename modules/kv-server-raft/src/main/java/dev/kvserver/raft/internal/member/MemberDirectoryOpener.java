@@ -6,21 +6,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.RaftProvider;
+import dev.kvserver.raft.internal.files.DirectoryState;
+import dev.kvserver.raft.internal.files.HistoryFile;
+import dev.kvserver.raft.internal.files.MemberProgress;
+import dev.kvserver.raft.internal.files.ProgressFiles;
 import dev.kvserver.raft.internal.snapshot.ReceivedSnapshot;
 import dev.kvserver.raft.internal.snapshot.SavedState;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
+import dev.kvserver.server.internal.replication.apply.EpochStore;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataFile;
-import dev.kvserver.server.internal.store.storage.DirectoryState;
-import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
-import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.ClusterOptions;
@@ -40,10 +43,14 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 
 	private final MemberStart decision;
 
+	private @Nullable ProgressFiles progress;
+
+	private @Nullable HistoryFile history;
+
 	MemberDirectoryOpener(DirectoryOpener.Context context, PeerOptions peers, boolean force) {
 		super(context);
 		this.peers = peers;
-		this.found = context.found();
+		this.found = RaftProvider.directory(this.files).read();
 		this.decision = MemberStart.of(this.found, this.disk.exists(this.files.layout().path(DataFile.META)),
 				peers.existing(), force);
 	}
@@ -99,7 +106,7 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 			RestoreOptions source) {
 		long origin = restored.into(storage, this.peers.autopilot() != null);
 		RestoredMembers.store(storage, cluster(restored, source), this.options.version());
-		directory.progress(false).create(MemberProgress.ofRestored(origin));
+		ProgressFiles.of(directory, this.files.layout(), false).create(MemberProgress.ofRestored(origin));
 	}
 
 	/**
@@ -136,15 +143,32 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 	}
 
 	@Override
-	protected ProgressFiles openProgress(DataDirectory directory) {
-		return this.closer.add(directory.progress(ReceivedSnapshot.find(directory.snapshotDirectory()) != null));
+	protected void opened(DataDirectory directory) {
+		this.progress = this.closer.add(ProgressFiles.of(directory, this.files.layout(),
+				ReceivedSnapshot.find(directory.snapshotDirectory()) != null));
+		if (this.peers.autopilot() == null) {
+			super.opened(directory);
+			return;
+		}
+		this.history = this.closer
+			.add(new HistoryFile(this.disk, this.files.layout().path(DataFile.HISTORY), this.options.clock()));
 	}
 
-	/** Only the autopilot needs the file. */
-	@Override
-	protected @Nullable HistoryFile openHistory() {
-		return (this.peers.autopilot() == null) ? super.openHistory() : this.closer
-			.add(new HistoryFile(this.disk, this.files.layout().path(DataFile.HISTORY), this.options.clock()));
+	/** Returns what the member has promised, once the directory is open. */
+	ProgressFiles progress() {
+		return requireNonNull(this.progress);
+	}
+
+	/** Records the applied writes from now on, if the autopilot needs that. */
+	void record(EpochStore epochs) {
+		if (this.history != null) {
+			epochs.reportTo(this.history::write);
+		}
+	}
+
+	/** Returns the recorded writes, also those before this start. Any thread. */
+	EpochHistory acknowledged() {
+		return (this.history != null) ? this.history.history() : EpochHistory.BLANK;
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.kvserver.raft.internal.member;
 
-import dev.kvserver.server.internal.store.storage.DirectoryState;
+import dev.kvserver.raft.internal.files.DirectoryState;
+import dev.kvserver.server.internal.store.storage.MemberData;
 
 /** Where a member of a cluster gets its ids from when it opens its directory. */
 enum MemberStart {
@@ -28,7 +29,7 @@ enum MemberStart {
 	 * @param force whether it continues without the other members
 	 */
 	static MemberStart of(DirectoryState found, boolean hasIds, boolean existing, boolean force) {
-		if (!existing && found.kind() == DirectoryState.Kind.WAITING) {
+		if (!existing && found.kind() == MemberData.Kind.WAITING) {
 			return WAITING;
 		}
 		if (!hasIds) {

@@ -52,10 +52,10 @@ final class MemberStateMachine implements StateMachine, Agent {
 	 */
 	private boolean inconsistent;
 
-	MemberStateMachine(ConsensusParts parts) {
+	MemberStateMachine(ConsensusParts parts, Supplier<EpochHistory> acknowledged) {
 		this.state = parts.state();
 		this.storage = parts.data().storage();
-		this.acknowledged = parts.data()::acknowledged;
+		this.acknowledged = acknowledged;
 		this.apply = parts.apply();
 		this.leaderCalls = parts.leaderCalls();
 		this.onFailure = parts.onFailure();

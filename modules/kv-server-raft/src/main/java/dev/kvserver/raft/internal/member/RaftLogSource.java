@@ -7,6 +7,7 @@ import org.slf4j.Logger;
 
 import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.raft.internal.RaftProvider;
+import dev.kvserver.raft.internal.files.MemberDirectory;
 import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
@@ -20,7 +21,6 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
-import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.KvServerOptions;
@@ -42,6 +42,8 @@ public final class RaftLogSource implements LogSource {
 
 	private final PeerOptions peers;
 
+	private @Nullable MemberDirectoryOpener directory;
+
 	/** Removes compacted revisions; none before the consensus is opened. */
 	private @Nullable AgentRunner remover;
 
@@ -53,7 +55,8 @@ public final class RaftLogSource implements LogSource {
 
 	@Override
 	public DirectoryOpener directory(DirectoryOpener.Context context) {
-		return new MemberDirectoryOpener(context, this.peers, isForced(context.start()));
+		this.directory = new MemberDirectoryOpener(context, this.peers, isForced(context.start()));
+		return this.directory;
 	}
 
 	/** The option stays set, so a marker file prevents forcing a new cluster twice. */
@@ -69,11 +72,12 @@ public final class RaftLogSource implements LogSource {
 						InitialCluster.members(this.peers, options.cluster().token()), options.version());
 		members.requireMember();
 		members.requireOwnUrls(options.cluster().peerUrls());
+		MemberDirectory files = RaftProvider.directory(requireNonNull(data.files()));
 		if (isForced(data.start())) {
-			force(members, requireNonNull(data.files()));
+			force(members, files);
 			return members;
 		}
-		requireNonNull(data.files()).endForce();
+		files.endForce();
 		if (this.peers.autopilot() == null && !this.peers.existing() && this.peers.initialMembers().size() > 1
 				&& members.members().size() == 1) {
 			logger.warn("The data directory belongs to a cluster of one member, so this one continues alone, and "
@@ -84,7 +88,7 @@ public final class RaftLogSource implements LogSource {
 	}
 
 	/** Forces only once while the option is set, or members added since would be lost. */
-	private static void force(Membership members, MemberData files) {
+	private static void force(Membership members, MemberDirectory files) {
 		Set<Long> others = members.others();
 		Set<Long> before = files.forcedWithout();
 		if (before == null) {
@@ -105,21 +109,23 @@ public final class RaftLogSource implements LogSource {
 	public Consensus open(ConsensusParts parts) {
 		KvServerOptions options = parts.options();
 		OpenedData data = parts.data();
+		MemberDirectoryOpener opened = requireNonNull(this.directory);
+		opened.record(parts.state().epochs());
 		Log own = data.log();
 		if (own != null) {
 			own.replay(parts.appliedIndex(), parts.apply()::apply);
 			data.storage().flush();
 		}
-		MemberStateMachine state = new MemberStateMachine(parts);
+		MemberStateMachine state = new MemberStateMachine(parts, opened::acknowledged);
 		state.verifyAfterDamage();
 		this.remover = parts.scheduler().blocking("kv-compaction", state);
 		parts.apply().onCompacting(this.remover::wakeUp);
 		DataLayout layout = requireNonNull(data.files()).layout();
 		return this.provider.open(new ClusterMember(data.identity(), options.version(), data.format(),
 				this.peers.toBuilder().forceNewCluster(parts.state().membership().isForced()).build(),
-				options.cluster().port().tls(), layout.consensus(), layout.path(DataFile.SNAPSHOT),
-				requireNonNull(data.progress()), parts.disk().disk(), parts.limits(),
-				MemoryPlan.of(options).bytes(MemoryShare.REPLICATION), options.clock()), state);
+				options.cluster().port().tls(), layout.consensus(), layout.path(DataFile.SNAPSHOT), opened.progress(),
+				parts.disk().disk(), parts.limits(), MemoryPlan.of(options).bytes(MemoryShare.REPLICATION),
+				options.clock()), state);
 	}
 
 	@Override

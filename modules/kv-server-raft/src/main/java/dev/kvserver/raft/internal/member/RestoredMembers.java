@@ -5,10 +5,10 @@ import java.util.List;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.membershippb.ClusterVersionSetRequest;
+import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 

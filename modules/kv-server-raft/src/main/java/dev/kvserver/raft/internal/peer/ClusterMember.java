@@ -3,12 +3,12 @@ package dev.kvserver.raft.internal.peer;
 import java.nio.file.Path;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.raft.internal.files.ProgressFiles;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;

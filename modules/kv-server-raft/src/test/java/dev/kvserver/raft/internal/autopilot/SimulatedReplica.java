@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.files.MemberDirectory;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.store.storage.DataLayout;
-import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.SimulatedCrash;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
@@ -120,7 +120,7 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 				.build())
 			.build();
 		BackupOwner self = new BackupOwner(1, "test", this.name, false, null, this.world);
-		MemberData files = new MemberData(this.disk, LAYOUT, (directory) -> true);
+		MemberDirectory files = new MemberDirectory(this.disk, LAYOUT, (directory) -> true);
 		BackupLocationReader location = new BackupLocationReader(this.options.store().backup(), self, this.world,
 				Runnable::run);
 		MemberLifecycle lifecycle = new MemberLifecycle(this, files, location,
@@ -255,7 +255,7 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 
 	@Override
 	public void open(StartParameters startParameters) {
-		MemberData files = requireNonNull(this.running).files;
+		MemberDirectory files = requireNonNull(this.running).files;
 		MemberIdentity identity = files.read().identity();
 		if (identity == null) {
 			forgetLog();
@@ -299,7 +299,7 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 		this.member = null;
 	}
 
-	private record Running(MemberLifecycle lifecycle, MemberData files, BackupLocationReader location,
+	private record Running(MemberLifecycle lifecycle, MemberDirectory files, BackupLocationReader location,
 			ReplicaState configured, Map<String, Long> heardNanos) {
 	}
 

@@ -5,8 +5,9 @@ import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import dev.kvserver.raft.internal.files.DirectoryState;
 import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.internal.store.storage.DirectoryState;
+import dev.kvserver.server.internal.store.storage.MemberData;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +25,7 @@ class MemberStartTests {
 			MEMBER,  true,  false, false, RESUME
 			MEMBER,  true,  true,  true,  RESUME
 			""")
-	void othersAreOnlyAskedBeforeTheFirstVote(DirectoryState.Kind kind, boolean hasIds, boolean existing, boolean force,
+	void othersAreOnlyAskedBeforeTheFirstVote(MemberData.Kind kind, boolean hasIds, boolean existing, boolean force,
 			MemberStart expected) {
 		DirectoryState found = new DirectoryState(kind, null, null, EpochHistory.BLANK, Instant.EPOCH, false, "");
 		assertThat(MemberStart.of(found, hasIds, existing, force)).isEqualTo(expected);

@@ -1,12 +1,12 @@
 package dev.kvserver.server.internal.store.storage;
 
+import dev.kvserver.raft.internal.files.MemberProgress;
+import dev.kvserver.raft.internal.files.ProgressFiles;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.store.storage.MetaFile;
-import dev.kvserver.server.internal.store.storage.ProgressFiles;
 
 /** Writes the files of a member that can be seen from outside, for a model of Raft. */
 public final class SimulatedMemberFiles {

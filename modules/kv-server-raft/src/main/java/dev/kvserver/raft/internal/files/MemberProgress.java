@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.store.storage;
+package dev.kvserver.raft.internal.files;
 
 import java.security.SecureRandom;
 

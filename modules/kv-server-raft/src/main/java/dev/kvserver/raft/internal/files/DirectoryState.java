@@ -1,10 +1,12 @@
-package dev.kvserver.server.internal.store.storage;
+package dev.kvserver.raft.internal.files;
 
 import java.time.Instant;
 
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.store.storage.MemberData;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 
 /**
  * What a data directory contains, as far as that can be seen without opening it.
@@ -17,42 +19,22 @@ import dev.kvserver.server.backup.EpochHistory;
  * @param forcing whether a cluster is being forced with this data
  * @param forceDone the name in a request to force that has been dealt with, or nothing
  */
-public record DirectoryState(Kind kind, @Nullable MemberIdentity identity, @Nullable MemberProgress progress,
+public record DirectoryState(MemberData.Kind kind, @Nullable MemberIdentity identity, @Nullable MemberProgress progress,
 		EpochHistory history, Instant lastWrite, boolean forcing, String forceDone) {
 
 	/** The state of a server without a data directory. */
-	public static final DirectoryState NONE = new DirectoryState(Kind.EMPTY, null, null, EpochHistory.BLANK,
+	public static final DirectoryState NONE = new DirectoryState(MemberData.Kind.EMPTY, null, null, EpochHistory.BLANK,
 			Instant.EPOCH, false, "");
 
 	/** Whether it belongs to a member of a cluster, even if a part of it was lost. */
 	public boolean isOfMember() {
-		return this.kind == Kind.MEMBER || this.kind == Kind.WAITING;
+		return this.kind == MemberData.Kind.MEMBER || this.kind == MemberData.Kind.WAITING;
 	}
 
 	/** Whether it has entries of a log, or may have had some before it was damaged. */
 	public boolean hasData() {
-		return (this.kind == Kind.MEMBER || this.kind == Kind.SINGLE)
+		return (this.kind == MemberData.Kind.MEMBER || this.kind == MemberData.Kind.SINGLE)
 				&& (this.progress == null || this.progress.hasEntries());
-	}
-
-	/** Whose data a directory has. */
-	public enum Kind {
-
-		/** No server has completed its first start with it. */
-		EMPTY,
-
-		/** A restore was interrupted. */
-		RESTORING,
-
-		/** A member is waiting for a new cluster to form, and has never voted. */
-		WAITING,
-
-		/** A single server has used it. */
-		SINGLE,
-
-		/** A member of a cluster has used it. */
-		MEMBER
-
 	}
 
 }

@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.store.storage;
+package dev.kvserver.raft.internal.files;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.replicapb.EpochState;
 import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.store.storage.Checksums;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.DiskFile;
+import dev.kvserver.server.internal.store.storage.EpochPosition;
 
 /**
  * Keeps the furthest {@link EpochHistory} that a member has applied. Its store lacks the

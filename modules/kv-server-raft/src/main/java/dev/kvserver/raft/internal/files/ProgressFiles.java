@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.store.storage;
+package dev.kvserver.raft.internal.files;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -6,8 +6,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.raft.internal.files.MemberProgress.LogIdentity;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
+import dev.kvserver.server.internal.store.storage.Checksums;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
+import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.DataLayout;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.DiskFile;
+import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +62,18 @@ public final class ProgressFiles implements AutoCloseable {
 		this.onBegin = onBegin;
 	}
 
+	/**
+	 * Returns the files of an open directory.
+	 * @param replacing whether the store is being replaced, which removes the copy in it
+	 */
+	public static ProgressFiles of(DataDirectory directory, DataLayout layout, boolean replacing) {
+		List<Path> paths = layout.progress();
+		int expected = !directory.isRaftCreated() ? 0 : replacing ? 1 : paths.size();
+		return new ProgressFiles(paths, directory.identity(), paths.subList(0, expected), directory::raftCreated);
+	}
+
 	/** Whether one of the copies shows that its member has had a term. */
-	static boolean hasTerm(Disk disk, List<Path> paths) {
+	public static boolean hasTerm(Disk disk, List<Path> paths) {
 		return paths.stream().filter(disk::exists).anyMatch((path) -> read(disk, path).progress.term() > 0);
 	}
 
@@ -86,7 +104,7 @@ public final class ProgressFiles implements AutoCloseable {
 		return read(DISK, this.paths, this.identity);
 	}
 
-	static @Nullable MemberProgress read(Disk disk, List<Path> paths, MemberIdentity identity) {
+	public static @Nullable MemberProgress read(Disk disk, List<Path> paths, MemberIdentity identity) {
 		MemberProgress merged = null;
 		for (Path path : paths.stream().filter(disk::exists).toList()) {
 			Copy copy = read(disk, path);
@@ -118,7 +136,7 @@ public final class ProgressFiles implements AutoCloseable {
 						in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()));
 	}
 
-	static ByteBuffer encode(MemberIdentity identity, MemberProgress progress) {
+	public static ByteBuffer encode(MemberIdentity identity, MemberProgress progress) {
 		LogIdentity history = progress.history();
 		ByteBuffer out = ByteBuffer.allocate(BYTES)
 			.putLong(identity.clusterId())
