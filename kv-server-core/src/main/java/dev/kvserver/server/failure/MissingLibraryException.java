@@ -32,11 +32,11 @@ public final class MissingLibraryException extends StorageException {
 	}
 
 	/**
-	 * Creates the exception for a member of a cluster without a Raft library.
+	 * Creates the exception for a server that others can reach without a Raft library.
 	 * @return the exception
 	 */
 	public static MissingLibraryException ofCluster() {
-		return new MissingLibraryException("a cluster of several members needs a Raft library",
+		return new MissingLibraryException("a cluster or a peer port needs a Raft library",
 				"dev.kvserver:kv-server-raft");
 	}
 

@@ -73,13 +73,6 @@ class AuthInterceptorTests {
 		this.auth.publish();
 	}
 
-	/** For example, a member of the previous version has let a client disable it. */
-	@Test
-	void noCallPassesWhileDeclaredAuthIsDisabled() throws Exception {
-		assertThat(call(new AuthStore(new SimpleTokens(300, 1_000), true), KVGrpc.getRangeMethod(), "k"))
-			.isEqualTo("etcdserver: no leader");
-	}
-
 	@Test
 	void aWriteOfTheApplicationIsPermittedIfAuthIsEnabledBeforeItIsApplied() {
 		List<InternalRaftRequest> proposed = new ArrayList<>();
@@ -117,12 +110,7 @@ class AuthInterceptorTests {
 
 	private String call(MethodDescriptor<RangeRequest, RangeResponse> method, String key, String... headers)
 			throws Exception {
-		return call(this.auth, method, key, headers);
-	}
-
-	private String call(AuthStore store, MethodDescriptor<RangeRequest, RangeResponse> method, String key,
-			String... headers) throws Exception {
-		AuthInterceptor interceptor = new AuthInterceptor(store, (call) -> null);
+		AuthInterceptor interceptor = new AuthInterceptor(this.auth, (call) -> null);
 		BindableService service = () -> ServerInterceptors.intercept(service(method), interceptor);
 		Metadata metadata = new Metadata();
 		for (int i = 0; i < headers.length; i += 2) {

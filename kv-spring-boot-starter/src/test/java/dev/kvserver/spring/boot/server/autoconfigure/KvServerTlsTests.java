@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -226,27 +225,12 @@ class KvServerTlsTests {
 		return (InvalidConfigurationPropertyValueException) requireNonNull(cause);
 	}
 
-	@ParameterizedTest
-	@ValueSource(booleans = { true, false })
-	void membersCanHaveCertificatesOfTheirOwn(boolean listening) {
-		X509Bundle member = CERTIFICATES.issue("CN=member");
-		this.contextRunner
-			.withPropertyValues("spring.ssl.bundle.pem.members.keystore.certificate=" + member.getCertificatePathPEM(),
-					"spring.ssl.bundle.pem.members.keystore.private-key=" + member.getPrivateKeyPEM(),
-					"kv.cluster.listen-addresses=https://127.0.0.1:0", "kv.cluster.tls.bundle=members",
-					"kv.cluster.tls.min-version=TLS1.3", "kv.server.listen.enabled=" + listening)
-			.run((context) -> {
-				KvServer server = context.getBean(KvServer.class);
-				assertThat(server.options().port().tls()).isNull();
-				int port = ((InetSocketAddress) server.peerAddresses().get(0)).getPort();
-				SSLSession session = connect(port, null, CERTIFICATES.trust());
-				assertThat(session.getPeerCertificates()[0]).isEqualTo(member.getCertificate());
-				assertThat(session.getProtocol()).isEqualTo("TLSv1.3");
-				X509Bundle next = CERTIFICATES.issue("CN=next");
-				context.getBean(SslBundleRegistry.class).updateBundle("members", bundle(next));
-				assertThat(connect(port, null, CERTIFICATES.trust()).getPeerCertificates()[0])
-					.isEqualTo(next.getCertificate());
-			});
+	@Test
+	void aPeerPortNeedsTheModuleOfClusters() {
+		this.contextRunner.withPropertyValues("kv.cluster.listen-addresses=127.0.0.1:0")
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("peer port", "dev.kvserver:kv-server-raft"));
 	}
 
 	@ParameterizedTest

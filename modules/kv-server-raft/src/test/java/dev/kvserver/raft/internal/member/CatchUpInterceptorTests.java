@@ -83,8 +83,9 @@ class CatchUpInterceptorTests {
 			this.auth.login("root", "abcdefghijklmnop", APPLIED + 1);
 			reader.ready();
 		});
-		assertThat(read("x", "token", "abcdefghijklmnop." + (APPLIED + 1))).isEmpty();
-		assertThat(read("x", "token", "ponmlkjihgfedcba." + (APPLIED + 1))).isEqualTo("etcdserver: invalid auth token");
+		assertThat(read(this.auth, "x", "token", "abcdefghijklmnop." + (APPLIED + 1))).isEmpty();
+		assertThat(read(this.auth, "x", "token", "ponmlkjihgfedcba." + (APPLIED + 1)))
+			.isEqualTo("etcdserver: invalid auth token");
 	}
 
 	/** There, one event of the call causes the next one on the same thread. */
@@ -114,12 +115,17 @@ class CatchUpInterceptorTests {
 		assertThat(closed).isTrue();
 	}
 
-	private String read(String key, String... headers) throws Exception {
+	/** For example, a member of the previous version has let a client disable it. */
+	@Test
+	void noCallPassesWhileDeclaredAuthIsDisabled() throws Exception {
+		assertThat(read(new AuthStore(new SimpleTokens(300, 1_000), true), "k")).isEqualTo("etcdserver: no leader");
+	}
+
+	private String read(AuthStore store, String key, String... headers) throws Exception {
 		MethodDescriptor<RangeRequest, RangeResponse> method = KVGrpc.getRangeMethod();
-		AuthInterceptor interceptor = new AuthInterceptor(this.auth, (call) -> null);
+		AuthInterceptor interceptor = new AuthInterceptor(store, (call) -> null);
 		StartGate gate = new StartGate(new Leadership(1, 1), ReadBarrier.Reader::ready);
-		CatchUpInterceptor tokens = new CatchUpInterceptor(gate, this.auth, new ReadBarrier(this.readIndex),
-				() -> APPLIED);
+		CatchUpInterceptor tokens = new CatchUpInterceptor(gate, store, new ReadBarrier(this.readIndex), () -> APPLIED);
 		BindableService service = () -> ServerInterceptors.intercept(service(method), interceptor, tokens);
 		Metadata metadata = new Metadata();
 		for (int i = 0; i < headers.length; i += 2) {

@@ -1,4 +1,4 @@
-package dev.kvserver.client;
+package dev.kvserver.raft.internal.port;
 
 import java.io.IOException;
 import java.net.InetAddress;
