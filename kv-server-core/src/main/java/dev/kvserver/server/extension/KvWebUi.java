@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 import dev.kvserver.api.KvSpi;
+import dev.kvserver.api.internal.Checks;
 import io.grpc.ServerInterceptor;
 
 /**
@@ -37,9 +38,7 @@ public record KvWebUi(KvHttpHandler files, Set<String> methods, List<ServerInter
 	 * @throws IllegalArgumentException if the path of the files is invalid
 	 */
 	public KvWebUi {
-		if (!files.path().matches("/[\\w-]+/")) {
-			throw new IllegalArgumentException("path: " + files.path() + " (expected: one name between slashes)");
-		}
+		Checks.require(files.path().matches("/[\\w-]+/"), "path", files.path(), "one name between slashes");
 		methods = Set.copyOf(methods);
 		interceptors = List.copyOf(interceptors);
 	}

@@ -7,6 +7,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
+import dev.kvserver.api.internal.Checks;
+
 /**
  * Users and roles that the server creates, changes and deletes itself, and whether auth
  * is enabled. No client is served without auth while it is declared as enabled. Clients

@@ -7,6 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.internal.Checks;
 
 /**
  * How users are authenticated, and which users and roles the server declares.

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.internal.Checks;
 
 /**
  * The options of a cluster that changes its members by itself. The replicas in

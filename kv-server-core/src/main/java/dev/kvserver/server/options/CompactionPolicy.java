@@ -3,6 +3,8 @@ package dev.kvserver.server.options;
 import java.time.Duration;
 import java.util.function.Function;
 
+import dev.kvserver.api.internal.Checks;
+
 /**
  * How much history automatic compaction keeps (etcd-contract section 6.9).
  */

@@ -4,6 +4,8 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.kvserver.api.internal.Checks;
+
 /**
  * A role of an {@link AuthDeclaration}. As in etcd, the permission to write does not
  * include that to read. The empty prefix stands for all keys.

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
+import dev.kvserver.api.internal.Checks;
 import org.jspecify.annotations.Nullable;
 
 /**

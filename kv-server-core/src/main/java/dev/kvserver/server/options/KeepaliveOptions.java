@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.internal.Checks;
 
 /**
  * Pings on HTTP/2 connections, in both directions. Times are at most 100 years.

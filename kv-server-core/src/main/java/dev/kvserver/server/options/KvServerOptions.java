@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.options.PortAddress.Serves;
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.internal.Checks;
 
 /**
  * The options of a member of a cluster, as etcd's flags for clustering.

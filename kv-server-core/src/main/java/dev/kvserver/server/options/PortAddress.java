@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.api.KvSpi;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.server.flags.EtcdUrl;
 
 /**

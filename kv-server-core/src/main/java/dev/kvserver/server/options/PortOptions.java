@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.tls.ClientAuthentication;

@@ -7,6 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.internal.Checks;
 
 /**
  * The snapshot from which the data is created at the first start.

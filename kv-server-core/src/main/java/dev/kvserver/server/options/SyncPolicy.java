@@ -2,6 +2,8 @@ package dev.kvserver.server.options;
 
 import java.time.Duration;
 
+import dev.kvserver.api.internal.Checks;
+
 /**
  * When writes are synced to the disk. With any policy, acknowledged writes survive when
  * the process is killed.

@@ -10,6 +10,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.tls.ServerTrustManager;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.CipherSuites;
@@ -23,19 +24,20 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 
 	private TlsOptions(Builder builder) {
 		super(builder);
-		require(provider().isAvailable(), "provider", provider(), "netty-tcnative on the class path for this platform");
+		Checks.require(provider().isAvailable(), "provider", provider(),
+				"netty-tcnative on the class path for this platform");
 		boolean authenticated = clientAuth() != ClientAuthentication.NONE;
-		require(authenticated || allowedCommonNames().isEmpty(), "allowedCommonNames", allowedCommonNames(),
+		Checks.require(authenticated || allowedCommonNames().isEmpty(), "allowedCommonNames", allowedCommonNames(),
 				"none without client certificates");
-		require(authenticated || allowedHostnames().isEmpty(), "allowedHostnames", allowedHostnames(),
+		Checks.require(authenticated || allowedHostnames().isEmpty(), "allowedHostnames", allowedHostnames(),
 				"none without client certificates");
-		require(allowedCommonNames().isEmpty() || allowedHostnames().isEmpty(), "allowedHostnames", allowedHostnames(),
-				"none together with allowed common names");
-		require(authenticated || revocationList() == null, "revocationList", revocationList(),
+		Checks.require(allowedCommonNames().isEmpty() || allowedHostnames().isEmpty(), "allowedHostnames",
+				allowedHostnames(), "none together with allowed common names");
+		Checks.require(authenticated || revocationList() == null, "revocationList", revocationList(),
 				"none without client certificates");
-		require(maxVersion() == null || maxVersion().compareTo(minVersion()) >= 0, "maxVersion", maxVersion(),
+		Checks.require(maxVersion() == null || maxVersion().compareTo(minVersion()) >= 0, "maxVersion", maxVersion(),
 				"at least " + minVersion());
-		require(ciphers().isEmpty() || minVersion() != TlsVersion.TLS1_3, "ciphers", ciphers(),
+		Checks.require(ciphers().isEmpty() || minVersion() != TlsVersion.TLS1_3, "ciphers", ciphers(),
 				"none, since those of TLS 1.3 cannot be configured");
 		CipherSuites.jdkNames(ciphers(), provider() == TlsProvider.OPENSSL);
 	}
@@ -123,12 +125,6 @@ public final class TlsOptions extends KvOptions<TlsOptions.Builder> {
 	 */
 	public boolean tlsForAllUrls() {
 		return this.values.tlsForAllUrls;
-	}
-
-	private static void require(boolean valid, String option, @Nullable Object value, String expected) {
-		if (!valid) {
-			throw new IllegalArgumentException(option + ": " + value + " (expected: " + expected + ")");
-		}
 	}
 
 	/**

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.KvSpi;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.KvBackup;
@@ -74,9 +75,8 @@ public final class BackupOptions extends KvOptions<BackupOptions.Builder> implem
 	}
 
 	private static void check(Duration value, String name) {
-		if (value.compareTo(Duration.ofMillis(10)) < 0 || value.toDays() > 36_500) {
-			throw new IllegalArgumentException(name + ": " + value + " (expected: from 10 ms to 100 years)");
-		}
+		Checks.require(value.compareTo(Duration.ofMillis(10)) >= 0 && value.toDays() <= 36_500, name, value,
+				"from 10 ms to 100 years");
 	}
 
 	@Override

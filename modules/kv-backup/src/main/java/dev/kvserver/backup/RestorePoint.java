@@ -3,6 +3,7 @@ package dev.kvserver.backup;
 import java.time.Instant;
 
 import dev.kvserver.api.KvSpi;
+import dev.kvserver.api.internal.Checks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +27,8 @@ public record RestorePoint(@Nullable String timeline, long revision, @Nullable I
 	 * @throws IllegalArgumentException if the revision is negative, or given with a time
 	 */
 	public RestorePoint {
-		if (revision < 0 || (revision > 0 && time != null)) {
-			throw new IllegalArgumentException("revision: " + revision + " (expected: above 0, and not with a time)");
-		}
+		Checks.require(revision == 0 || (revision > 0 && time == null), "revision", revision,
+				"above 0, and not with a time");
 	}
 
 	/** Returns the point for a revision, which is above 0. */

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.RequestTimeout;
@@ -119,9 +120,7 @@ public final class KvClientBuilder {
 	public KvClientBuilder backoff(Duration initial, Duration max) {
 		this.initialBackoff = positive("initial", initial);
 		this.maxBackoff = positive("max", max);
-		if (max.compareTo(initial) < 0) {
-			throw new IllegalArgumentException("max: " + max + " (expected: not less than " + initial + ")");
-		}
+		Checks.require(max.compareTo(initial) >= 0, "max", max, "not less than " + initial);
 		return this;
 	}
 
@@ -218,9 +217,7 @@ public final class KvClientBuilder {
 	}
 
 	private static Duration positive(String name, Duration value) {
-		if (value.isNegative() || value.isZero()) {
-			throw new IllegalArgumentException(name + ": " + value + " (expected: above 0)");
-		}
+		Checks.require(value.compareTo(Duration.ZERO) > 0, name, value, "above 0");
 		return value;
 	}
 

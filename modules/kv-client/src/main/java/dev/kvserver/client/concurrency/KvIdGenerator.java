@@ -2,6 +2,7 @@ package dev.kvserver.client.concurrency;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 
 /**
@@ -26,9 +27,7 @@ public final class KvIdGenerator {
 	private CompletableFuture<Void> reservation = CompletableFuture.completedFuture(null);
 
 	KvIdGenerator(KvCounter counter, int blockSize) {
-		if (blockSize < 1) {
-			throw new IllegalArgumentException("blockSize: " + blockSize + " (expected: above 0)");
-		}
+		Checks.require(blockSize > 0, "blockSize", blockSize, "above 0");
 		this.counter = counter;
 		this.blockSize = blockSize;
 	}

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
@@ -174,9 +175,7 @@ public final class KvLocks implements AutoCloseable {
 	 * @return the semaphore; objects with the same name are the same semaphore
 	 */
 	public KvSemaphore semaphore(String name, int permits) {
-		if (permits < 1) {
-			throw new IllegalArgumentException("permits: " + permits + " (expected: above 0)");
-		}
+		Checks.require(permits > 0, "permits", permits, "above 0");
 		return new KvSemaphore(this, spec(LockSpec.Kind.PERMIT, name, permits));
 	}
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.internal.Checks;
 
 /**
  * What the workers of a {@link KvQueue} do with an item that they cannot process.
@@ -20,9 +21,7 @@ public final class KvRetryPolicy extends KvOptions<KvRetryPolicy.Builder> {
 
 	private KvRetryPolicy(Builder builder) {
 		super(builder);
-		if (maxAttempts() < 1) {
-			throw new IllegalArgumentException("maxAttempts: " + maxAttempts() + " (expected: above 0)");
-		}
+		Checks.require(maxAttempts() > 0, "maxAttempts", maxAttempts(), "above 0");
 		checkAtLeast("initialDelay", initialDelay(), Duration.ZERO);
 		checkAtLeast("maxDelay", maxDelay(), initialDelay());
 		checkAtLeast("unreadableTimeout", unreadableTimeout(), Duration.ZERO);
@@ -59,9 +58,7 @@ public final class KvRetryPolicy extends KvOptions<KvRetryPolicy.Builder> {
 	}
 
 	private static void checkAtLeast(String name, Duration value, Duration min) {
-		if (value.compareTo(min) < 0) {
-			throw new IllegalArgumentException(name + ": " + value + " (expected: " + min + " or more)");
-		}
+		Checks.require(value.compareTo(min) >= 0, name, value, min + " or more");
 	}
 
 	/**

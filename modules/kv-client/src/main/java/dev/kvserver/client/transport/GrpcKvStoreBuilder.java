@@ -14,6 +14,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.RequestTimeout;
@@ -59,10 +60,7 @@ public final class GrpcKvStoreBuilder {
 			.map(String::strip)
 			.map(Endpoint::parse)
 			.toList();
-		if (this.endpoints.isEmpty()) {
-			throw new IllegalArgumentException(
-					"endpoints: '" + String.join(",", endpoints) + "' (expected: at least one)");
-		}
+		Checks.require(!this.endpoints.isEmpty(), "endpoints", "'" + String.join(",", endpoints) + "'", "at least one");
 	}
 
 	/**
@@ -136,9 +134,7 @@ public final class GrpcKvStoreBuilder {
 	 * @return this builder
 	 */
 	public GrpcKvStoreBuilder retry(int attempts, Duration initial, Duration max) {
-		if (attempts < 1 || attempts > 5) {
-			throw new IllegalArgumentException("attempts: " + attempts + " (expected: from 1 to 5)");
-		}
+		Checks.require(attempts >= 1 && attempts <= 5, "attempts", attempts, "from 1 to 5");
 		this.maxAttempts = attempts;
 		this.initialBackoff = atLeast("initial backoff", initial, Duration.ofMillis(1));
 		this.maxBackoff = atLeast("max backoff", max, initial);
@@ -214,9 +210,7 @@ public final class GrpcKvStoreBuilder {
 	}
 
 	private static Duration atLeast(String name, Duration value, Duration least) {
-		if (value.compareTo(least) < 0) {
-			throw new IllegalArgumentException(name + ": " + value + " (expected: at least " + least + ")");
-		}
+		Checks.require(value.compareTo(least) >= 0, name, value, "at least " + least);
 		return value;
 	}
 

@@ -5,6 +5,7 @@ import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Keys;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +18,7 @@ public final class KvWatchRequest {
 
 	private KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevision, @Nullable List<KvEntry> knownValues,
 			boolean withInitialValues, boolean withPrevious, Set<KvEvent.Type> types) {
-		if (startRevision < 0) {
-			throw new IllegalArgumentException("startRevision: " + startRevision + " (expected: 0 or more)");
-		}
+		Checks.notNegative(startRevision, "startRevision");
 		if (knownValues != null && startRevision == 0) {
 			throw new IllegalArgumentException("Known values need a start revision");
 		}

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.raft.internal.peer.PeerNodeOptions;
 import dev.kvserver.raft.internal.peer.PeerRaftOptions;
 import dev.kvserver.raft.internal.peer.PeerService;
@@ -47,10 +48,8 @@ final class JRaftOptions {
 	 * replication for ever.
 	 */
 	static void requireRequestsFit(int requestBytesMax) {
-		if (requestBytesMax > REQUEST_BYTES_MAX) {
-			throw new IllegalArgumentException("maxRequestBytes: %d (expected: at most %d in a cluster)"
-				.formatted(requestBytesMax, REQUEST_BYTES_MAX));
-		}
+		Checks.require(requestBytesMax <= REQUEST_BYTES_MAX, "maxRequestBytes", requestBytesMax,
+				"at most " + REQUEST_BYTES_MAX + " in a cluster");
 	}
 
 	static PeerNodeOptions of(PeerOptions options, Peers peers, StateMachine state, List<PeerId> voters) {

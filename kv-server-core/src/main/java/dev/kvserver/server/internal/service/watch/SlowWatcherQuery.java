@@ -10,6 +10,7 @@ import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
 
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
@@ -37,9 +38,7 @@ final class SlowWatcherQuery<T> {
 	private final CompletableFuture<List<T>> result = new CompletableFuture<>();
 
 	private SlowWatcherQuery(int max, boolean filled, BiFunction<Watcher, Long, T> describe) {
-		if (max < 1) {
-			throw new IllegalArgumentException("max: " + max + " (expected: above 0)");
-		}
+		Checks.require(max > 0, "max", max, "above 0");
 		this.max = max;
 		this.filled = filled;
 		this.describe = describe;

@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
+import dev.kvserver.api.internal.Checks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,9 +56,7 @@ public final class MemoryBudget {
 	 * @param bytesMax the size of the budget in bytes, above 0
 	 */
 	public MemoryBudget(long bytesMax) {
-		if (bytesMax <= 0) {
-			throw new IllegalArgumentException("bytesMax: %d (expected: above 0)".formatted(bytesMax));
-		}
+		Checks.require(bytesMax > 0, "bytesMax", bytesMax, "above 0");
 		this.bytesMax = bytesMax;
 	}
 

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.client.internal.context.ClientContext;
 
 /**
@@ -42,9 +43,7 @@ public final class SessionPool {
 	 * @param idleMax the maximum number of unused leases that are kept
 	 */
 	public SessionPool(ClientContext client, Duration timeToLive, int idleMax) {
-		if (timeToLive.isNegative() || timeToLive.isZero()) {
-			throw new IllegalArgumentException("timeToLive: " + timeToLive + " (expected: above 0)");
-		}
+		Checks.require(timeToLive.compareTo(Duration.ZERO) > 0, "timeToLive", timeToLive, "above 0");
 		this.client = client;
 		this.timeToLive = timeToLive;
 		this.idleMax = idleMax;

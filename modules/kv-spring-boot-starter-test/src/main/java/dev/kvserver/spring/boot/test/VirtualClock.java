@@ -10,6 +10,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.Checks;
 
 /**
  * A clock that only changes when it is advanced. Thread-safe.
@@ -52,9 +53,7 @@ final class VirtualClock implements Clock {
 	 * @param time the time to advance the clock by, not negative
 	 */
 	public void advance(Duration time) {
-		if (time.isNegative()) {
-			throw new IllegalArgumentException("time: " + time + " (expected: 0 or more)");
-		}
+		Checks.require(!time.isNegative(), "time", time, "0 or more");
 		List<Alarm> due = new ArrayList<>();
 		synchronized (this) {
 			this.nanos = this.nanos + time.toNanos();

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.lease.KvOwnership;
@@ -118,9 +119,7 @@ public final class LeadershipLifecycle
 	}
 
 	LeaderRole role(String name) {
-		if (name.isEmpty()) {
-			throw new IllegalArgumentException("role: '' (expected: not empty)");
-		}
+		Checks.require(!name.isEmpty(), "role", "''", "not empty");
 		LeaderRole role;
 		synchronized (this) {
 			LeaderRole known = this.roles.get(name);

@@ -18,6 +18,7 @@ import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ParameterizedTypeReference;
 
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -70,9 +71,7 @@ final class QueueListenerMethod {
 
 	private static int concurrency(String text) {
 		Matcher range = CONCURRENCY.matcher(text.strip());
-		if (!range.matches()) {
-			throw new IllegalArgumentException("concurrency: " + text + " (expected: a number from 0 to 9999)");
-		}
+		Checks.require(range.matches(), "concurrency", text, "a number from 0 to 9999");
 		return Integer.parseInt(range.group(1));
 	}
 

@@ -1,4 +1,4 @@
-package dev.kvserver.server.options;
+package dev.kvserver.api.internal;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 import org.jspecify.annotations.Nullable;
 
-/** Checks and copies the values of options. */
-final class Checks {
+/** Checks and copies the values of options and other arguments. */
+public final class Checks {
 
 	/** Durations are converted to nanoseconds, which must not overflow. */
 	private static final Duration MAX = Duration.ofDays(36_500);
@@ -17,28 +17,29 @@ final class Checks {
 	private Checks() {
 	}
 
-	static void require(boolean valid, String option, @Nullable Object value, String expected) {
+	/** Throws an exception that names the option and its value, unless it is valid. */
+	public static void require(boolean valid, String option, @Nullable Object value, String expected) {
 		if (!valid) {
 			throw new IllegalArgumentException(option + ": " + value + " (expected: " + expected + ")");
 		}
 	}
 
 	/** Copies the URLs of members, in the order of their names. */
-	static Map<String, List<String>> copy(Map<String, List<String>> members) {
+	public static Map<String, List<String>> copy(Map<String, List<String>> members) {
 		Map<String, List<String>> copy = new TreeMap<>(members);
 		copy.replaceAll((name, urls) -> List.copyOf(urls));
 		return Collections.unmodifiableMap(copy);
 	}
 
-	static void notNegative(long value, String option) {
+	public static void notNegative(long value, String option) {
 		require(value >= 0, option, value, "0 or more");
 	}
 
-	static void notNegative(Duration value, String option) {
+	public static void notNegative(Duration value, String option) {
 		require(!value.isNegative() && value.compareTo(MAX) <= 0, option, value, "0 to 100 years");
 	}
 
-	static void positive(Duration value, String option) {
+	public static void positive(Duration value, String option) {
 		require(!value.isNegative() && !value.isZero() && value.compareTo(MAX) <= 0, option, value,
 				"above 0, at most 100 years");
 	}
