@@ -132,7 +132,7 @@ class DeclaredUsersTests {
 		assertThat(login(none, "root", "")).isEqualTo(FAILED);
 		assertThat(login(none, "app", "app")).contains("no password user");
 		String hash = BCrypt.with(BCrypt.Version.VERSION_2Y).hashToString(4, "hashed".toCharArray());
-		AuthServer hashed = start(ROOT.withUser("app", DeclaredUser.NO_PASSWORD.withPasswordHash(hash)));
+		AuthServer hashed = start(ROOT.withUser("app", new DeclaredUser(null, hash, Set.of())));
 		assertThat(login(hashed, "root", "root")).isEqualTo(OK);
 		assertThat(login(hashed, "app", "hashed")).isEqualTo(OK);
 		assertThat(login(start(ROOT.withUser("app", DeclaredUser.NO_PASSWORD)), "app", "hashed")).isEqualTo(FAILED);
@@ -226,7 +226,7 @@ class DeclaredUsersTests {
 	}
 
 	private static DeclaredUser user(String password, String... roles) {
-		return DeclaredUser.NO_PASSWORD.withPassword(password).withRoles(List.of(roles));
+		return new DeclaredUser(password, null, Set.of(roles));
 	}
 
 	private static long authRevision(AuthServer server) {

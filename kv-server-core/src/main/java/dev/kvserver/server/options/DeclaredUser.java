@@ -1,7 +1,6 @@
 package dev.kvserver.server.options;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,21 +43,6 @@ public record DeclaredUser(@Nullable String password, @Nullable String passwordH
 		Checks.require(passwordHash == null || BCRYPT.matcher(passwordHash).matches(), "password hash", "invalid",
 				"the 60 characters of a bcrypt hash, which start with $2a$, $2b$ or $2y$");
 		roles = Collections.unmodifiableSet(new TreeSet<>(roles));
-	}
-
-	/** Returns a copy with another {@link #password()}. */
-	public DeclaredUser withPassword(String value) {
-		return new DeclaredUser(value, this.passwordHash, this.roles);
-	}
-
-	/** Returns a copy with another {@link #passwordHash()}. */
-	public DeclaredUser withPasswordHash(String value) {
-		return new DeclaredUser(this.password, value, this.roles);
-	}
-
-	/** Returns a copy with other {@link #roles()}. */
-	public DeclaredUser withRoles(Collection<String> value) {
-		return new DeclaredUser(this.password, this.passwordHash, Set.copyOf(value));
 	}
 
 	/** Whether the user has a password or a hash, and so can log in. */

@@ -15,11 +15,4 @@ import dev.kvserver.api.KvSpi;
 @KvSpi
 public record KvFormatStatus(int level, KvBuild build, Map<Long, KvBuild> members) {
 
-	/**
-	 * Copies the map.
-	 */
-	public KvFormatStatus {
-		members = Map.copyOf(members);
-	}
-
 }

@@ -15,11 +15,6 @@ import org.jspecify.annotations.Nullable;
 @KvSpi
 public record KvMemoryStatus(long heap, long total, List<Share> shares) {
 
-	/** Copies the shares. */
-	public KvMemoryStatus {
-		shares = List.copyOf(shares);
-	}
-
 	/**
 	 * One share of the plan.
 	 *

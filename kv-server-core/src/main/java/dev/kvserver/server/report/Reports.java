@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records behind the reports of a server. They have the names of their interfaces,
- * which {@code toString()} prints.
+ * which {@code toString()} prints. Their collections must be immutable.
  */
 @KvSpi
 public final class Reports {
@@ -27,21 +27,12 @@ public final class Reports {
 			Duration unarchived, @Nullable Instant lastSnapshot, @Nullable Instant lastVerified, long failures,
 			List<String> problems) implements dev.kvserver.server.report.KvBackupStatus {
 
-		public KvBackupStatus {
-			problems = List.copyOf(problems);
-		}
-
 	}
 
 	/** A member of a cluster with autopilot. */
 	public record MemberStatus(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
 			boolean healthy, long appliedIndex,
 			long revision) implements dev.kvserver.server.report.KvClusterStatus.MemberStatus {
-
-		public MemberStatus {
-			peerUrls = List.copyOf(peerUrls);
-			clientUrls = List.copyOf(clientUrls);
-		}
 
 	}
 
@@ -51,21 +42,11 @@ public final class Reports {
 			boolean complete, boolean decisionNeeded,
 			List<String> warnings) implements dev.kvserver.server.report.KvClusterStatus {
 
-		public KvClusterStatus {
-			members = List.copyOf(members);
-			warnings = List.copyOf(warnings);
-		}
-
 	}
 
 	/** A member. */
 	public record KvMember(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
 			boolean leader) implements dev.kvserver.server.report.KvMember {
-
-		public KvMember {
-			peerUrls = List.copyOf(peerUrls);
-			clientUrls = List.copyOf(clientUrls);
-		}
 
 	}
 
@@ -86,13 +67,6 @@ public final class Reports {
 			int leases, List<Member> members, Map<Long, Long> lags, Set<Long> responding, List<AlarmMember> alarms,
 			dev.kvserver.server.report.KvServerStatus.Space space, WatchStats watches,
 			long pendingRevisions) implements dev.kvserver.server.report.KvServerStatus {
-
-		public KvServerStatus {
-			members = List.copyOf(members);
-			lags = Map.copyOf(lags);
-			responding = Set.copyOf(responding);
-			alarms = List.copyOf(alarms);
-		}
 
 	}
 

@@ -36,6 +36,10 @@ public final class BackupKeys {
 
 	private static final int BLOCK_BYTES = 64 << 10;
 
+	/**
+	 * The ids, by which objects name their keys: the first 12 hexadecimal digits of the
+	 * SHA-256 of a key, or {@code none}.
+	 */
 	private final List<String> ids;
 
 	private final Map<String, byte[]> keys;
@@ -74,15 +78,6 @@ public final class BackupKeys {
 							KEY_BYTES));
 		}
 		return Base64.getDecoder().decode(text);
-	}
-
-	/**
-	 * Returns the ids, by which objects name their keys: the first 12 hexadecimal digits
-	 * of the SHA-256 of a key, or {@code none}.
-	 * @return the ids in the order of the keys, at least one
-	 */
-	public List<String> ids() {
-		return this.ids;
 	}
 
 	String currentId() {

@@ -239,7 +239,7 @@ final class RunningBackups implements KvBackup.Running {
 		if (open != null && !open.archiver().conflict().isEmpty()) {
 			problems.add(open.archiver().conflict());
 		}
-		return problems;
+		return List.copyOf(problems);
 	}
 
 	@Override

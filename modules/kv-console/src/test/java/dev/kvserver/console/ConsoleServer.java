@@ -38,8 +38,8 @@ record ConsoleServer(KvServer server, HttpClient http) implements AutoCloseable 
 	static final AuthOptions USERS = AuthOptions.builder()
 		.bcryptCost(4)
 		.declaration(AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/")))
-			.withUser("alice", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("a")))
-			.withUser("root", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("root"))))
+			.withUser("alice", new DeclaredUser("secret", null, Set.of("a")))
+			.withUser("root", new DeclaredUser("secret", null, Set.of("root"))))
 		.build();
 
 	private static final HttpClient PLAIN = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

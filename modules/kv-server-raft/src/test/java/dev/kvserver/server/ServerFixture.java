@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
@@ -54,7 +55,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 record ServerFixture(boolean member) {
 
 	static final AuthDeclaration ROOT = AuthDeclaration.ENABLED.withUser("root",
-			DeclaredUser.NO_PASSWORD.withPassword("secret"));
+			new DeclaredUser("secret", null, Set.of()));
 
 	private static final AuthDeclaration DECLARED = ROOT.withUser("declared", DeclaredUser.NO_PASSWORD);
 

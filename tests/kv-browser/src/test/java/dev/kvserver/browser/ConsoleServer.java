@@ -50,9 +50,9 @@ final class ConsoleServer implements AutoCloseable {
 	 * may write flags/, and read config/orders/.
 	 */
 	static KvServerOptions.Builder withUsers() {
-		AuthDeclaration users = AuthDeclaration.ENABLED.withUser("root", DeclaredUser.NO_PASSWORD.withPassword("root"))
+		AuthDeclaration users = AuthDeclaration.ENABLED.withUser("root", new DeclaredUser("root", null, Set.of()))
 			.withRole("flags", new DeclaredRole(Set.of("flags/", "config/orders/"), Set.of("flags/")))
-			.withUser("editor", DeclaredUser.NO_PASSWORD.withPassword("editor").withRoles(List.of("flags")));
+			.withUser("editor", new DeclaredUser("editor", null, Set.of("flags")));
 		return KvServerOptions.builder().auth(AuthOptions.builder().bcryptCost(4).declaration(users).build());
 	}
 

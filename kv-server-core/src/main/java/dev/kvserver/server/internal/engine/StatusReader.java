@@ -64,7 +64,7 @@ public final class StatusReader {
 				members.put(id, report(build));
 			}
 		}
-		return new KvFormatStatus(format.active(), report(format.build()), members);
+		return new KvFormatStatus(format.active(), report(format.build()), Map.copyOf(members));
 	}
 
 	public static KvBuild report(Build build) {
@@ -81,7 +81,7 @@ public final class StatusReader {
 			.stream()
 			.map(Member::getID)
 			.filter((id) -> id == engine.data().memberId() || consensus.peer(id).active())
-			.collect(Collectors.toSet());
+			.collect(Collectors.toUnmodifiableSet());
 	}
 
 	private static Map<Long, Long> lags(Engine engine, long applied) {
@@ -94,7 +94,7 @@ public final class StatusReader {
 				lags.put(id, Math.max(0, committed - index));
 			}
 		}
-		return lags;
+		return Map.copyOf(lags);
 	}
 
 	private static KvServerStatus.Space space(Engine engine) {

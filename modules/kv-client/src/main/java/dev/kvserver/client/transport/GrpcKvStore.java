@@ -112,14 +112,6 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	}
 
 	/**
-	 * The timeout of a call.
-	 * @return the request timeout
-	 */
-	public Duration requestTimeout() {
-		return this.timeout;
-	}
-
-	/**
 	 * Asks one of the servers for its status, such as its size and quota. Does not block.
 	 * @return the response; fails with a {@code KvException}, at the latest after the
 	 * request timeout

@@ -97,7 +97,7 @@ class MemberInspectionTests {
 
 	private void open(UnaryOperator<KvServerOptions.Builder> changes) {
 		AuthDeclaration users = AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/w/")))
-			.withUser("alice", DeclaredUser.NO_PASSWORD.withRoles(List.of("a")));
+			.withUser("alice", new DeclaredUser(null, null, Set.of("a")));
 		KvServerOptions options = changes
 			.apply(KvServerOptions.builder()
 				.name("m1")

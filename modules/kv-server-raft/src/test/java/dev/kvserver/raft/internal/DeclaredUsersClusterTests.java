@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -127,7 +128,7 @@ class DeclaredUsersClusterTests {
 	}
 
 	private static AuthDeclaration root(String password) {
-		return AuthDeclaration.ENABLED.withUser("root", DeclaredUser.NO_PASSWORD.withPassword(password));
+		return AuthDeclaration.ENABLED.withUser("root", new DeclaredUser(password, null, Set.of()));
 	}
 
 	private void start(int member, AuthDeclaration declaration) {

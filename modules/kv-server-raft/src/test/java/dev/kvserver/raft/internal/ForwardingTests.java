@@ -171,7 +171,7 @@ class ForwardingTests {
 		this.cluster.auth = AuthOptions.builder()
 			.bcryptCost(4)
 			.declaration(AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/")))
-				.withUser("alice", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("a"))))
+				.withUser("alice", new DeclaredUser("secret", null, Set.of("a"))))
 			.build();
 		this.cluster.extensions = KvServerExtensions.builder()
 			.interceptors(List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant")),

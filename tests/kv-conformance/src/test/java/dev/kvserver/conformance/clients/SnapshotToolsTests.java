@@ -3,6 +3,7 @@ package dev.kvserver.conformance.clients;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -220,8 +221,7 @@ class SnapshotToolsTests {
 		SnapshotTools tools = SnapshotTools.newest();
 		Path file = this.directory.resolve("ours.db");
 		Path back = this.directory.resolve("back.db");
-		AuthDeclaration root = AuthDeclaration.ENABLED.withUser("root",
-				DeclaredUser.NO_PASSWORD.withPassword("secret"));
+		AuthDeclaration root = AuthDeclaration.ENABLED.withUser("root", new DeclaredUser("secret", null, Set.of()));
 		AuthOptions auth = AuthOptions.builder().bcryptCost(4).build();
 		try (KvServer ours = LocalServer.start(KvServerOptions.builder()
 			.auth(auth.toBuilder().declaration(root.withUser("declared", DeclaredUser.NO_PASSWORD)).build()))) {

@@ -39,7 +39,7 @@ public final class MemoryUse {
 				shares.add(new KvMemoryStatus.Share(name, plan.bytes(share), used.get(share)));
 			}
 		}
-		return new KvMemoryStatus(MemoryPlan.heapBytes(), plan.totalBytes(), shares);
+		return new KvMemoryStatus(MemoryPlan.heapBytes(), plan.totalBytes(), List.copyOf(shares));
 	}
 
 }

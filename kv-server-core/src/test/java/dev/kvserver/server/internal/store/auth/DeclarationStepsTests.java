@@ -92,7 +92,8 @@ class DeclarationStepsTests {
 
 	private static AuthDeclaration declaration(Map<String, DeclaredRole> roles, List<String> ann, List<String> bob) {
 		return new AuthDeclaration(true, Map.of("root", DeclaredUser.NO_PASSWORD, "ann",
-				DeclaredUser.NO_PASSWORD.withRoles(ann), "bob", DeclaredUser.NO_PASSWORD.withRoles(bob)), roles);
+				new DeclaredUser(null, null, Set.copyOf(ann)), "bob", new DeclaredUser(null, null, Set.copyOf(bob))),
+				roles);
 	}
 
 	/** Returns the rights after each step. */

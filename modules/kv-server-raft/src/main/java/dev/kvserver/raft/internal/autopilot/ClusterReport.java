@@ -89,7 +89,7 @@ final class ClusterReport {
 			}
 		}
 		return new KvFormatStatus((this.leader != null) ? this.leader.getFormatLevel() : 0,
-				StatusReader.report(requireNonNull(Build.decode(this.view.self().getBuild()))), builds);
+				StatusReader.report(requireNonNull(Build.decode(this.view.self().getBuild()))), Map.copyOf(builds));
 	}
 
 	/** Describes the first two replicas whose histories have diverged, or nothing. */
