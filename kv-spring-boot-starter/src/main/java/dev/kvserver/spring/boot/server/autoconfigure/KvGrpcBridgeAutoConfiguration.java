@@ -20,7 +20,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 
 /**
@@ -56,66 +55,58 @@ public final class KvGrpcBridgeAutoConfiguration {
 		return new KvGrpcBridgeStreams(services);
 	}
 
-	/** Services that cannot be disabled. */
-	@Configuration(proxyBeanMethods = false)
-	static class Always {
+	// Services that cannot be disabled.
 
-		@Bean
-		@ConditionalOnMissingBean(name = "kvKvService")
-		BridgedService kvKvService(KvGrpcServices services) {
-			return new BridgedService(services, KVGrpc.SERVICE_NAME);
-		}
-
-		@Bean
-		@ConditionalOnMissingBean(name = "kvWatchService")
-		BridgedService kvWatchService(KvGrpcServices services) {
-			return new BridgedService(services, WatchGrpc.SERVICE_NAME);
-		}
-
-		@Bean
-		@ConditionalOnMissingBean(name = "kvLeaseService")
-		BridgedService kvLeaseService(KvGrpcServices services) {
-			return new BridgedService(services, LeaseGrpc.SERVICE_NAME);
-		}
-
-		@Bean
-		@ConditionalOnMissingBean(name = "kvAuthService")
-		BridgedService kvAuthService(KvGrpcServices services) {
-			return new BridgedService(services, AuthGrpc.SERVICE_NAME);
-		}
-
-		@Bean
-		@ConditionalOnMissingBean(name = "kvMaintenanceService")
-		BridgedService kvMaintenanceService(KvGrpcServices services) {
-			return new BridgedService(services, MaintenanceGrpc.SERVICE_NAME);
-		}
-
-		@Bean
-		@ConditionalOnMissingBean(name = "kvClusterService")
-		BridgedService kvClusterService(KvGrpcServices services) {
-			return new BridgedService(services, ClusterGrpc.SERVICE_NAME);
-		}
-
+	@Bean
+	@ConditionalOnMissingBean(name = "kvKvService")
+	BridgedService kvKvService(KvGrpcServices services) {
+		return new BridgedService(services, KVGrpc.SERVICE_NAME);
 	}
 
-	/** Services that can be disabled, as on the client port. */
-	@Configuration(proxyBeanMethods = false)
-	static class Optional {
+	@Bean
+	@ConditionalOnMissingBean(name = "kvWatchService")
+	BridgedService kvWatchService(KvGrpcServices services) {
+		return new BridgedService(services, WatchGrpc.SERVICE_NAME);
+	}
 
-		@Bean
-		@ConditionalOnBooleanProperty(name = "kv.server.election.enabled", matchIfMissing = true)
-		@ConditionalOnMissingBean(name = "kvElectionService")
-		BridgedService kvElectionService(KvGrpcServices services) {
-			return new BridgedService(services, ElectionGrpc.SERVICE_NAME);
-		}
+	@Bean
+	@ConditionalOnMissingBean(name = "kvLeaseService")
+	BridgedService kvLeaseService(KvGrpcServices services) {
+		return new BridgedService(services, LeaseGrpc.SERVICE_NAME);
+	}
 
-		@Bean
-		@ConditionalOnBooleanProperty(name = "kv.server.lock.enabled", matchIfMissing = true)
-		@ConditionalOnMissingBean(name = "kvLockService")
-		BridgedService kvLockService(KvGrpcServices services) {
-			return new BridgedService(services, LockGrpc.SERVICE_NAME);
-		}
+	@Bean
+	@ConditionalOnMissingBean(name = "kvAuthService")
+	BridgedService kvAuthService(KvGrpcServices services) {
+		return new BridgedService(services, AuthGrpc.SERVICE_NAME);
+	}
 
+	@Bean
+	@ConditionalOnMissingBean(name = "kvMaintenanceService")
+	BridgedService kvMaintenanceService(KvGrpcServices services) {
+		return new BridgedService(services, MaintenanceGrpc.SERVICE_NAME);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvClusterService")
+	BridgedService kvClusterService(KvGrpcServices services) {
+		return new BridgedService(services, ClusterGrpc.SERVICE_NAME);
+	}
+
+	// Services that can be disabled, as on the client port.
+
+	@Bean
+	@ConditionalOnBooleanProperty(name = "kv.server.election.enabled", matchIfMissing = true)
+	@ConditionalOnMissingBean(name = "kvElectionService")
+	BridgedService kvElectionService(KvGrpcServices services) {
+		return new BridgedService(services, ElectionGrpc.SERVICE_NAME);
+	}
+
+	@Bean
+	@ConditionalOnBooleanProperty(name = "kv.server.lock.enabled", matchIfMissing = true)
+	@ConditionalOnMissingBean(name = "kvLockService")
+	BridgedService kvLockService(KvGrpcServices services) {
+		return new BridgedService(services, LockGrpc.SERVICE_NAME);
 	}
 
 }

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.server.autoconfigure.MetadataJson;
-import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
+import dev.kvserver.spring.boot.server.internal.options.MappedOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -41,8 +41,7 @@ class KvServerPropertiesTests {
 				"false");
 		KvServerProperties properties = new Binder(new MapConfigurationPropertySource(likeEtcd))
 			.bindOrCreate("kv.server", KvServerProperties.class);
-		KvServerOptions options = ServerOptionsMapper.builder(properties, new KvClusterProperties(), "default", null)
-			.build();
+		KvServerOptions options = MappedOptions.of(properties, new KvClusterProperties(), null);
 		KvServerOptions expected = KvServerOptions.builder().clock(options.clock()).build();
 		assertThat(options).isEqualTo(expected);
 	}

@@ -36,13 +36,6 @@ public final class ServerOptionsMapper {
 	private ServerOptionsMapper() {
 	}
 
-	/** Creates the options from the properties alone, before there are beans. */
-	public static KvServerOptions.Builder builder(KvServerProperties properties, KvClusterProperties cluster,
-			String defaultName, @Nullable SslBundles bundles) {
-		return builder(properties, cluster, defaultName, bundles, PodDefaults.current().store(properties.getStore()),
-				properties.getGrpc().getKeepalive().options());
-	}
-
 	/**
 	 * Creates the complete options, for the context and for the import of configuration.
 	 * @param binder provides the name of the application

@@ -14,16 +14,7 @@ import org.springframework.core.NestedExceptionUtils;
 /**
  * Loads the server's keys and certificates from an SSL bundle.
  */
-final class SslBundleTlsSource implements TlsSource {
-
-	private final SslBundles bundles;
-
-	private final String name;
-
-	SslBundleTlsSource(SslBundles bundles, String name) {
-		this.bundles = bundles;
-		this.name = name;
-	}
+record SslBundleTlsSource(SslBundles bundles, String name) implements TlsSource {
 
 	/**
 	 * Loads the current content of the bundle.
@@ -47,10 +38,6 @@ final class SslBundleTlsSource implements TlsSource {
 			throw new TlsException("The SSL bundle '" + this.name + "' cannot be used: "
 					+ NestedExceptionUtils.getMostSpecificCause(ex).getMessage(), ex);
 		}
-	}
-
-	String name() {
-		return this.name;
 	}
 
 	/** Only compares the names, since the content of a bundle can change. */

@@ -237,7 +237,7 @@ class KubernetesManifestTests {
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		PodDefaults pod = new PodDefaults(true, () -> true, () -> host, this.volume);
 		pod.complete(server, cluster, pod.store(server.getStore()));
-		return ServerOptionsMapper.builder(server, cluster, "default", null).build();
+		return MappedOptions.of(server, cluster, null);
 	}
 
 }

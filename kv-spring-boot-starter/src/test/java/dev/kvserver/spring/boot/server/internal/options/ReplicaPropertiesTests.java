@@ -196,7 +196,7 @@ class ReplicaPropertiesTests {
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		PodDefaults pod = new PodDefaults(true, () -> true, () -> host, this.directory.resolve("volume"));
 		pod.complete(server, cluster, pod.store(server.getStore()));
-		return ServerOptionsMapper.builder(server, cluster, "default", null).build();
+		return MappedOptions.of(server, cluster, null);
 	}
 
 }

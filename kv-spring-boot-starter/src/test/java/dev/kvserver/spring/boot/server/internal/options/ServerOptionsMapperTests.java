@@ -435,10 +435,8 @@ class ServerOptionsMapperTests {
 		Map<String, String> prefixed = new HashMap<>();
 		properties.forEach((name, value) -> prefixed.put(fullName(name), value));
 		Binder binder = new Binder(new MapConfigurationPropertySource(prefixed));
-		return ServerOptionsMapper
-			.builder(binder.bindOrCreate("kv.server", KvServerProperties.class),
-					binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default", null)
-			.build();
+		return MappedOptions.of(binder.bindOrCreate("kv.server", KvServerProperties.class),
+				binder.bindOrCreate("kv.cluster", KvClusterProperties.class), null);
 	}
 
 	private static String fullName(String property) {

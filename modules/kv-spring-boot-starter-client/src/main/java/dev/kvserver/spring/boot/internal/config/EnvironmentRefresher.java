@@ -11,22 +11,10 @@ import org.springframework.context.ApplicationEventPublisher;
 import dev.kvserver.spring.boot.config.KvConfigChangedEvent;
 
 /** Updates the environment and the log levels, and publishes an event. */
-public final class EnvironmentRefresher implements KvConfigRefresher {
+public record EnvironmentRefresher(ImportedConfig config, ApplicationEventPublisher publisher,
+		ObjectProvider<ImportedLogLevels> levels) implements KvConfigRefresher {
 
 	private static final Log logger = LogFactory.getLog(EnvironmentRefresher.class);
-
-	private final ImportedConfig config;
-
-	private final ApplicationEventPublisher publisher;
-
-	private final ObjectProvider<ImportedLogLevels> levels;
-
-	public EnvironmentRefresher(ImportedConfig config, ApplicationEventPublisher publisher,
-			ObjectProvider<ImportedLogLevels> levels) {
-		this.levels = levels;
-		this.config = config;
-		this.publisher = publisher;
-	}
 
 	@Override
 	public void refresh() {

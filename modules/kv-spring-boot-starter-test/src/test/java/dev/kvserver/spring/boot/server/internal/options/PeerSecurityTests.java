@@ -17,7 +17,9 @@ import javax.net.ssl.TrustManager;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
@@ -214,7 +216,7 @@ class PeerSecurityTests {
 		return ServerOptionsMapper
 			.builder(binder.bindOrCreate("kv.server", KvServerProperties.class),
 					binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default",
-					context.getBean(SslBundles.class))
+					context.getBean(SslBundles.class), StoreOptions.DEFAULTS, KeepaliveOptions.DEFAULTS)
 			.build()
 			.cluster()
 			.port();

@@ -34,7 +34,10 @@ class TestsInAPodTests {
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		PodDefaults pod = new PodDefaults(true, () -> true, () -> "app-0.app.default.svc.cluster.local", volume);
 		pod.complete(server, cluster, pod.store(server.getStore()));
-		KvServerOptions options = ServerOptionsMapper.builder(server, cluster, "default", null).build();
+		KvServerOptions options = ServerOptionsMapper
+			.builder(server, cluster, "default", null, PodDefaults.current().store(server.getStore()),
+					server.getGrpc().getKeepalive().options())
+			.build();
 		assertThat(options.store().dataDirectory()).isNull();
 		assertThat(options.cluster().peers()).isNull();
 		assertThat(options.cluster().port().addresses()).isEmpty();
