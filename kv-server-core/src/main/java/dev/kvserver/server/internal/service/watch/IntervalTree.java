@@ -6,6 +6,8 @@ import java.util.function.Consumer;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import org.jspecify.annotations.Nullable;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * Finds the ranges that contain a key. A balanced (AVL) tree of ranges, ordered by start,
  * then end, where each node also has the highest end in its subtree. A subtree is skipped
@@ -149,10 +151,7 @@ final class IntervalTree<T> {
 	}
 
 	private static <T> Node<T> rotatedRight(Node<T> node) {
-		Node<T> top = node.left;
-		if (top == null) {
-			return node;
-		}
+		Node<T> top = requireNonNull(node.left);
 		node.left = top.right;
 		top.right = node;
 		node.update();
@@ -161,10 +160,7 @@ final class IntervalTree<T> {
 	}
 
 	private static <T> Node<T> rotatedLeft(Node<T> node) {
-		Node<T> top = node.right;
-		if (top == null) {
-			return node;
-		}
+		Node<T> top = requireNonNull(node.right);
 		node.right = top.left;
 		top.left = node;
 		node.update();

@@ -286,14 +286,7 @@ final class ResponseWriter {
 			return;
 		}
 		ResponseHeader made = prototype.toBuilder().setRevision(revision).build();
-		byte[] bytes = new byte[CodedOutputStream.computeMessageSize(WatchResponse.HEADER_FIELD_NUMBER, made)];
-		try {
-			CodedOutputStream.newInstance(bytes).writeMessage(WatchResponse.HEADER_FIELD_NUMBER, made);
-		}
-		catch (IOException ex) {
-			throw new IllegalStateException("size: " + bytes.length, ex);
-		}
-		this.header = bytes;
+		this.header = WatchEvent.encode(WatchResponse.HEADER_FIELD_NUMBER, made);
 		this.headerRevision = revision;
 		this.headerPrototype = prototype;
 	}

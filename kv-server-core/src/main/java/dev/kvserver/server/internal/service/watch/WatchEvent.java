@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.service.watch;
 import java.io.IOException;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
@@ -100,19 +101,20 @@ abstract class WatchEvent {
 	byte[] encoded(Watcher watcher, StoreView view) {
 		if (watcher.omitsValue(this)) {
 			// Few watchers ask for this, so it is not worth memory in each event.
-			return encode(Event.newBuilder().setKv(message().getKv().toBuilder().clearValue()).build());
+			return encode(WatchResponse.EVENTS_FIELD_NUMBER,
+					Event.newBuilder().setKv(message().getKv().toBuilder().clearValue()).build());
 		}
 		if (watcher.wantsPrevious(this) && this.revision > view.compactRevision()) {
 			byte[] made = this.encodedWithPrevious;
 			if (made == null) {
-				made = encode(messageWithPrevious(view));
+				made = encode(WatchResponse.EVENTS_FIELD_NUMBER, messageWithPrevious(view));
 				this.encodedWithPrevious = made;
 			}
 			return made;
 		}
 		byte[] made = this.encoded;
 		if (made == null) {
-			made = encode(message());
+			made = encode(WatchResponse.EVENTS_FIELD_NUMBER, message());
 			this.encoded = made;
 		}
 		return made;
@@ -127,10 +129,11 @@ abstract class WatchEvent {
 
 	abstract Event messageWithPrevious(StoreView view);
 
-	private static byte[] encode(Event event) {
-		byte[] bytes = new byte[CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event)];
+	/** Encodes one field of a response. */
+	static byte[] encode(int field, MessageLite value) {
+		byte[] bytes = new byte[CodedOutputStream.computeMessageSize(field, value)];
 		try {
-			CodedOutputStream.newInstance(bytes).writeMessage(WatchResponse.EVENTS_FIELD_NUMBER, event);
+			CodedOutputStream.newInstance(bytes).writeMessage(field, value);
 		}
 		catch (IOException ex) {
 			throw new IllegalStateException("size: " + bytes.length, ex);
