@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Replicas that lose their data, change in number, and lose their majority. */
@@ -85,6 +88,23 @@ class AutopilotTests {
 			assertThat(cluster.directory(1).resolve("set-aside")).isDirectoryRecursivelyContaining("glob:**/meta");
 			cluster.stop(0);
 			assertThat(cluster.has(1, "key")).isTrue();
+		}
+	}
+
+	@Test
+	void theOptionThatForcesAClusterWithoutAutopilotIsIgnored() {
+		try (PilotedCluster cluster = new PilotedCluster(this.directory, 2, 2)) {
+			cluster.startAll();
+			List<Long> before = ids(cluster.awaitVoters(2));
+			cluster.opener = (replica, options) -> {
+				ClusterOptions configured = options.build().cluster();
+				PeerOptions forcing = requireNonNull(configured.peers()).toBuilder().forceNewCluster(true).build();
+				return KvServer.open(options.cluster(configured.toBuilder().peers(forcing).build()).build());
+			};
+			cluster.update(0);
+			cluster.put(0, "key");
+			assertThat(cluster.get(0).status().members()).hasSize(2);
+			assertThat(ids(cluster.awaitVoters(2))).isEqualTo(before);
 		}
 	}
 

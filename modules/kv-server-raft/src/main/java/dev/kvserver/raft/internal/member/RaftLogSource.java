@@ -59,9 +59,9 @@ public final class RaftLogSource implements LogSource {
 		return this.directory;
 	}
 
-	/** The option stays set, so a marker file prevents forcing a new cluster twice. */
+	/** With the autopilot, only its own decision forces a new cluster. */
 	private boolean isForced(DataStart start) {
-		return start.forced() || this.peers.forceNewCluster();
+		return (this.peers.autopilot() != null) ? start.forced() : this.peers.forceNewCluster();
 	}
 
 	/** Ignores the other members if a new cluster is forced. */
