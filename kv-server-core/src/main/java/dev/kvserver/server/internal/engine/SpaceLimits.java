@@ -25,9 +25,9 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 
 	/**
 	 * Creates the limits. A single server reports NOSPACE only while its disk or heap is
-	 * full. A cluster member raises the alarm for the whole cluster, unless it has an
-	 * autopilot, in which case the leader decides. With early compaction, history does
-	 * not count toward the quota, since it is compacted to make room for writes.
+	 * full. A cluster member raises the alarm for the whole cluster, unless the leader
+	 * decides that. With early compaction, history does not count toward the quota, since
+	 * it is compacted to make room for writes.
 	 */
 	static SpaceLimits of(KvServerOptions options, OpenedData data, long segmentBytes, ReplicatedState state,
 			Consensus consensus, HeapQuota heap, LogSource.SpaceAuthority authority) {

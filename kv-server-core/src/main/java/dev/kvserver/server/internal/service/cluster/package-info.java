@@ -8,10 +8,6 @@
  * membership change, are done by the leader before the entry is proposed
  * ({@code LeaderCall}).
  * <p>
- * An entry that cannot be applied would stop all members. So the leader validates the
- * proposals of other members before it logs them, without the state or the options
- * ({@code ProposalChecks}).
- * <p>
  * Internal: may change in every release.
  */
 @NullMarked

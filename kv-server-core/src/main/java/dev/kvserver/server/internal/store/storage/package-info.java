@@ -9,8 +9,7 @@
  * with a log that only counts.
  * <p>
  * {@code DataFile} and {@code DataLayout} describe the data directory. {@code MemberData}
- * reads a {@code DirectoryState} from it through {@code Disk}, notes a forced cluster,
- * and sets files aside.
+ * finds out through {@code Disk} whose data it has, and sets files aside.
  * <p>
  * Background work shares the disk with the log, so it gives way to writes. The scans of
  * hashes and snapshots pause ({@code ScanThrottle}), and RocksDB merges its files slowly

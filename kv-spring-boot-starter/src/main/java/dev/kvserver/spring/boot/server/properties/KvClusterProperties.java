@@ -162,9 +162,9 @@ public class KvClusterProperties implements KvPropertyGroup {
 	/**
 	 * Addresses to listen on for other members (etcd: --listen-peer-urls), in the format
 	 * of 'kv.server.listen.addresses'. When empty, members of a cluster listen on the
-	 * host and port of their peer URL. When set, a single server becomes a member of a
-	 * cluster as soon as an added member starts, if it has a data directory and the
-	 * dependency 'kv-server-raft'.
+	 * host and port of their peer URL. Requires the dependency 'kv-server-raft'. When
+	 * set, a single server with a data directory becomes a member of a cluster as soon as
+	 * an added member starts.
 	 */
 	private List<String> listenAddresses = new ArrayList<>();
 

@@ -4,6 +4,10 @@
  * <p>
  * Start reading at {@code RaftLogSource}, then {@code MemberStart} and {@code RaftTasks}.
  * <p>
+ * An entry that cannot be applied would stop all members. So the leader validates the
+ * proposals of other members before it logs them, without the state or the options
+ * ({@code ProposalChecks}).
+ * <p>
  * Internal: may change in every release.
  */
 @NullMarked

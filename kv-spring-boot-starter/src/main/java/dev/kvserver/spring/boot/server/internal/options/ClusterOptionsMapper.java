@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Objects;
 
 import dev.kvserver.server.KvDataDirectory;
-import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -18,6 +17,7 @@ import dev.kvserver.spring.boot.server.internal.options.InitialMembers.Replicas;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties.ClusterState;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
@@ -87,7 +87,7 @@ final class ClusterOptionsMapper {
 		}
 		List<PortAddress> addresses = (alone || unlisted || !listen.isEmpty()) ? listen
 				: PeerAddresses.of(urls, members.values());
-		boolean growing = alone && data != null && !listen.isEmpty() && KvServer.supportsClusters();
+		boolean growing = alone && data != null && !listen.isEmpty();
 		PortOptions port = security.port(addresses);
 		return ClusterOptions.builder()
 			.peerUrls(urls)
