@@ -221,8 +221,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 
 	/** Closes the server, and returns the options for the next one with its data. */
 	private synchronized KvServerOptions closeFor(KvServerOptions next) {
-		Path data = this.options.store().dataDirectory();
-		if (this.fresh && data != null && data.equals(next.store().dataDirectory())) {
+		if (this.fresh && this.options.store().dataDirectory() != null) {
 			// Only this server can record in the location which backup it has restored.
 			confirmBackups();
 		}
@@ -242,7 +241,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	 * bootstrapped without its backup, or from the wrong one.
 	 */
 	private void requireSameStore(KvServerOptions next) {
-		if (!Objects.equals(this.declared.dataDirectory(), next.store().dataDirectory())) {
+		if (!Objects.equals(directory(this.declared), directory(next.store()))) {
 			throw new InvalidPropertiesException(
 					"The data directory has changed after the KV server was opened to import configuration.",
 					"Set 'kv.server.store.data-dir' to the final directory, beside 'spring.config.import' or in an "
@@ -254,6 +253,11 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 					"Set 'kv.backup.*' beside 'spring.config.import' or in environment variables. "
 							+ "The files of profiles and customizers come too late.");
 		}
+	}
+
+	private static @Nullable Path directory(StoreOptions store) {
+		Path data = store.dataDirectory();
+		return (data != null) ? data.toAbsolutePath().normalize() : null;
 	}
 
 	private void confirmBackups() {

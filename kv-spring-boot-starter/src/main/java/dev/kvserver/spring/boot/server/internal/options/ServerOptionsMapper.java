@@ -39,8 +39,7 @@ public final class ServerOptionsMapper {
 	/**
 	 * Creates the complete options, for the context and for the import of configuration.
 	 * @param binder provides the name of the application
-	 * @param customizer is applied before the backups, since it may replace the options
-	 * of the store
+	 * @param customizer is applied before the backups are added
 	 */
 	public static KvServerOptions options(KvServerProperties properties, KvClusterProperties cluster,
 			KvBackupProperties backup, Binder binder, @Nullable SslBundles bundles, StoreOptions store,

@@ -98,6 +98,16 @@ class EmbeddedImportTests {
 		ImportingApplication.run(IMPORT, source, "own=" + own, "kv.server.store.data-dir=" + own).close();
 	}
 
+	@Test
+	void storeBeanMaySpellTheDirectoryOfTheImportDifferently(@TempDir Path directory) {
+		Path relative = Path.of("").toAbsolutePath().relativize(directory);
+		try (ConfigurableApplicationContext context = ImportingApplication.run(IMPORT,
+				"spring.main.sources=" + OwnStore.class.getName(), "own=" + directory,
+				"kv.server.store.data-dir=./" + relative)) {
+			assertThat(context.getBean(KvServer.class).options().store().dataDirectory()).isEqualTo(directory);
+		}
+	}
+
 	@ParameterizedTest
 	@ValueSource(classes = { Object.class, Customized.class, OwnFactory.class })
 	@Tag("integration")
