@@ -22,6 +22,10 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 
 	private static final String ADDRESSES = "'kv.server.listen.addresses'";
 
+	private static final String SECOND_INSTANCE = "this one can use its server: set 'kv.server.mode=external', "
+			+ "and 'kv.client.endpoints' to its address. For sessions, shared caches and encrypted values, also give "
+			+ "both instances the same 'kv.encryption.secret', such as the output of 'openssl rand -base64 32'. ";
+
 	/** Libraries are first, since their failures are also failures of the storage. */
 	@Override
 	protected @Nullable FailureAnalysis analyze(Throwable failure, Throwable cause) {
@@ -92,10 +96,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static String actionWhenInUse() {
-		return "If another instance of this application uses the port, this one can use its server: "
-				+ "set 'kv.server.mode=external', and 'kv.client.endpoints' to the address above. "
-				+ "For sessions, shared caches and encrypted values, also give both instances the same "
-				+ "'kv.encryption.secret', such as the output of 'openssl rand -base64 32'. "
+		return "If another instance of this application uses the port, " + SECOND_INSTANCE
 				+ "With another port, each instance would have its own data, locks and leader. "
 				+ "If another program uses the port, stop it, or set " + ADDRESSES
 				+ " to another port. Port 0 selects a free one. "
@@ -125,9 +126,12 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static FailureAnalysis storage(StorageException cause) {
+		// A second instance meets the lock of the directory before the busy port.
+		String shared = String.valueOf(cause.getMessage()).contains("in use by another server")
+				? "If another instance of this application uses the directory, " + SECOND_INSTANCE : "";
 		return new FailureAnalysis("The KV server cannot use its data: " + cause.getMessage(),
-				"Fix the directory, or set 'kv.server.store.data-dir' (and 'kv.server.store.wal-dir', if it is set) "
-						+ "to another one. A directory must be readable and writable, can only be used by one "
+				shared + "Fix the directory, or set 'kv.server.store.data-dir' (and 'kv.server.store.wal-dir', if it "
+						+ "is set) to another one. A directory must be readable and writable, can only be used by one "
 						+ "server at a time, and must be used together with its log. Use "
 						+ "'kv.server.store.restore-from' to import the data of an etcd. No directory is needed "
 						+ "with 'kv.server.store.type=memory'.",

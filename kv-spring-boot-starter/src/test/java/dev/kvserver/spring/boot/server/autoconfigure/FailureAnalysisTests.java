@@ -176,7 +176,9 @@ class FailureAnalysisTests {
 	void directoryInUseIsReportedAndTheOtherServerContinues(CapturedOutput output, @TempDir Path directory) {
 		try (ConfigurableApplicationContext first = start("kv.server.store.data-dir=" + directory)) {
 			assertThatItDoesNotStart("kv.server.store.data-dir=" + directory);
-			assertThat(output).contains(directory.toString()).contains("one server at a time").doesNotContain("\tat ");
+			assertThat(output).contains(directory.toString(), "one server at a time")
+				.contains("'kv.server.mode=external'", "'kv.client.endpoints'", "'kv.encryption.secret'")
+				.doesNotContain("\tat ");
 			try (GrpcClient client = new GrpcClient(portOf(first))) {
 				client.put("key", "value");
 				assertThat(client.get("key")).isEqualTo("value");
