@@ -32,6 +32,7 @@ import dev.kvserver.spring.boot.server.internal.options.SslBundleReloader;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
@@ -94,6 +95,11 @@ public final class KvServerAutoConfiguration {
 	KvServerOptions kvServerOptions(KvServerProperties properties, KvClusterProperties cluster,
 			KvBackupProperties backup, Clock clock, ApplicationContext context, ObjectProvider<SslBundles> bundles,
 			StoreOptions store, KeepaliveOptions keepalive, ObjectProvider<KvServerOptionsCustomizer> customizers) {
+		StoreProperties configured = properties.getStore();
+		if (configured.getRestoreFrom() != null && !configured.excludesDataDir() && store.restore() == null) {
+			throw new InvalidPropertiesException("The StoreOptions bean ignores 'kv.server.store.restore-from'.",
+					"Name the snapshot with 'restore' in the builder of that bean, or remove the property.");
+		}
 		return ServerOptionsMapper.options(properties, cluster, backup, Binder.get(context.getEnvironment()),
 				bundles.getIfAvailable(), store, keepalive, (builder) -> {
 					builder.clock(clock);

@@ -10,15 +10,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvStore;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvGuard;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.options.KeepaliveOptions;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -29,6 +20,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
+
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -75,6 +78,21 @@ class ReplacedBeansTests {
 		configured.withPropertyValues("kv.server.store.type=memory")
 			.run((context) -> assertThat(context.getBean(StoreOptions.class).dataDirectory()).isNull());
 		assertThat(output).doesNotContain(WRAPPER_WARNING);
+	}
+
+	@Test
+	void restoreThatTheBeanWouldIgnoreFailsTheStart(@TempDir Path directory) {
+		Path snapshot = directory.resolve("snapshot.db");
+		this.runner.run((context) -> {
+			put(context, "saved");
+			context.getBean(KvServer.class).saveSnapshot(snapshot);
+		});
+		StoreOptions.Builder own = StoreOptions.builder().dataDirectory(directory.resolve("own"));
+		ApplicationContextRunner restoring = this.runner.withPropertyValues("kv.server.store.restore-from=" + snapshot)
+			.withBean(StoreOptions.class, own::build);
+		restoring.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("restore-from"));
+		own.restore(RestoreOptions.of(snapshot));
+		restoring.run((context) -> assertThat(context.getBean(KvStore.class).get("saved", TIMEOUT)).isNotNull());
 	}
 
 	@Test

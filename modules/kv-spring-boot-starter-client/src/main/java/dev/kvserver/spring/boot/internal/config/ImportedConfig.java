@@ -423,8 +423,8 @@ public final class ImportedConfig implements AutoCloseable {
 		if (client == null) {
 			throw new MissingConfigException(
 					"The embedded KV server keeps its data in memory, so there is nothing to import when it starts.",
-					"Set 'kv.server.store.data-dir' to keep the data, or 'kv.client.endpoints' to import from another "
-							+ "server" + UNLESS_OPTIONAL,
+					"Set 'kv.server.store.data-dir' to keep the data, also if a StoreOptions bean names the directory, "
+							+ "or 'kv.client.endpoints' to import from another server" + UNLESS_OPTIONAL,
 					null);
 		}
 		try {
