@@ -4,11 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
-import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
+import com.google.common.collect.Comparators;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,8 +72,7 @@ final class BackupMaintenance {
 	 * block.
 	 */
 	@Nullable Instant lastVerified(Manifest manifest) {
-		return (manifest.verified() != null) ? Collections.max(List.of(manifest.verified().time(), this.verified))
-				: null;
+		return (manifest.verified() != null) ? Comparators.max(manifest.verified().time(), this.verified) : null;
 	}
 
 	/**
@@ -98,7 +96,8 @@ final class BackupMaintenance {
 		}
 		if (this.retentionDue) {
 			this.retentionDue = false;
-			new Retention(this.repository, this.archiver, now(), this.options.retention()).apply(manifest);
+			Instant now = now();
+			new Retention(this.repository, this.archiver, now, now.minus(this.options.retention())).apply(manifest);
 		}
 	}
 

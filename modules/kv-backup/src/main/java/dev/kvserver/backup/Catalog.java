@@ -23,8 +23,13 @@ import dev.kvserver.server.backup.TimelineHead;
 
 import static java.util.Objects.requireNonNull;
 
-/** All timelines at a location, and the choice among them. Immutable. */
-final class Catalog {
+/**
+ * All timelines at a location, and the choice among them. Immutable.
+ *
+ * @param location the location
+ * @param timelines the timelines, oldest first
+ */
+record Catalog(BackupLocation location, List<Timeline> timelines) {
 
 	private static final Logger logger = LoggerFactory.getLogger(Catalog.class);
 
@@ -33,19 +38,9 @@ final class Catalog {
 
 	private static final int DESCRIBED_MAX = 10;
 
-	private final BackupLocation location;
-
-	/** Oldest first. */
-	private final List<Timeline> timelines;
-
 	/** Reads the manifests and lists the objects. Blocks. */
 	Catalog(Repository repository) {
-		this.location = repository.location();
-		this.timelines = Timeline.readAll(repository);
-	}
-
-	List<Timeline> timelines() {
-		return this.timelines;
+		this(repository.location(), Timeline.readAll(repository));
 	}
 
 	/**
@@ -75,7 +70,7 @@ final class Catalog {
 		}
 		// Other timelines can be those of a rival that ran at the same time.
 		for (Timeline each = newest; each != null; each = parent(each)) {
-			if (covers(each, point) && (each == newest || !isBlank(each))) {
+			if (covers(each, point) && (each.name().equals(newest.name()) || !isBlank(each))) {
 				return each;
 			}
 		}

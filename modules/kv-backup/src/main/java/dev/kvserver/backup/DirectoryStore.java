@@ -23,19 +23,17 @@ import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
-/** Objects as files. An upload is written beside its place, and then renamed. */
-final class DirectoryStore implements BackupStore {
+/**
+ * Objects as files. An upload is written beside its place, and then renamed.
+ *
+ * @param root the directory with all objects
+ */
+record DirectoryStore(Path root) implements BackupStore {
 
 	private static final String UNFINISHED = ".part";
 
 	/** Syncs in small steps, so as not to delay a write-ahead log on the same disk. */
 	private static final int SYNC_BYTES = 8 << 20;
-
-	private final Path root;
-
-	DirectoryStore(Path root) {
-		this.root = root;
-	}
 
 	@Override
 	public void prepare() {

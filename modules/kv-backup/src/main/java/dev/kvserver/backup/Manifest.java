@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Comparators;
 import com.google.common.hash.Hashing;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +74,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 
 	/** Returns when a server is last known to have run with this data. */
 	Instant lastUse() {
-		return Collections.max(List.of(start(), this.writer.time));
+		return Comparators.max(start(), this.writer.time);
 	}
 
 	@Nullable BackupObject newestSnapshot() {

@@ -19,6 +19,7 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.SkipReason;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
@@ -117,7 +118,7 @@ final class PrefixRestore {
 				KeyValue wanted = this.earlier.getOrDefault(key.getKey(), found);
 				// Most keys are equal, and need their memory only once.
 				this.current.put(wanted.getKey(), wanted.equals(found) ? wanted : found);
-				from = key.getKey().concat(ByteString.copyFrom(new byte[1]));
+				from = Keys.after(key.getKey());
 			}
 		}
 		while (page.getMore());

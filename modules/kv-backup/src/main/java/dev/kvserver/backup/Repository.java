@@ -14,7 +14,6 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongConsumer;
@@ -153,11 +152,9 @@ final class Repository implements AutoCloseable {
 
 	/** Returns the names of the timelines that have a manifest, in order. */
 	NavigableSet<String> timelines() {
-		return timelines(this.store.list(Manifest.FOLDER).keySet());
-	}
-
-	static NavigableSet<String> timelines(Set<String> objects) {
-		return objects.stream()
+		return this.store.list(Manifest.FOLDER)
+			.keySet()
+			.stream()
 			.filter((name) -> name.matches(Manifest.FOLDER + Manifest.NAME))
 			.map((name) -> name.substring(Manifest.FOLDER.length()))
 			.collect(Collectors.toCollection(TreeSet::new));

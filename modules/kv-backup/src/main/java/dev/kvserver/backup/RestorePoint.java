@@ -31,21 +31,6 @@ public record RestorePoint(@Nullable String timeline, long revision, @Nullable I
 				"above 0, and not with a time");
 	}
 
-	/** Returns the point for a revision, which is above 0. */
-	public static RestorePoint at(long revision) {
-		return new RestorePoint(null, revision, null);
-	}
-
-	/** Returns the point for a time. */
-	public static RestorePoint at(Instant time) {
-		return new RestorePoint(null, 0, time);
-	}
-
-	/** Returns the same point in a certain timeline. */
-	public RestorePoint in(String name) {
-		return new RestorePoint(name, this.revision, this.time);
-	}
-
 	@Override
 	public String toString() {
 		return (this.revision > 0) ? "revision " + this.revision

@@ -22,27 +22,17 @@ import static java.util.Objects.requireNonNull;
  * <p>
  * The verified snapshot and the segments after it always stay. Of other timelines, only
  * those are deleted whose data the own one continues.
+ *
+ * @param repository the location
+ * @param archiver the writer of the manifest
+ * @param now the present time
+ * @param limit the time at which the retention begins
  */
-final class Retention {
+record Retention(Repository repository, Archiver archiver, Instant now, Instant limit) {
 
 	private static final Logger logger = LoggerFactory.getLogger(Retention.class);
 
 	private static final Duration DAY = Duration.ofDays(1);
-
-	private final Repository repository;
-
-	private final Archiver archiver;
-
-	private final Instant now;
-
-	private final Instant limit;
-
-	Retention(Repository repository, Archiver archiver, Instant now, Duration retention) {
-		this.repository = repository;
-		this.archiver = archiver;
-		this.now = now;
-		this.limit = now.minus(retention);
-	}
 
 	/** Blocks. A location that forbids deletion only gets a warning. */
 	void apply(Manifest own) throws IOException {

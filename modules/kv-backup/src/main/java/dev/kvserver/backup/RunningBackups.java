@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import com.google.common.collect.Comparators;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,15 +68,15 @@ final class RunningBackups implements KvBackup.Running {
 
 	private RunningBackups(BackupOptions options, BackupSource source) {
 		Duration interval = options.interval();
-		Duration tick = Collections.min(List.of(TICK_MAX, interval.dividedBy(4)));
+		Duration tick = Comparators.min(TICK_MAX, interval.dividedBy(4));
 		this.options = options;
 		this.source = source;
 		this.started = source.owner().clock().now();
 		this.archiving = new BackupLoop("kv-backup", "Changes are not archived. ", tick, interval.dividedBy(2),
 				this::archive);
 		this.maintenanceLoop = new BackupLoop("kv-backup-maintenance", "Snapshots are not made or verified. ",
-				Collections.min(List.of(Duration.ofSeconds(1), interval.dividedBy(4))),
-				Collections.min(List.of(Duration.ofMinutes(10), options.snapshotInterval())), this::keep);
+				Comparators.min(Duration.ofSeconds(1), interval.dividedBy(4)),
+				Comparators.min(Duration.ofMinutes(10), options.snapshotInterval()), this::keep);
 	}
 
 	static RunningBackups start(BackupOptions options, BackupSource source) {
@@ -125,7 +125,7 @@ final class RunningBackups implements KvBackup.Running {
 	}
 
 	private Duration probeInterval() {
-		return Collections.min(List.of(PROBE_INTERVAL_MAX, this.options.interval()));
+		return Comparators.min(PROBE_INTERVAL_MAX, this.options.interval());
 	}
 
 	private Parts open() {
@@ -203,7 +203,7 @@ final class RunningBackups implements KvBackup.Running {
 		Instant since = (manifest != null && snapshot == null) ? manifest.start()
 				: (backlog != null) ? backlog.since() : null;
 		Duration unarchived = (since != null)
-				? Collections.max(List.of(Duration.ZERO, Duration.between(since, this.source.owner().clock().now())))
+				? Comparators.max(Duration.ZERO, Duration.between(since, this.source.owner().clock().now()))
 				: Duration.ZERO;
 		return new Reports.KvBackupStatus(this.options.location().toString(), this.source.leadingTerm() != 0,
 				(manifest != null) ? manifest.name() : "",
@@ -222,7 +222,7 @@ final class RunningBackups implements KvBackup.Running {
 			problems.add(open.maintenance().damage());
 		}
 		problems.removeIf(String::isEmpty);
-		Duration late = Collections.max(List.of(Duration.ofSeconds(30), this.options.interval().multipliedBy(3)));
+		Duration late = Comparators.max(Duration.ofSeconds(30), this.options.interval().multipliedBy(3));
 		if (problems.isEmpty() && unarchived.compareTo(late) > 0) {
 			String problem = ("Changes have not been archived for %d seconds. %s is slow, or the leader does not "
 					+ "write there")
@@ -248,8 +248,7 @@ final class RunningBackups implements KvBackup.Running {
 		this.maintenanceLoop.close(Duration.ZERO);
 		// A single server waits longer, since no other member can upload its backlog.
 		this.archiving.close(this.source.owner().single()
-				? LAST_UPLOAD.plus(Collections.min(List.of(this.options.interval(), Duration.ofSeconds(10))))
-				: LAST_UPLOAD);
+				? LAST_UPLOAD.plus(Comparators.min(this.options.interval(), Duration.ofSeconds(10))) : LAST_UPLOAD);
 		KvBackupStatus status = status();
 		if (!this.finished && this.source.owner().single() && !status.unarchived().isZero()) {
 			logger.error("The server stops at revision {}, but its backup at {} ends at revision {}. Keep its data",

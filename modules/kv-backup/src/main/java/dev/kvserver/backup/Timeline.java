@@ -25,31 +25,15 @@ import dev.kvserver.server.backup.TimedPosition;
  * <pre>
  *   0-10, 10-14, 10-17, 17-20   gives   0-10, 10-17, 17-20
  * </pre>
+ *
+ * @param name the name
+ * @param manifest the manifest, {@code null} if it is missing or damaged
+ * @param sizes the objects that exist, with their sizes in bytes
+ * @param snapshots the snapshots that exist or should exist, oldest first
+ * @param segments the segments in order; some can be missing between them
  */
-final class Timeline {
-
-	private final String name;
-
-	private final @Nullable Manifest manifest;
-
-	private final Map<BackupObject, Long> sizes;
-
-	private final List<BackupObject> snapshots;
-
-	private final List<BackupObject> segments;
-
-	private Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long> sizes) {
-		this.name = name;
-		this.manifest = manifest;
-		this.sizes = sizes;
-		this.snapshots = Stream
-			.concat(sizes.keySet().stream().filter(BackupObject::snapshot),
-					(manifest != null) ? manifest.snapshots().stream() : Stream.empty())
-			.distinct()
-			.sorted(BackupObject.BY_INDEX)
-			.toList();
-		this.segments = line(objects().stream().filter((each) -> !each.snapshot()).toList(), manifest);
-	}
+record Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long> sizes, List<BackupObject> snapshots,
+		List<BackupObject> segments) {
 
 	/** Lists the objects of a timeline whose manifest is known. Blocks. */
 	static Timeline read(Repository repository, Manifest manifest) {
@@ -72,7 +56,19 @@ final class Timeline {
 	}
 
 	private static Timeline of(String name, @Nullable Manifest manifest, Map<String, Map<BackupObject, Long>> objects) {
-		return new Timeline(name, manifest, objects.getOrDefault(name, Map.of()));
+		Map<BackupObject, Long> sizes = objects.getOrDefault(name, Map.of());
+		List<BackupObject> snapshots = Stream
+			.concat(sizes.keySet().stream().filter(BackupObject::snapshot),
+					(manifest != null) ? manifest.snapshots().stream() : Stream.empty())
+			.distinct()
+			.sorted(BackupObject.BY_INDEX)
+			.toList();
+		List<BackupObject> segments = sizes.keySet()
+			.stream()
+			.filter((each) -> !each.snapshot())
+			.sorted(BackupObject.BY_INDEX)
+			.toList();
+		return new Timeline(name, manifest, sizes, snapshots, line(segments, manifest));
 	}
 
 	private static Map<String, Map<BackupObject, Long>> parse(Map<String, Long> listing) {
@@ -107,15 +103,6 @@ final class Timeline {
 		return List.copyOf(line);
 	}
 
-	String name() {
-		return this.name;
-	}
-
-	/** Returns {@code null} if it is missing or damaged. */
-	@Nullable Manifest manifest() {
-		return this.manifest;
-	}
-
 	/** Returns the objects that exist, in the order of their ends. */
 	List<BackupObject> objects() {
 		return this.sizes.keySet().stream().sorted(BackupObject.BY_INDEX).toList();
@@ -124,16 +111,6 @@ final class Timeline {
 	/** Returns 0 for an object that is missing. */
 	long sizeBytes(BackupObject object) {
 		return this.sizes.getOrDefault(object, 0L);
-	}
-
-	/** Returns the snapshots that exist or should exist, oldest first. */
-	List<BackupObject> snapshots() {
-		return this.snapshots;
-	}
-
-	/** Returns the segments in order. Some can be missing between them. */
-	List<BackupObject> segments() {
-		return this.segments;
 	}
 
 	/**

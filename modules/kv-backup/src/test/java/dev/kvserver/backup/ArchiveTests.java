@@ -56,7 +56,7 @@ class ArchiveTests extends BackupFixture {
 		grant(server, 8);
 		awaitArchived(server);
 		assertThat(restored(RestorePoint.LATEST)).isEqualTo(StoreContent.of(server));
-		assertThat(restored(RestorePoint.at(revision))).isEqualTo(before);
+		assertThat(restored(RestorePoints.at(revision))).isEqualTo(before);
 		assertThat(before.leases()).containsOnly(7L);
 		assertThat(before.users()).containsOnly("alice");
 	}
@@ -131,7 +131,7 @@ class ArchiveTests extends BackupFixture {
 		this.location.recover();
 		awaitStatus(server, (each) -> each.problems().isEmpty() && each.unarchived().isZero());
 		assertThat(backups().list()).hasSize(1);
-		assertThat(restored(RestorePoint.at(revision))).isEqualTo(early);
+		assertThat(restored(RestorePoints.at(revision))).isEqualTo(early);
 		assertThat(restored(RestorePoint.LATEST)).isEqualTo(StoreContent.of(server));
 	}
 
@@ -148,8 +148,8 @@ class ArchiveTests extends BackupFixture {
 		awaitStatus(server, (each) -> !each.timeline().equals(timeline) && each.lastVerified() != null);
 		assertThat(backups().list()).extracting(TimelineSummary::parent).containsExactly("", timeline);
 		assertThat(restored(RestorePoint.LATEST)).isEqualTo(StoreContent.of(server));
-		assertThat(restored(RestorePoint.at(revision)).keys()).containsOnlyKeys("a");
-		assertThatThrownBy(() -> restored(RestorePoint.at(revision + 5)))
+		assertThat(restored(RestorePoints.at(revision)).keys()).containsOnlyKeys("a");
+		assertThatThrownBy(() -> restored(RestorePoints.at(revision + 5)))
 			.hasMessageContaining("No backup has revision 7");
 	}
 
@@ -265,7 +265,7 @@ class ArchiveTests extends BackupFixture {
 		copy.close();
 		awaitArchived(start(discarding(server("copy", this.options), List.of(branch))));
 		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("b", "c");
-		assertThat(restored(RestorePoint.LATEST.in(timeline)).keys()).containsOnlyKeys("a");
+		assertThat(restored(RestorePoints.latestIn(timeline)).keys()).containsOnlyKeys("a");
 	}
 
 	@Test

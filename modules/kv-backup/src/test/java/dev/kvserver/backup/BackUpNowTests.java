@@ -33,7 +33,7 @@ class BackUpNowTests extends BackupFixture {
 		long second = put(server, "b", "2");
 		assertThat(server.admin().backUp()).isEqualTo(second);
 		assertThat(objects()).anyMatch((object) -> object.snapshot() && object.revision() == second);
-		assertThat(restored(RestorePoint.at(first)).keys()).containsOnlyKeys("a");
+		assertThat(restored(RestorePoints.at(first)).keys()).containsOnlyKeys("a");
 
 		assertThat(server.admin().backUp()).isEqualTo(second);
 		Instant taken = requireNonNull(status(server).lastSnapshot());

@@ -141,7 +141,7 @@ class BackupFormatTests extends BackupFixture {
 		FormatFixtures.checkFiles("backup", this.directory, this::writeFixture, (level, unpacked) -> {
 			FormatFixtures.copy(unpacked, this.directory);
 			assertThat(backups().verify(null).revision()).isEqualTo(4);
-			assertThat(restored(RestorePoint.at(3)).keys()).containsOnlyKeys("in-snapshot", "deleted");
+			assertThat(restored(RestorePoints.at(3)).keys()).containsOnlyKeys("in-snapshot", "deleted");
 			StoreContent last = restored(RestorePoint.LATEST);
 			assertThat(last.keys()).containsOnlyKeys("in-snapshot");
 			assertThat(last.leases()).containsOnly(1L);

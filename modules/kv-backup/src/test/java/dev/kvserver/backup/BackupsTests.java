@@ -53,7 +53,7 @@ class BackupsTests extends BackupFixture {
 		}
 		server.close();
 		assertThat(backups().list().get(0).segments()).isEqualTo(1);
-		states.forEach((time, state) -> assertThat(restored(RestorePoint.at(time))).isEqualTo(state));
+		states.forEach((time, state) -> assertThat(restored(RestorePoints.at(time))).isEqualTo(state));
 	}
 
 	@Test
@@ -63,7 +63,7 @@ class BackupsTests extends BackupFixture {
 		long last = archive(server, "a", "2");
 		server.close();
 		Path file = newFile();
-		RestoredState state = backups().restore(RestorePoint.at(revision), file, false);
+		RestoredState state = backups().restore(RestorePoints.at(revision), file, false);
 		KvServer restored = start(server("restored", this.options).restore(RestoreOptions.of(file)));
 		CompletableFuture<WatchResponse> cancelled = new CompletableFuture<>();
 		restored.store()
@@ -80,7 +80,7 @@ class BackupsTests extends BackupFixture {
 		assertThat(archive(restored, "b", "1")).isEqualTo(state.newRevision() + 1).isGreaterThan(1_000_000_000);
 		awaitStatus(restored, (status) -> status.lastVerified() != null);
 		// A second restore of the same state is above the first one.
-		assertThat(backups().restore(RestorePoint.at(revision), newFile(), false).newRevision())
+		assertThat(backups().restore(RestorePoints.at(revision), newFile(), false).newRevision())
 			.isGreaterThan(state.newRevision() + 1_000_000_000);
 	}
 
@@ -103,7 +103,7 @@ class BackupsTests extends BackupFixture {
 		server.store()
 			.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("app/lock")).setLease(7).build())
 			.join();
-		RestorePoint point = RestorePoint.at(archive(server, "app0", "old"));
+		RestorePoint point = RestorePoints.at(archive(server, "app0", "old"));
 		put(server, "app/1", "new");
 		put(server, "app/added", "new");
 		put(server, "app0", "new");
@@ -125,7 +125,7 @@ class BackupsTests extends BackupFixture {
 	@ValueSource(booleans = { false, true })
 	void aKeyThatIsCreatedDuringTheRestoreOfItsPrefixStays(boolean onlyMissing) {
 		KvServer server = startVerified(null);
-		RestorePoint point = RestorePoint.at(archive(server, "a", "old"));
+		RestorePoint point = RestorePoints.at(archive(server, "a", "old"));
 		server.store().delete("a", TIMEOUT);
 		ByteString key = ByteString.copyFromUtf8("a");
 		try (Backups backups = new Backups(this.location, this.options.keys(), (step, done, total) -> {
@@ -151,9 +151,9 @@ class BackupsTests extends BackupFixture {
 		String timeline = status(server).timeline();
 		Instant early = Instant.parse("2020-01-01T00:00:00Z");
 		Path target = newFile();
-		for (RestorePoint point : List.of(RestorePoint.at(3), RestorePoint.at(early), RestorePoint.at(Instant.MAX),
-				RestorePoint.at(early).in(timeline), RestorePoint.at(3).in(timeline),
-				RestorePoint.LATEST.in("other"))) {
+		for (RestorePoint point : List.of(RestorePoints.at(3), RestorePoints.at(early), RestorePoints.at(Instant.MAX),
+				new RestorePoint(timeline, 0, early), new RestorePoint(timeline, 3, null),
+				RestorePoints.latestIn("other"))) {
 			assertThatThrownBy(() -> backups().restore(point, target, false)).isInstanceOf(BackupException.class)
 				.hasMessageFindingMatch("(to|at revision) 2 \\(");
 			assertThat(target).doesNotExist();

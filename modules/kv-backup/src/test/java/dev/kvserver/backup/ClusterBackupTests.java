@@ -83,7 +83,7 @@ class ClusterBackupTests extends BackupFixture {
 		awaitArchived(leader);
 		assertThat(backups().list()).as("timelines with seed %d", seed).hasSize(1);
 		random.longs(100, 1, model.revision() + 1)
-			.forEach((revision) -> assertThat(restored(RestorePoint.at(revision)))
+			.forEach((revision) -> assertThat(restored(RestorePoints.at(revision)))
 				.as("revision %d with seed %d", revision, seed)
 				.isEqualTo(model.at(revision)));
 		assertThat(backups().verify(null).revision()).isEqualTo(model.revision());

@@ -54,10 +54,10 @@ class EncryptionTests extends BackupFixture {
 		KvServer server = start("data");
 		awaitStatus(server, (status) -> status.lastVerified() != null && status.lastVerified().isAfter(before));
 		archive(server, "a", "3");
-		assertThat(restored(RestorePoint.at(2)).keys()).containsOnlyKeys("a");
+		assertThat(restored(RestorePoints.at(2)).keys()).containsOnlyKeys("a");
 		use(KEY_B);
 		assertThat(restored(RestorePoint.LATEST)).isEqualTo(StoreContent.of(server));
-		assertThatThrownBy(() -> restored(RestorePoint.at(2))).hasMessageContaining("encrypted with the key " + old)
+		assertThatThrownBy(() -> restored(RestorePoints.at(2))).hasMessageContaining("encrypted with the key " + old)
 			.hasMessageNotContaining(KEY_B);
 		assertThat(backups().list().get(0).keyIds()).containsExactly(old, this.options.keys().currentId());
 	}

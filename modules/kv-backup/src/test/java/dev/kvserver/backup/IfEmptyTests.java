@@ -165,14 +165,14 @@ class IfEmptyTests extends BackupFixture {
 		awaitStatus(second, (status) -> status.problems().toString().contains("Another cluster"));
 		String branch = branchIn(
 				awaitStatus(first, (status) -> status.problems().toString().contains("Another cluster")));
-		assertThat(restored(RestorePoint.LATEST.in(awaitArchived(first).timeline()))).isEqualTo(StoreContent.of(first));
-		assertThat(restored(RestorePoint.LATEST.in(status(second).timeline()))).isEqualTo(StoreContent.of(second));
+		assertThat(restored(RestorePoints.latestIn(awaitArchived(first).timeline()))).isEqualTo(StoreContent.of(first));
+		assertThat(restored(RestorePoints.latestIn(status(second).timeline()))).isEqualTo(StoreContent.of(second));
 		first.close();
 		start("first").close();
 		second.close();
 		assertThatThrownBy(() -> start((String) null)).hasMessageContaining("Two clusters have written");
 		start(discarding(server("first", this.options), List.of(branch))).close();
-		assertThatThrownBy(() -> restored(RestorePoint.at(competing))).hasMessageContaining("needs --timeline");
+		assertThatThrownBy(() -> restored(RestorePoints.at(competing))).hasMessageContaining("needs --timeline");
 		assertThat(get(start((String) null), "owner")).isEqualTo("first");
 	}
 

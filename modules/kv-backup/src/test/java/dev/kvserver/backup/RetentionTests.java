@@ -40,7 +40,7 @@ class RetentionTests extends BackupFixture {
 		server.close();
 		revisions.tailMap(Instant.now().minus(Duration.ofDays(3)).minusSeconds(60))
 			.forEach((time,
-					revision) -> assertThat(backups().restore(RestorePoint.at(revision), newFile(), true).revision())
+					revision) -> assertThat(backups().restore(RestorePoints.at(revision), newFile(), true).revision())
 						.isEqualTo(revision));
 		assertThat(backups().list().get(0).snapshots()).isBetween(6, 9);
 		assertThat(backups().verify(null).revision()).isEqualTo(25);
@@ -61,7 +61,7 @@ class RetentionTests extends BackupFixture {
 			await("a snapshot")
 				.until(() -> objects().stream().anyMatch((each) -> each.snapshot() && each.revision() == revision));
 		}
-		assertThat(restored(RestorePoint.at(1)).keys()).isEmpty();
+		assertThat(restored(RestorePoints.at(1)).keys()).isEmpty();
 		this.location.recover();
 		await("the deletion").until(() -> objects().get(0).revision() > 1);
 	}
@@ -75,7 +75,7 @@ class RetentionTests extends BackupFixture {
 		Files.delete(file(objects().get(1)));
 		verifyAfter(server, Duration.ofMinutes(10));
 		run(server, 2);
-		assertThat(restored(RestorePoint.at(revision)).keys()).containsOnlyKeys("a");
+		assertThat(restored(RestorePoints.at(revision)).keys()).containsOnlyKeys("a");
 	}
 
 	@Test

@@ -105,7 +105,7 @@ class TimelineChoiceTests extends BackupFixture {
 		KvServer server = startVerified("kept");
 		long revision = archive(server, "k", "old");
 		write(server, "new");
-		restoredByHand(RestorePoint.at(revision)).close();
+		restoredByHand(RestorePoints.at(revision)).close();
 		startDiscarding(() -> server("kept", this.options)).close();
 		assertThat(get(restoring(null), "k")).isEqualTo("new");
 	}
@@ -125,12 +125,12 @@ class TimelineChoiceTests extends BackupFixture {
 		archive(server, "app/a", "1");
 		this.location.failAll();
 		put(server, "app/b", "1");
-		RestorePoint point = RestorePoint.at(Instant.now());
+		RestorePoint point = RestorePoints.at(Instant.now());
 		assertThatException()
 			.isThrownBy(() -> backups().restore(point, ByteString.copyFromUtf8("app/"), server.store(), Set.of()))
 			.withMessageContainingAll("is only known to be complete up to", "--revision=2");
 		assertThat(get(server, "app/b")).isEqualTo("1");
-		assertThat(restored(RestorePoint.at(2)).keys()).containsOnlyKeys("app/a");
+		assertThat(restored(RestorePoints.at(2)).keys()).containsOnlyKeys("app/a");
 		server.close();
 		this.location.recover();
 		this.offset = Duration.ZERO;
@@ -176,7 +176,7 @@ class TimelineChoiceTests extends BackupFixture {
 		write(start(server("data", null)), "new");
 		Instant time = Instant.now();
 		startVerified("data");
-		assertThatException().isThrownBy(() -> restored(RestorePoint.at(time))).withMessageContaining("No backup has");
+		assertThatException().isThrownBy(() -> restored(RestorePoints.at(time))).withMessageContaining("No backup has");
 	}
 
 	@Test

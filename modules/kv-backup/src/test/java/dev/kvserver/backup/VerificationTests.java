@@ -134,7 +134,7 @@ class VerificationTests extends BackupFixture {
 		assertThatThrownBy(() -> backups().restore(RestorePoint.LATEST, target, false))
 			.hasMessageContainingAll(objects().get(5).name() + " is damaged", "can be restored: revision 4");
 		assertThat(target.getParent()).isEmptyDirectory();
-		assertThat(backups().restore(RestorePoint.at(4), target, false).revision()).isEqualTo(4);
+		assertThat(backups().restore(RestorePoints.at(4), target, false).revision()).isEqualTo(4);
 	}
 
 }
