@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -18,13 +19,13 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvMirror;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.etcd.internal.log.ProcessLog;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.server.KvServer;
@@ -115,8 +116,7 @@ public final class CdsTrainingRun {
 				KvClient client = KvClient.builder(store).build();
 				KvMirror cache = KvMirror.open(client, prefix)) {
 			cache.started().join();
-			store.leaseKeepAlive(store.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).join().getID())
-				.join();
+			store.leaseKeepAlive(store.leaseGrant(Requests.leaseGrant(Duration.ofMinutes(1))).join().getID()).join();
 			ByteString value = ByteString.copyFrom(new byte[3_000]);
 			for (int i = 0; i < rounds; i++) {
 				String key = prefix + i % 100;

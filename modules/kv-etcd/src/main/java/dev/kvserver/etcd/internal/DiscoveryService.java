@@ -24,21 +24,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the other members of a new cluster in the store of an existing one, with the keys
  * that etcd uses. Each member registers there, and waits for the others.
+ *
+ * @param client the client of the existing cluster
+ * @param cluster the prefix of the keys of the new cluster
  */
-final class DiscoveryService {
+record DiscoveryService(KvClient client, String cluster) {
 
 	private static final Logger logger = LoggerFactory.getLogger(DiscoveryService.class);
 
 	private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-	private final KvClient client;
-
-	private final String cluster;
-
-	private DiscoveryService(KvClient client, String token) {
-		this.client = client;
-		this.cluster = "/_etcd/registry/" + token;
-	}
 
 	/**
 	 * Registers this member, and waits until the cluster is complete. Repeats requests
@@ -53,8 +47,8 @@ final class DiscoveryService {
 		String name = values.text(EtcdFlag.NAME);
 		String member = urls.stream().map((url) -> name + "=" + url).collect(Collectors.joining(","));
 		try (GrpcKvStore store = store(values); KvClient client = KvClient.builder(store).build()) {
-			return new DiscoveryService(client, values.text(EtcdFlag.DISCOVERY_TOKEN)).join(String.join(",", urls),
-					member);
+			String cluster = "/_etcd/registry/" + values.text(EtcdFlag.DISCOVERY_TOKEN);
+			return new DiscoveryService(client, cluster).join(String.join(",", urls), member);
 		}
 		catch (IOException ex) {
 			throw new FlagException(ex.toString());

@@ -12,8 +12,8 @@ import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.ConfigFile;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
-import dev.kvserver.etcd.internal.log.FatalMarker;
 import dev.kvserver.etcd.internal.log.LogOutputs;
+import dev.kvserver.etcd.internal.log.ProcessLog;
 import dev.kvserver.server.flags.FlagException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,7 +120,7 @@ record EtcdCommand(List<String> arguments, Map<String, String> environment, Outp
 			return FAILED;
 		}
 		catch (FatalException ex) {
-			logger.atError().addMarker(FatalMarker.FATAL).addKeyValue(ex.field(), ex.value()).log(ex.getMessage());
+			logger.atError().addMarker(ProcessLog.FATAL).addKeyValue(ex.field(), ex.value()).log(ex.getMessage());
 			return FAILED;
 		}
 	}

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Comparators;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -221,8 +222,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 	}
 
 	private Duration progress() {
-		Duration interval = notZero(EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL);
-		return (interval.compareTo(PROGRESS_MIN) < 0) ? PROGRESS_MIN : interval;
+		return Comparators.max(notZero(EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL), PROGRESS_MIN);
 	}
 
 	/** Zero is the default. */

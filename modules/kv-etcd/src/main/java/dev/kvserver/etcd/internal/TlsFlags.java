@@ -25,27 +25,22 @@ import org.slf4j.LoggerFactory;
 /**
  * Converts etcd's flags for TLS. There are two sets of them, for clients and for other
  * members.
+ *
+ * @param values the flags, checked
+ * @param side the set of flags to read
+ * @param directory the data directory, for certificates that the server creates
+ * @param ciphers the cipher suites, checked
  */
-final class TlsFlags {
+record TlsFlags(FlagValues values, Side side, Path directory, List<String> ciphers) {
 
 	private static final Logger logger = LoggerFactory.getLogger(TlsFlags.class);
 
-	private final FlagValues values;
-
-	private final Side side;
-
-	private final Path directory;
-
-	private final List<String> ciphers;
-
-	private TlsFlags(FlagValues values, Side side, Path directory) throws FlagException {
-		this.values = values;
-		this.side = side;
-		this.directory = directory;
-		this.ciphers = values.isSet(EtcdFlag.CIPHER_SUITES) ? values.texts(EtcdFlag.CIPHER_SUITES) : List.of();
-		for (String cipher : this.ciphers) {
+	private static TlsFlags of(FlagValues values, Side side, Path directory) throws FlagException {
+		List<String> ciphers = values.isSet(EtcdFlag.CIPHER_SUITES) ? values.texts(EtcdFlag.CIPHER_SUITES) : List.of();
+		for (String cipher : ciphers) {
 			requireCipher(cipher);
 		}
+		return new TlsFlags(values, side, directory, ciphers);
 	}
 
 	/** As in etcd, unknown cipher suites are rejected even if TLS is not used. */
@@ -66,7 +61,7 @@ final class TlsFlags {
 	 * @throws FlagException if the flags contradict each other
 	 */
 	static @Nullable TlsOptions ofClients(FlagValues values, Path directory) throws FlagException {
-		TlsFlags flags = new TlsFlags(values, Side.CLIENT, directory);
+		TlsFlags flags = of(values, Side.CLIENT, directory);
 		List<EtcdUrl> urls = new ArrayList<>(values.urls(EtcdFlag.LISTEN_CLIENT_URLS));
 		urls.addAll(values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS));
 		for (EtcdUrl url : urls) {
@@ -96,7 +91,7 @@ final class TlsFlags {
 	 * @throws FlagException if the flags contradict each other
 	 */
 	static @Nullable TlsOptions ofPeers(FlagValues values, Path directory) throws FlagException {
-		TlsFlags flags = new TlsFlags(values, Side.PEER, directory);
+		TlsFlags flags = of(values, Side.PEER, directory);
 		List<EtcdUrl> urls = values.urls(EtcdFlag.LISTEN_PEER_URLS);
 		for (EtcdUrl url : urls) {
 			if (url.isSecure() && !flags.hasCertificate()) {
@@ -210,7 +205,7 @@ final class TlsFlags {
 		return hosts;
 	}
 
-	private record Side(String directoryName, EtcdFlag certificate, EtcdFlag key, EtcdFlag auto, EtcdFlag authorities,
+	record Side(String directoryName, EtcdFlag certificate, EtcdFlag key, EtcdFlag auto, EtcdFlag authorities,
 			EtcdFlag clientAuth, EtcdFlag names, EtcdFlag hosts, EtcdFlag revoked, EtcdFlag clientCertificate,
 			EtcdFlag clientKey) {
 

@@ -59,12 +59,13 @@ public final class FeatureGates {
 				throw new FlagException("missing bool value for " + name);
 			}
 			String word = part.substring(equals + 1).strip();
-			Boolean value = GoBoolean.parse(word);
-			if (value == null) {
+			try {
+				given.put(name, FlagKind.bool(word));
+			}
+			catch (FlagException ex) {
 				throw new FlagException("invalid value of " + name + "=" + word + ", err: strconv.ParseBool: parsing "
 						+ GoText.quote(word) + ": invalid syntax");
 			}
-			given.put(name, value);
 		}
 		for (String name : given.keySet()) {
 			if (!KNOWN.containsKey(name) && !name.equals(ALL_ALPHA) && !name.equals(ALL_BETA)) {

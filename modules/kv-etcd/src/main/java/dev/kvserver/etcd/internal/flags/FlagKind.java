@@ -78,12 +78,13 @@ public enum FlagKind {
 		return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
 	}
 
-	private static Boolean bool(String text) throws FlagException {
-		Boolean value = GoBoolean.parse(text);
-		if (value == null) {
-			throw new FlagException("parse error");
-		}
-		return value;
+	/** Parses a boolean as Go does. */
+	static boolean bool(String text) throws FlagException {
+		return switch (text) {
+			case "1", "t", "T", "true", "TRUE", "True" -> true;
+			case "0", "f", "F", "false", "FALSE", "False" -> false;
+			default -> throw new FlagException("parse error");
+		};
 	}
 
 	private static Long number(String text, boolean signed) throws FlagException {

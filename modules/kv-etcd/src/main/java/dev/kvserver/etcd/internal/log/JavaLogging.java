@@ -14,10 +14,6 @@ import org.slf4j.event.Level;
 /** Redirects {@code java.util.logging}, which some libraries use, to the same log. */
 public final class JavaLogging extends Handler {
 
-	/** Called by the JDK. */
-	public JavaLogging() {
-	}
-
 	@Override
 	public void publish(LogRecord entry) {
 		int value = entry.getLevel().intValue();

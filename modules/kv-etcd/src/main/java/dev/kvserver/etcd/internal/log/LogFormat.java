@@ -7,6 +7,7 @@ import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.HexFormat;
 
+import com.google.common.base.Strings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,8 +142,7 @@ public enum LogFormat {
 	}
 
 	private static void number(int value, int digits, StringBuilder line) {
-		String text = Integer.toString(value);
-		line.append("0".repeat(Math.max(0, digits - text.length()))).append(text);
+		line.append(Strings.padStart(Integer.toString(value), digits, '0'));
 	}
 
 }

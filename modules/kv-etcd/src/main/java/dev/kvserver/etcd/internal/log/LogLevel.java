@@ -42,12 +42,7 @@ public enum LogLevel {
 
 	/** Converts a level of SLF4J. {@code TRACE} is never logged. */
 	static LogLevel of(Level level) {
-		return switch (level) {
-			case ERROR -> ERROR;
-			case WARN -> WARN;
-			case INFO -> INFO;
-			case DEBUG, TRACE -> DEBUG;
-		};
+		return (level == Level.TRACE) ? DEBUG : valueOf(level.name());
 	}
 
 	String text() {

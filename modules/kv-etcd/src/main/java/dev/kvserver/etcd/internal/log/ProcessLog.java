@@ -6,11 +6,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
+import org.slf4j.Marker;
+import org.slf4j.helpers.BasicMarkerFactory;
+
 /**
  * The log of this process. Until it is configured, it writes JSON with the level info to
  * the standard error. Thread-safe.
  */
 public final class ProcessLog {
+
+	/** Marks the event of the level error with the reason why the process ends. */
+	public static final Marker FATAL = new BasicMarkerFactory().getMarker("fatal");
 
 	/** The system property with the provider of SLF4J. */
 	private static final String PROVIDER = "slf4j.provider";

@@ -82,7 +82,7 @@ final class ZapLogger extends LegacyAbstractLogger implements LoggingEventAware 
 			pairs.forEach((pair) -> fields.put(pair.key, pair.value));
 		}
 		List<Marker> markers = event.getMarkers();
-		boolean fatal = markers != null && markers.contains(FatalMarker.FATAL);
+		boolean fatal = markers != null && markers.contains(ProcessLog.FATAL);
 		write(fatal ? LogLevel.FATAL : LogLevel.of(event.getLevel()),
 				MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()), fields,
 				event.getThrowable());

@@ -23,10 +23,6 @@ public final class ZapServiceProvider implements SLF4JServiceProvider {
 
 	private final MDCAdapter context = new NOPMDCAdapter();
 
-	/** Called by SLF4J. */
-	public ZapServiceProvider() {
-	}
-
 	@Override
 	public ILoggerFactory getLoggerFactory() {
 		return (name) -> this.loggers.computeIfAbsent(name, ZapLogger::new);

@@ -53,7 +53,7 @@ class LogOutputsTests {
 		logger.warn("{} of {}", 1, 2);
 		logger.atInfo().addKeyValue("key", List.of("v")).log("with a field");
 		logger.error("failed", new IOException("why"));
-		logger.atError().addMarker(FatalMarker.FATAL).log("the end");
+		logger.atError().addMarker(ProcessLog.FATAL).log("the end");
 		List<String> lines = Files.readAllLines(log);
 		assertThat(lines).hasSize(4);
 		assertThat(lines.get(0)).startsWith("{\"level\":\"warn\"")
