@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
+import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,12 +17,27 @@ final class AuthTokens {
 	/** Stands for no token, if authentication is not enabled on the server. */
 	static final String NONE = "";
 
+	static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+	/** Makes a member without a leader fail the call instead of letting it wait. */
+	static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
 	private final Supplier<CompletableFuture<String>> login;
 
 	private @Nullable CompletableFuture<String> current;
 
 	AuthTokens(Supplier<CompletableFuture<String>> login) {
 		this.login = login;
+	}
+
+	/** Returns the headers of a call that is made with a token. */
+	static Metadata headers(String token) {
+		Metadata headers = new Metadata();
+		headers.put(HAS_LEADER, "true");
+		if (!token.isEmpty()) {
+			headers.put(TOKEN, token);
+		}
+		return headers;
 	}
 
 	/** Returns the current token. Concurrent callers share one login. */
@@ -35,12 +51,7 @@ final class AuthTokens {
 			requested = new CompletableFuture<>();
 			this.current = requested;
 		}
-		return request(requested);
-	}
-
-	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-	private CompletableFuture<String> request(CompletableFuture<String> requested) {
-		this.login.get().whenComplete((token, failure) -> {
+		Futures.onDone(this.login.get(), (token, failure) -> {
 			if (failure == null) {
 				requested.complete(token);
 			}

@@ -121,7 +121,7 @@ final class GrpcKeepAlives {
 			this.token = token;
 			this.call = GrpcKeepAlives.this.channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(),
 					CallOptions.DEFAULT.withWaitForReady());
-			this.call.start(this, GrpcCalls.headers(token));
+			this.call.start(this, AuthTokens.headers(token));
 			this.call.request(1);
 		}
 

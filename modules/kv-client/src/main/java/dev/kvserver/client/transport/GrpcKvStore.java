@@ -3,14 +3,21 @@ package dev.kvserver.client.transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
+import dev.kvserver.proto.etcdserverpb.AuthenticateResponse;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.CompactionResponse;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -36,8 +43,14 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.MetadataUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,16 +73,46 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 */
 	public static final CallOptions.Key<Boolean> TRACED = CallOptions.Key.createWithDefault("kv-traced", false);
 
+	private static final Duration RENEWAL_RESPONSE_TIMEOUT = Duration.ofSeconds(1);
+
 	private final ManagedChannel channel;
 
-	private final GrpcCalls calls;
+	/** The same channel; in a view, it adds the headers of a trace. */
+	private final Channel calls;
 
 	private final Duration timeout;
 
-	GrpcKvStore(ManagedChannel channel, Duration timeout, GrpcCalls calls) {
+	private final @Nullable AuthTokens tokens;
+
+	private final GrpcKeepAlives renewals;
+
+	private final UnaryCall.@Nullable Retries retries;
+
+	/**
+	 * Creates it without a request.
+	 * @param channel the channel
+	 * @param timeout the timeout of a call, and of the first response to a watch
+	 * @param user the user to log in, {@code null} for none
+	 * @param password the password of the user
+	 * @param retries how calls are repeated, {@code null} if that is left to the channel
+	 */
+	GrpcKvStore(ManagedChannel channel, Duration timeout, @Nullable String user, String password,
+			UnaryCall.@Nullable Retries retries) {
+		this.retries = retries;
 		this.channel = channel;
+		this.calls = channel;
 		this.timeout = timeout;
+		this.tokens = (user != null) ? new AuthTokens(() -> login(user, password)) : null;
+		this.renewals = new GrpcKeepAlives(channel, timeout, RENEWAL_RESPONSE_TIMEOUT, this.tokens);
+	}
+
+	private GrpcKvStore(GrpcKvStore store, Channel calls) {
+		this.channel = store.channel;
 		this.calls = calls;
+		this.timeout = store.timeout;
+		this.tokens = store.tokens;
+		this.renewals = store.renewals;
+		this.retries = store.retries;
 	}
 
 	/**
@@ -78,7 +121,17 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 * @return a view that shares the connections
 	 */
 	public KvStore withTraceHeaders(Metadata headers) {
-		return new GrpcKvStore(this.channel, this.timeout, this.calls.traced(headers));
+		// Logins and renewals are shared, and do not get the headers.
+		ClientInterceptor attach = MetadataUtils.newAttachHeadersInterceptor(headers);
+		return new GrpcKvStore(this, ClientInterceptors.intercept(this.calls, new ClientInterceptor() {
+
+			@Override
+			public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options,
+					Channel next) {
+				return attach.interceptCall(method, options.withOption(TRACED, true), next);
+			}
+
+		}));
 	}
 
 	/**
@@ -100,7 +153,7 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 * @return the store
 	 */
 	public static GrpcKvStore on(ManagedChannel channel, Duration requestTimeout) {
-		return new GrpcKvStore(channel, requestTimeout, new GrpcCalls(channel, requestTimeout, null, "", null));
+		return new GrpcKvStore(channel, requestTimeout, null, "", null);
 	}
 
 	/**
@@ -117,79 +170,79 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 * request timeout
 	 */
 	public CompletableFuture<StatusResponse> status() {
-		return this.calls.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), this.timeout);
+		return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), this.timeout);
 	}
 
 	@Override
 	public CompletableFuture<RangeResponse> range(RangeRequest request) {
-		return this.calls.call(KVGrpc.getRangeMethod(), request, this.timeout);
+		return call(KVGrpc.getRangeMethod(), request, this.timeout);
 	}
 
 	@Override
 	public CompletableFuture<PutResponse> put(PutRequest request) {
-		return this.calls.call(KVGrpc.getPutMethod(), request, this.timeout);
+		return call(KVGrpc.getPutMethod(), request, this.timeout);
 	}
 
 	@Override
 	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-		return this.calls.call(KVGrpc.getDeleteRangeMethod(), request, this.timeout);
+		return call(KVGrpc.getDeleteRangeMethod(), request, this.timeout);
 	}
 
 	@Override
 	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-		return this.calls.call(KVGrpc.getTxnMethod(), request, this.timeout);
+		return call(KVGrpc.getTxnMethod(), request, this.timeout);
 	}
 
 	@Override
 	public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
-		return this.calls.call(KVGrpc.getCompactMethod(), request, this.timeout);
+		return call(KVGrpc.getCompactMethod(), request, this.timeout);
 	}
 
 	@Override
 	public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-		return this.calls.call(LeaseGrpc.getLeaseGrantMethod(), request, this.timeout);
+		return call(LeaseGrpc.getLeaseGrantMethod(), request, this.timeout);
 	}
 
 	@Override
 	public CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
-		return this.calls.call(LeaseGrpc.getLeaseRevokeMethod(), request, this.timeout);
+		return call(LeaseGrpc.getLeaseRevokeMethod(), request, this.timeout);
 	}
 
 	@Override
 	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
-		return this.calls.renew(id);
+		return this.renewals.renew(id);
 	}
 
 	@Override
 	public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(long id) {
-		return this.calls.call(LeaseGrpc.getLeaseTimeToLiveMethod(),
-				LeaseTimeToLiveRequest.newBuilder().setID(id).build(), this.timeout);
+		return call(LeaseGrpc.getLeaseTimeToLiveMethod(), LeaseTimeToLiveRequest.newBuilder().setID(id).build(),
+				this.timeout);
 	}
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
-		return this.calls.watch(request, listener);
+		GrpcWatch watch = new GrpcWatch(this.calls, request, listener, this.timeout, this.tokens);
+		watch.open();
+		return watch;
 	}
 
 	@Override
 	public @Nullable ByteString get(String key, Duration limit) {
 		RangeRequest request = Requests.range(Keys.of(key));
-		RangeResponse response = BlockingCall.run(() -> this.calls.call(KVGrpc.getRangeMethod(), request, limit));
+		RangeResponse response = BlockingCall.run(() -> call(KVGrpc.getRangeMethod(), request, limit));
 		return (response.getKvsCount() > 0) ? response.getKvs(0).getValue() : null;
 	}
 
 	@Override
 	public long put(String key, ByteString value, Duration limit) {
-		return BlockingCall
-			.run(() -> this.calls.call(KVGrpc.getPutMethod(), Requests.put(Keys.of(key), value, 0), limit))
+		return BlockingCall.run(() -> call(KVGrpc.getPutMethod(), Requests.put(Keys.of(key), value, 0), limit))
 			.getHeader()
 			.getRevision();
 	}
 
 	@Override
 	public boolean delete(String key, Duration limit) {
-		return BlockingCall
-			.run(() -> this.calls.call(KVGrpc.getDeleteRangeMethod(), Requests.delete(Keys.of(key)), limit))
+		return BlockingCall.run(() -> call(KVGrpc.getDeleteRangeMethod(), Requests.delete(Keys.of(key)), limit))
 			.getDeleted() > 0;
 	}
 
@@ -199,6 +252,45 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	@Override
 	public void close() {
 		this.channel.shutdownNow();
+	}
+
+	private CompletableFuture<String> login(String user, String password) {
+		AuthenticateRequest request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+		return send(AuthGrpc.getAuthenticateMethod(), request, deadline(this.timeout), AuthTokens.NONE)
+			.thenApply(AuthenticateResponse::getToken);
+	}
+
+	/**
+	 * Calls with a deadline and, if there is a user, with a token. If the server rejects
+	 * the token, it has not processed the call, so the call is repeated once with a new
+	 * token.
+	 */
+	private <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, Duration limit) {
+		AuthTokens needed = this.tokens;
+		Deadline deadline = deadline(limit);
+		if (needed == null) {
+			return send(method, request, deadline, AuthTokens.NONE);
+		}
+		CompletableFuture<R> response = needed.get().thenCompose((token) -> {
+			CompletableFuture<R> first = send(method, request, deadline, token);
+			return first.exceptionallyCompose((failure) -> {
+				if (!CallFailures.isTokenRejection(Futures.unwrap(failure))) {
+					return CompletableFuture.failedFuture(Futures.unwrap(failure));
+				}
+				needed.rejected(token);
+				return needed.get().thenCompose((renewed) -> send(method, request, deadline, renewed));
+			});
+		});
+		return new RequestTimeout(limit, false).withTimeout(response);
+	}
+
+	private <Q, R> CompletableFuture<R> send(MethodDescriptor<Q, R> method, Q request, Deadline deadline,
+			String token) {
+		return new UnaryCall<>(this.calls, method, request, deadline, token, this.retries).start();
+	}
+
+	private static Deadline deadline(Duration limit) {
+		return Deadline.after(limit.toNanos(), TimeUnit.NANOSECONDS);
 	}
 
 }

@@ -172,8 +172,7 @@ public final class GrpcKvStoreBuilder {
 		new Reconnector(channel, this.initialBackoff, this.maxBackoff).start();
 		UnaryCall.Retries retries = new UnaryCall.Retries(this.maxAttempts, this.initialBackoff, this.maxBackoff,
 				this.endpoints.size(), new OutageDetector(channel, this.requestTimeout));
-		return new GrpcKvStore(channel, this.requestTimeout,
-				new GrpcCalls(channel, this.requestTimeout, this.user, this.password, retries));
+		return new GrpcKvStore(channel, this.requestTimeout, this.user, this.password, retries);
 	}
 
 	ManagedChannel channel() {

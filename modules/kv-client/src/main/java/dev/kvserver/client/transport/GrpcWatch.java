@@ -95,7 +95,7 @@ final class GrpcWatch implements KvStore.Watch {
 				return;
 			}
 			opened = this.channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withWaitForReady());
-			opened.start(new ResponseListener(token), GrpcCalls.headers(token));
+			opened.start(new ResponseListener(token), AuthTokens.headers(token));
 			this.call = opened;
 		}
 		opened.request(1);

@@ -96,7 +96,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 				CallOptions.DEFAULT.withWaitForReady().withDeadline(this.deadline));
 		this.message = null;
 		this.call = next;
-		next.start(this, GrpcCalls.headers(this.token));
+		next.start(this, AuthTokens.headers(this.token));
 		next.request(2);
 		next.sendMessage(this.request);
 		next.halfClose();

@@ -78,7 +78,7 @@ class LoginTests {
 			.authenticate(AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build())
 			.getToken();
 		Metadata headers = new Metadata();
-		headers.put(GrpcCalls.TOKEN, token);
+		headers.put(AuthTokens.TOKEN, token);
 		this.auth.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
 			.authDisable(AuthDisableRequest.getDefaultInstance());
 		this.auth.authEnable(AuthEnableRequest.getDefaultInstance());
