@@ -16,6 +16,7 @@ import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -272,9 +273,7 @@ public final class KvValues<T> {
 	 * @throws IllegalArgumentException if the limit or the token is invalid
 	 */
 	public KvPage<T> list(int limit, @Nullable String token) {
-		if (limit <= 0) {
-			throw new IllegalArgumentException("limit: " + limit + " (expected: above 0)");
-		}
+		Checks.require(limit > 0, "limit", limit, "above 0");
 		ByteString rest = (token != null) ? ByteString.copyFrom(Base64.getUrlDecoder().decode(token))
 				: ByteString.EMPTY;
 		Iterator<KvEntry> all = from(Keys.prefixStart(this.prefix.concat(rest)),
@@ -328,7 +327,7 @@ public final class KvValues<T> {
 	}
 
 	private KvWatch watch(KvWatchRequest request, Consumer<KvTypedEntry<T>> listener) {
-		KvWatchListener changes = new Changes(listener, request.withInitialValues());
+		KvWatchListener changes = new Changes<>(this, listener, request.withInitialValues());
 		KvWatch watch = this.client.watch(request,
 				this.encrypted ? this.client.encryption().decrypting(changes) : changes);
 		try {
@@ -415,22 +414,14 @@ public final class KvValues<T> {
 		return "KvValues[" + this.prefix.toStringUtf8() + "]";
 	}
 
-	private final class Changes implements KvWatchListener {
-
-		private final Consumer<KvTypedEntry<T>> listener;
-
-		private final boolean readsAgain;
-
-		Changes(Consumer<KvTypedEntry<T>> listener, boolean readsAgain) {
-			this.listener = listener;
-			this.readsAgain = readsAgain;
-		}
+	private record Changes<T>(KvValues<T> values, Consumer<KvTypedEntry<T>> listener,
+			boolean readsAgain) implements KvWatchListener {
 
 		@Override
 		public void onEvents(List<KvEvent> events) {
 			for (KvEvent event : events) {
 				try {
-					this.listener.accept(ofPlaintext(event.entry()));
+					this.listener.accept(this.values.ofPlaintext(event.entry()));
 				}
 				catch (RuntimeException ex) {
 					logger.error("A listener has failed with '{}' at revision {}", event.keyText(), event.revision(),
@@ -448,14 +439,14 @@ public final class KvValues<T> {
 		public long onCompacted(long compactRevision) {
 			if (!this.readsAgain) {
 				logger.warn("A watch of {} has missed changes before revision {}, which the server no longer has",
-						KvValues.this, compactRevision);
+						this.values, compactRevision);
 			}
 			return compactRevision;
 		}
 
 		@Override
 		public void onFailed(RuntimeException cause) {
-			logger.error("A watch of {} has ended, since the server has rejected it", KvValues.this, cause);
+			logger.error("A watch of {} has ended, since the server has rejected it", this.values, cause);
 		}
 
 	}

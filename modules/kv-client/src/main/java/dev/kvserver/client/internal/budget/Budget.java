@@ -165,7 +165,7 @@ public final class Budget {
 	 * {@link OverBudgetException} if there is no room.
 	 */
 	public CompletableFuture<TxnResponse> write(WriteCost cost, Supplier<CompletableFuture<TxnResponse>> txn) {
-		return new Write(cost, false, txn).attempt(true);
+		return submit(cost, false, txn);
 	}
 
 	/**
@@ -174,11 +174,51 @@ public final class Budget {
 	 */
 	public CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction,
 			LongFunction<TxnRequest.Builder> txn) {
-		return new Write(cost, true, () -> this.leases
-			.write(this.sender, eviction, this.usage.share(1, cost.bytes()), cost.bytes(), txn)
-			.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(
-					Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND) ? refusal(this.usage.tightest()) : failure)))
-			.attempt(true);
+		return submit(cost, true,
+				() -> this.leases.write(this.sender, eviction, this.usage.share(1, cost.bytes()), cost.bytes(), txn)
+					.exceptionallyCompose((failure) -> CompletableFuture
+						.failedFuture(Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)
+								? refusal(this.usage.tightest()) : failure)));
+	}
+
+	private CompletableFuture<TxnResponse> submit(WriteCost cost, boolean evictable,
+			Supplier<CompletableFuture<TxnResponse>> txn) {
+		long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.client.requestTimeout());
+		return attempt(new Write(cost, evictable, txn, deadlineNanos), true);
+	}
+
+	/** The flag tells whether the next round may find more room than the last. */
+	private CompletableFuture<TxnResponse> attempt(Write write, boolean mayFindRoom) {
+		synchronized (this) {
+			SpaceLimit full = this.usage.refusing(write.cost(), write.evictable());
+			if (full != null || isTooFarAhead()) {
+				if ((full != null && !mayFindRoom) || System.nanoTime() - write.deadlineNanos() > 0) {
+					return CompletableFuture.failedFuture(refusal((full != null) ? full : this.usage.tightest()));
+				}
+				CompletableFuture<Boolean> round = Objects.requireNonNullElseGet(this.nextRound,
+						CompletableFuture::new);
+				this.nextRound = round;
+				refresh();
+				return round.thenCompose((evicted) -> attempt(write, evicted));
+			}
+			this.admitted = this.admitted.plus(write.cost());
+		}
+		return send(write);
+	}
+
+	/**
+	 * The own size does not count, or small writes could keep a large one waiting.
+	 */
+	private boolean isTooFarAhead() {
+		return share(this.admitted.minus(this.counted)) >= UNMEASURED_MAX;
+	}
+
+	/** The caller gets a copy, whose cancellation cannot skip the accounting. */
+	private CompletableFuture<TxnResponse> send(Write write) {
+		return CompletableFuture.completedFuture(write.txn())
+			.thenCompose(Supplier::get)
+			.whenComplete((response, failure) -> end(write.cost(), response != null && response.getSucceeded()))
+			.copy();
 	}
 
 	/** Whether the last measurement has left room for a small entry. */
@@ -311,58 +351,8 @@ public final class Budget {
 	}
 
 	/** A write that asks for room. */
-	private final class Write {
-
-		private final WriteCost cost;
-
-		private final boolean evictable;
-
-		private final Supplier<CompletableFuture<TxnResponse>> txn;
-
-		private final long deadlineNanos = System.nanoTime()
-				+ TimeUnit.NANOSECONDS.convert(Budget.this.client.requestTimeout());
-
-		Write(WriteCost cost, boolean evictable, Supplier<CompletableFuture<TxnResponse>> txn) {
-			this.cost = cost;
-			this.evictable = evictable;
-			this.txn = txn;
-		}
-
-		/** The argument tells whether the next round may find more room than the last. */
-		CompletableFuture<TxnResponse> attempt(boolean mayFindRoom) {
-			Budget budget = Budget.this;
-			synchronized (budget) {
-				SpaceLimit full = budget.usage.refusing(this.cost, this.evictable);
-				if (full != null || isTooFarAhead()) {
-					if ((full != null && !mayFindRoom) || System.nanoTime() - this.deadlineNanos > 0) {
-						return CompletableFuture.failedFuture(refusal((full != null) ? full : budget.usage.tightest()));
-					}
-					CompletableFuture<Boolean> round = Objects.requireNonNullElseGet(budget.nextRound,
-							CompletableFuture::new);
-					budget.nextRound = round;
-					refresh();
-					return round.thenCompose(this::attempt);
-				}
-				budget.admitted = budget.admitted.plus(this.cost);
-			}
-			return send();
-		}
-
-		/**
-		 * The own size does not count, or small writes could keep a large one waiting.
-		 */
-		private boolean isTooFarAhead() {
-			return share(Budget.this.admitted.minus(Budget.this.counted)) >= UNMEASURED_MAX;
-		}
-
-		/** The caller gets a copy, whose cancellation cannot skip the accounting. */
-		private CompletableFuture<TxnResponse> send() {
-			return CompletableFuture.completedFuture(this.txn)
-				.thenCompose(Supplier::get)
-				.whenComplete((response, failure) -> end(this.cost, response != null && response.getSucceeded()))
-				.copy();
-		}
-
+	private record Write(WriteCost cost, boolean evictable, Supplier<CompletableFuture<TxnResponse>> txn,
+			long deadlineNanos) {
 	}
 
 }

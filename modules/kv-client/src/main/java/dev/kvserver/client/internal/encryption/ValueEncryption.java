@@ -178,7 +178,7 @@ public final class ValueEncryption {
 
 	/** Returns a listener that decrypts events, and skips puts that are not authentic. */
 	public KvWatchListener decrypting(KvWatchListener listener) {
-		return new DecryptingListener(listener);
+		return new DecryptingListener(this, listener);
 	}
 
 	/** Returns how often a value was not authentic. */
@@ -196,13 +196,7 @@ public final class ValueEncryption {
 		}
 	}
 
-	private final class DecryptingListener implements KvWatchListener {
-
-		private final KvWatchListener listener;
-
-		DecryptingListener(KvWatchListener listener) {
-			this.listener = listener;
-		}
+	private record DecryptingListener(ValueEncryption encryption, KvWatchListener listener) implements KvWatchListener {
 
 		@Override
 		public void onEvents(List<KvEvent> events) {
@@ -224,7 +218,7 @@ public final class ValueEncryption {
 		/** An exception would also drop the other events of the batch. */
 		private @Nullable KvEntry decryptOrLog(@Nullable KvEntry entry) {
 			try {
-				return decrypt(entry);
+				return this.encryption.decrypt(entry);
 			}
 			catch (UnsupportedFormatException ex) {
 				logger.error("A listener does not receive a value. {}", ex.getMessage());

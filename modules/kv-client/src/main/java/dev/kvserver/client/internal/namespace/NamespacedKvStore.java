@@ -84,7 +84,7 @@ public final class NamespacedKvStore extends ForwardingKvStore {
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
-		return this.store.watch(this.namespace.addPrefix(request), new StrippingListener(listener));
+		return this.store.watch(this.namespace.addPrefix(request), new StrippingListener(this.namespace, listener));
 	}
 
 	@Override
@@ -109,17 +109,11 @@ public final class NamespacedKvStore extends ForwardingKvStore {
 		return this.prefix + key;
 	}
 
-	private final class StrippingListener implements WatchListener {
-
-		private final WatchListener listener;
-
-		StrippingListener(WatchListener listener) {
-			this.listener = listener;
-		}
+	private record StrippingListener(Namespace namespace, WatchListener listener) implements WatchListener {
 
 		@Override
 		public void onResponse(WatchResponse response) {
-			this.listener.onResponse(NamespacedKvStore.this.namespace.stripPrefix(response));
+			this.listener.onResponse(this.namespace.stripPrefix(response));
 		}
 
 		@Override
