@@ -1,8 +1,8 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
 import dev.kvserver.server.KvGrpcServices;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.grpc.server.lifecycle.GrpcServerShutdownEvent;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
@@ -13,16 +13,15 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
  * server publishes an event before it stops. A servlet container does not, but it waits
  * for active requests in the phase of this lifecycle.
  */
-public final class KvGrpcBridgeStreams implements SmartLifecycle {
+public final class KvGrpcBridgeStreams extends PhasedLifecycle {
 
 	/** The phase of the graceful shutdown of web servers. */
 	static final int PHASE = DEFAULT_PHASE - 1024;
 
 	private final KvGrpcServices services;
 
-	private volatile boolean running;
-
 	public KvGrpcBridgeStreams(KvGrpcServices services) {
+		super(PHASE);
 		this.services = services;
 	}
 
@@ -38,24 +37,14 @@ public final class KvGrpcBridgeStreams implements SmartLifecycle {
 
 	@Override
 	public void start() {
-		this.running = true;
+		setRunning(true);
 		this.services.resume();
 	}
 
 	@Override
 	public void stop() {
-		this.running = false;
+		setRunning(false);
 		this.services.drain();
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	@Override
-	public int getPhase() {
-		return PHASE;
 	}
 
 	/** Not paused between tests, just like Spring Boot's web servers. */

@@ -2,19 +2,19 @@ package dev.kvserver.spring.boot.server.internal.lifecycle;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Drains the server while web servers shut down gracefully: clients are requested to
  * reconnect to another server, open streams end, and active calls can finish. The port
  * stays open and the store usable until the beans that need them have stopped.
  */
-public final class KvServerDrainLifecycle implements SmartLifecycle {
+public final class KvServerDrainLifecycle extends PhasedLifecycle {
 
 	private static final Log logger = LogFactory.getLog(KvServerDrainLifecycle.class);
 
@@ -22,22 +22,18 @@ public final class KvServerDrainLifecycle implements SmartLifecycle {
 
 	private final ApplicationContext context;
 
-	private final int phase;
-
-	private volatile boolean running;
-
 	/** Whether this lifecycle has changed the readiness state and has to restore it. */
 	private volatile boolean drained;
 
 	public KvServerDrainLifecycle(KvServer server, ApplicationContext context, int phase) {
+		super(phase);
 		this.server = server;
 		this.context = context;
-		this.phase = phase;
 	}
 
 	@Override
 	public void start() {
-		this.running = true;
+		setRunning(true);
 		if (this.drained) {
 			this.drained = false;
 			AvailabilityChangeEvent.publish(this.context, ReadinessState.ACCEPTING_TRAFFIC);
@@ -46,8 +42,8 @@ public final class KvServerDrainLifecycle implements SmartLifecycle {
 
 	@Override
 	public void stop() {
-		if (this.running) {
-			this.running = false;
+		if (isRunning()) {
+			setRunning(false);
 			this.drained = true;
 			AvailabilityChangeEvent.publish(this.context, ReadinessState.REFUSING_TRAFFIC);
 			drain();
@@ -80,16 +76,6 @@ public final class KvServerDrainLifecycle implements SmartLifecycle {
 		finally {
 			callback.run();
 		}
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	@Override
-	public int getPhase() {
-		return this.phase;
 	}
 
 	@Override

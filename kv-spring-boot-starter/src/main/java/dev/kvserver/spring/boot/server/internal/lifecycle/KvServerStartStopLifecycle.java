@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Opens the port before the first bean of the application is created, and closes it after
@@ -14,7 +14,7 @@ import org.springframework.context.SmartLifecycle;
  * beans start, since they may need the port themselves. A context that is stopped and
  * started again has the same port and the same data. An open port keeps the JVM alive.
  */
-public final class KvServerStartStopLifecycle implements SmartLifecycle, DisposableBean {
+public final class KvServerStartStopLifecycle extends PhasedLifecycle implements DisposableBean {
 
 	private final KvServer server;
 
@@ -22,13 +22,9 @@ public final class KvServerStartStopLifecycle implements SmartLifecycle, Disposa
 
 	private final StartupReport report;
 
-	private final int phase;
-
 	private final Supplier<KvServerExtensions> extensions;
 
 	private boolean open;
-
-	private volatile boolean running;
 
 	/**
 	 * Creates the lifecycle with a closed port.
@@ -41,11 +37,11 @@ public final class KvServerStartStopLifecycle implements SmartLifecycle, Disposa
 	 */
 	public KvServerStartStopLifecycle(KvServer server, Supplier<KvServerExtensions> extensions,
 			LocalServerPort localPort, StartupReport report, int phase) {
+		super(phase);
 		this.server = server;
 		this.extensions = extensions;
 		this.localPort = localPort;
 		this.report = report;
-		this.phase = phase;
 	}
 
 	/**
@@ -74,12 +70,12 @@ public final class KvServerStartStopLifecycle implements SmartLifecycle, Disposa
 		else {
 			open(all);
 		}
-		this.running = true;
+		setRunning(true);
 	}
 
 	@Override
 	public void stop() {
-		this.running = false;
+		setRunning(false);
 		this.open = false;
 		this.server.stopListening();
 	}
@@ -87,19 +83,9 @@ public final class KvServerStartStopLifecycle implements SmartLifecycle, Disposa
 	/** Closes the port if the application could not start. */
 	@Override
 	public void destroy() {
-		if (this.open || this.running) {
+		if (this.open || isRunning()) {
 			stop();
 		}
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	@Override
-	public int getPhase() {
-		return this.phase;
 	}
 
 	/**

@@ -15,18 +15,18 @@ import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import dev.kvserver.spring.boot.properties.KvConfigProperties;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Reloads imported configuration when it changes. Events of the watches only trigger a
  * reload, which reads everything at the same revision. A change that the application
  * fails to use is undone. Thread-safe.
  */
-public final class KvConfigWatch implements SmartLifecycle, Recoverable {
+public final class KvConfigWatch extends PhasedLifecycle implements Recoverable {
 
 	private static final Log logger = LogFactory.getLog(KvConfigWatch.class);
 
@@ -55,8 +55,6 @@ public final class KvConfigWatch implements SmartLifecycle, Recoverable {
 
 	private volatile ScheduledThreadPoolExecutor thread = thread();
 
-	private volatile boolean running;
-
 	/**
 	 * Creates the lifecycle.
 	 * @param config the imported configuration, {@code null} if there is none
@@ -64,6 +62,7 @@ public final class KvConfigWatch implements SmartLifecycle, Recoverable {
 	 * @param properties whether and how to watch
 	 */
 	public KvConfigWatch(@Nullable ImportedConfig config, KvConfigRefresher refresher, KvConfigProperties properties) {
+		super(DEFAULT_PHASE);
 		this.config = config;
 		this.refresher = refresher;
 		this.watching = properties.isWatch();
@@ -78,7 +77,7 @@ public final class KvConfigWatch implements SmartLifecycle, Recoverable {
 	public void start() {
 		this.thread = thread();
 		this.changed.set(false);
-		this.running = true;
+		setRunning(true);
 		if (this.config != null && this.watching) {
 			this.config.accept();
 			this.watches = this.config.watch(new Listener(this.config));
@@ -87,14 +86,9 @@ public final class KvConfigWatch implements SmartLifecycle, Recoverable {
 
 	@Override
 	public void stop() {
-		this.running = false;
+		setRunning(false);
 		this.watches.forEach(KvWatch::close);
 		this.thread.shutdownNow();
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
 	}
 
 	/**
@@ -112,7 +106,7 @@ public final class KvConfigWatch implements SmartLifecycle, Recoverable {
 	 */
 	public void reset() {
 		ImportedConfig source = this.config;
-		if (source != null && this.watching && this.running) {
+		if (source != null && this.watching && isRunning()) {
 			CompletableFuture.runAsync(() -> reset(source), this.thread).join();
 		}
 	}
@@ -127,7 +121,7 @@ public final class KvConfigWatch implements SmartLifecycle, Recoverable {
 			return watched;
 		}
 		this.skipSettleTime.run();
-		return (this.running && (this.changed.get() || this.refreshing)) ? Progress.PENDING : Progress.DONE;
+		return (isRunning() && (this.changed.get() || this.refreshing)) ? Progress.PENDING : Progress.DONE;
 	}
 
 	private void reset(ImportedConfig source) {
@@ -165,7 +159,7 @@ public final class KvConfigWatch implements SmartLifecycle, Recoverable {
 			source.accept();
 		}
 		catch (RuntimeException ex) {
-			if (this.running && source.outages() == outages) {
+			if (isRunning() && source.outages() == outages) {
 				revert(source, ex);
 			}
 		}

@@ -33,6 +33,7 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -40,7 +41,6 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Fails the start of an application whose secrets cannot read its encrypted values, so
@@ -60,7 +60,7 @@ import org.springframework.context.SmartLifecycle;
  * each read of an unreadable value fails by itself. If the store answers after the start,
  * an unreadable value makes the application unhealthy and unready until it is gone.
  */
-public final class SecretCheck implements SmartLifecycle, ApplicationListener<ApplicationReadyEvent> {
+public final class SecretCheck extends PhasedLifecycle implements ApplicationListener<ApplicationReadyEvent> {
 
 	private static final String REMEDY = "Set 'kv.encryption.secret' to the secret that they were written with, or add "
 			+ "that one to 'kv.encryption.previous-secrets'. It may be an earlier 'kv.cluster.secret', or the content "
@@ -69,6 +69,9 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 			+ "If they belong to another application, give this one its own 'spring.application.name'.";
 
 	private static final Log logger = LogFactory.getLog(SecretCheck.class);
+
+	/** After the embedded server listens, and before requests and jobs are taken. */
+	private static final int PHASE = 0;
 
 	private static final long PAUSE_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -84,8 +87,6 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 	/** One for each client, while this bean is running. */
 	private volatile List<Check> checks = List.of();
 
-	private volatile boolean running;
-
 	/**
 	 * Creates the check.
 	 * @param application the context with the clients
@@ -94,6 +95,7 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 	 * primary client. If not, an application without encrypted views sends no request
 	 */
 	public SecretCheck(ConfigurableApplicationContext application, boolean enabled, BooleanSupplier mayHaveValues) {
+		super(PHASE);
 		this.application = application;
 		this.enabled = enabled;
 		this.mayHaveValues = mayHaveValues;
@@ -101,7 +103,7 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 
 	@Override
 	public void start() {
-		this.running = true;
+		setRunning(true);
 		if (this.enabled) {
 			this.checks = createChecks();
 			this.checks.forEach(Check::start);
@@ -151,7 +153,7 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 			.getIfUnique();
 		AvailabilityChangeEvent<ReadinessState> last = (availability != null)
 				? availability.getLastChangeEvent(ReadinessState.class) : null;
-		if (last == null || !this.running) {
+		if (last == null || !isRunning()) {
 			return;
 		}
 		boolean accepting = last.getState() == ReadinessState.ACCEPTING_TRAFFIC;
@@ -166,19 +168,8 @@ public final class SecretCheck implements SmartLifecycle, ApplicationListener<Ap
 
 	@Override
 	public void stop() {
-		this.running = false;
+		setRunning(false);
 		this.checks = List.of();
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	/** After the embedded server listens, and before requests and jobs are taken. */
-	@Override
-	public int getPhase() {
-		return 0;
 	}
 
 	@Override

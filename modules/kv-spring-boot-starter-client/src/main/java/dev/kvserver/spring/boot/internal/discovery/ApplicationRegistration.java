@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.client.naming.KvRegistration;
 import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -16,7 +17,6 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextStartedEvent;
 
@@ -25,7 +25,7 @@ import org.springframework.context.event.ContextStartedEvent;
  * closed, the registration is removed first, and the servers continue to run for
  * {@code kv.registration.drain-delay}, since clients may still call them. Thread-safe.
  */
-public final class ApplicationRegistration implements SmartLifecycle, ApplicationListener<ApplicationEvent> {
+public final class ApplicationRegistration extends PhasedLifecycle implements ApplicationListener<ApplicationEvent> {
 
 	private static final Log logger = LogFactory.getLog(ApplicationRegistration.class);
 
@@ -46,10 +46,9 @@ public final class ApplicationRegistration implements SmartLifecycle, Applicatio
 	/** The time at which the drain delay ends. Guarded by this. */
 	private long drainedAt = System.nanoTime();
 
-	private volatile boolean running;
-
 	public ApplicationRegistration(ApplicationContext context, KvRegistrar registrar, LocalInstances instances,
 			Duration drainDelay) {
+		super(DEFAULT_PHASE);
 		this.context = context;
 		this.registrar = registrar;
 		this.instances = instances;
@@ -88,7 +87,7 @@ public final class ApplicationRegistration implements SmartLifecycle, Applicatio
 	}
 
 	private synchronized void register() {
-		if (!this.running || !this.ready || !this.registrations.isEmpty()) {
+		if (!isRunning() || !this.ready || !this.registrations.isEmpty()) {
 			return;
 		}
 		Map<String, KvServiceInstance> found = this.instances.find();
@@ -131,18 +130,13 @@ public final class ApplicationRegistration implements SmartLifecycle, Applicatio
 
 	@Override
 	public void start() {
-		this.running = true;
+		setRunning(true);
 	}
 
 	@Override
 	public void stop() {
-		this.running = false;
+		setRunning(false);
 		unregister();
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
 	}
 
 	/**

@@ -14,16 +14,16 @@ import dev.kvserver.api.internal.Checks;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 
 /** Takes part in the elections while the application context runs. Thread-safe. */
-public final class LeadershipLifecycle
-		implements KvLeadership, SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+public final class LeadershipLifecycle extends PhasedLifecycle
+		implements KvLeadership, ApplicationListener<ContextClosedEvent> {
 
 	private static final int PHASE = DEFAULT_PHASE - 100;
 
@@ -40,8 +40,6 @@ public final class LeadershipLifecycle
 
 	/** The number of child contexts by their roles. Guarded by this. */
 	private final Map<String, Integer> users = new HashMap<>();
-
-	private volatile boolean running;
 
 	/**
 	 * Settings of all elections.
@@ -65,6 +63,7 @@ public final class LeadershipLifecycle
 	 */
 	public LeadershipLifecycle(ApplicationContext context, Supplier<KvClient> client, Settings settings,
 			KvLeaderOnlyBeanPostProcessor methods) {
+		super(PHASE);
 		this.context = context;
 		this.client = client;
 		this.settings = settings;
@@ -129,7 +128,7 @@ public final class LeadershipLifecycle
 			role = new LeaderRole(name, this.settings, this.context);
 			this.roles.put(name, role);
 		}
-		if (this.running) {
+		if (isRunning()) {
 			join(List.of(role));
 		}
 		return role;
@@ -139,7 +138,7 @@ public final class LeadershipLifecycle
 	private void join(List<LeaderRole> candidacies) {
 		KvClient current = this.client.get();
 		synchronized (this) {
-			if (this.running) {
+			if (isRunning()) {
 				candidacies.forEach((role) -> role.join(current));
 			}
 		}
@@ -150,7 +149,7 @@ public final class LeadershipLifecycle
 		this.methods.roles().forEach(this::role);
 		List<LeaderRole> all;
 		synchronized (this) {
-			this.running = true;
+			setRunning(true);
 			all = List.copyOf(this.roles.values());
 		}
 		if (!all.isEmpty()) {
@@ -163,7 +162,7 @@ public final class LeadershipLifecycle
 	public void stop() {
 		List<KvElection> left;
 		synchronized (this) {
-			this.running = false;
+			setRunning(false);
 			left = this.roles.values().stream().flatMap((role) -> Stream.ofNullable(role.leave())).toList();
 		}
 		left.forEach(KvElection::close);
@@ -198,16 +197,6 @@ public final class LeadershipLifecycle
 			this.users.values().removeIf((count) -> count <= 0);
 		}
 		left.forEach(KvElection::close);
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	@Override
-	public int getPhase() {
-		return PHASE;
 	}
 
 	/** Published before any lifecycle stops. */

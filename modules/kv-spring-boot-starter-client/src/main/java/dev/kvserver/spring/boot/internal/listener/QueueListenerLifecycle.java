@@ -6,17 +6,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.context.SmartLifecycle;
 
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 
 /**
  * Starts and stops the workers of queue listeners. They are paused between tests, so that
  * a cached context does not take the items of another one.
  */
-public final class QueueListenerLifecycle implements SmartLifecycle {
+public final class QueueListenerLifecycle extends PhasedLifecycle {
 
 	private final ListenerRegistry<QueueListenerMethod> listeners;
 
@@ -27,10 +27,9 @@ public final class QueueListenerLifecycle implements SmartLifecycle {
 	/** Guarded by this. */
 	private final List<QueueWorker> workers = new ArrayList<>();
 
-	private volatile boolean running;
-
 	public QueueListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvQueues> queues,
 			ObjectProvider<KvTemplate> templates) {
+		super(KvListenerLifecycle.PHASE);
 		this.listeners = listeners.queueListeners();
 		this.queues = queues;
 		this.templates = templates;
@@ -39,10 +38,10 @@ public final class QueueListenerLifecycle implements SmartLifecycle {
 	@Override
 	public void start() {
 		synchronized (this) {
-			if (this.running) {
+			if (isRunning()) {
 				return;
 			}
-			this.running = true;
+			setRunning(true);
 		}
 		this.listeners.attach(this, this::startWorkers);
 	}
@@ -51,7 +50,7 @@ public final class QueueListenerLifecycle implements SmartLifecycle {
 		// Called without the lock, since this can create beans.
 		List<QueueWorker> created = listener.createWorkers(this.queues.getObject(), this.templates.getObject());
 		synchronized (this) {
-			if (this.running) {
+			if (isRunning()) {
 				this.workers.addAll(created);
 				created.forEach(QueueWorker::start);
 			}
@@ -73,7 +72,7 @@ public final class QueueListenerLifecycle implements SmartLifecycle {
 	}
 
 	private synchronized CompletableFuture<Void> stopWorkers() {
-		this.running = false;
+		setRunning(false);
 		this.listeners.detach(this);
 		CompletableFuture<Void> ended = all(QueueWorker::stop);
 		this.workers.clear();
@@ -90,16 +89,6 @@ public final class QueueListenerLifecycle implements SmartLifecycle {
 
 	private synchronized CompletableFuture<Void> all(Function<QueueWorker, CompletableFuture<Void>> action) {
 		return CompletableFuture.allOf(this.workers.stream().map(action).toArray(CompletableFuture<?>[]::new));
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	@Override
-	public int getPhase() {
-		return KvListenerLifecycle.PHASE;
 	}
 
 }
