@@ -8,8 +8,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -39,6 +37,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import com.google.common.hash.Hashing;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ObjectUtils;
@@ -80,7 +79,7 @@ final class CacheKeys {
 		if (text.contains(UNKNOWN)) {
 			return EntryId.local(key);
 		}
-		return EntryId.of((text.length() > LENGTH_MAX) ? "sha256:" + sha256(text) : text);
+		return EntryId.of((text.length() > LENGTH_MAX) ? "sha256:" + Hashing.sha256().hashString(text, UTF_8) : text);
 	}
 
 	private static String text(@Nullable Object key) {
@@ -189,15 +188,6 @@ final class CacheKeys {
 			}
 		}
 		return escaped.toString();
-	}
-
-	private static String sha256(String text) {
-		try {
-			return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException(ex);
-		}
 	}
 
 	/** Takes the array of a key instead of writing it. */

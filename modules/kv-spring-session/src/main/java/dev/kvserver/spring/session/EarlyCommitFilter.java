@@ -3,6 +3,7 @@ package dev.kvserver.spring.session;
 import reactor.core.publisher.Mono;
 
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.WebFilterChain;
@@ -12,12 +13,8 @@ import org.springframework.web.server.WebFilterChain;
  * session. WebFlux would only do it after its exception handlers, so a store that refuses
  * the session would give 500 instead of 503.
  */
-final class EarlyCommitFilter implements WebFilter, Ordered {
-
-	@Override
-	public int getOrder() {
-		return Ordered.HIGHEST_PRECEDENCE;
-	}
+@Order(Ordered.HIGHEST_PRECEDENCE)
+final class EarlyCommitFilter implements WebFilter {
 
 	@Override
 	public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {

@@ -1,11 +1,11 @@
 package dev.kvserver.spring.session;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+
+import com.google.common.hash.Hashing;
 
 /**
  * The keys of the sessions of one application. Ids and index values are hashed, since
@@ -27,13 +27,8 @@ record SessionKeys(String prefix) {
 	private static final int HASH_BYTES = 18;
 
 	static String hash(String text) {
-		try {
-			byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-			return Base64.getUrlEncoder().encodeToString(Arrays.copyOf(digest, HASH_BYTES));
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException(ex);
-		}
+		byte[] digest = Hashing.sha256().hashString(text, StandardCharsets.UTF_8).asBytes();
+		return Base64.getUrlEncoder().encodeToString(Arrays.copyOf(digest, HASH_BYTES));
 	}
 
 	static String indexHash(String name, String value) {

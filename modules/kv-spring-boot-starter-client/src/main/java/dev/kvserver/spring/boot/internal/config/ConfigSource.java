@@ -4,7 +4,7 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
-import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.properties.KvConfigProperties.Format;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +32,8 @@ record ConfigSource(String name, @Nullable String profile, Format format) {
 		return entries.stream().filter((entry) -> entry.key().startsWith(prefix)).toList();
 	}
 
-	KvWatchRequest watch() {
-		return KvWatchRequest.prefix(prefix());
-	}
-
 	RangeRequest read() {
-		KvWatchRequest range = watch();
-		return RangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.rangeEnd()).build();
+		return Requests.prefix(ByteString.copyFromUtf8(prefix())).build();
 	}
 
 }

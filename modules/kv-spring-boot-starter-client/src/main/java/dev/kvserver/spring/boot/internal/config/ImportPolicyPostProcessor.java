@@ -11,7 +11,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.DeferredLogFactory;
-import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
@@ -21,7 +21,8 @@ import dev.kvserver.spring.boot.properties.KvConfigProperties;
  * Sets the final {@link ImportPolicy} once all files are read. Spring Boot imports from
  * the store before it reads files of profiles, which may allow or deny properties.
  */
-final class ImportPolicyPostProcessor implements EnvironmentPostProcessor, Ordered {
+@Order(ConfigDataEnvironmentPostProcessor.ORDER + 1)
+final class ImportPolicyPostProcessor implements EnvironmentPostProcessor {
 
 	private final ConfigurableBootstrapContext bootstrap;
 
@@ -51,11 +52,6 @@ final class ImportPolicyPostProcessor implements EnvironmentPostProcessor, Order
 					&& !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
 			.toList();
 		return new Binder(ConfigurationPropertySources.from(trusted), new PropertySourcesPlaceholdersResolver(trusted));
-	}
-
-	@Override
-	public int getOrder() {
-		return ConfigDataEnvironmentPostProcessor.ORDER + 1;
 	}
 
 }

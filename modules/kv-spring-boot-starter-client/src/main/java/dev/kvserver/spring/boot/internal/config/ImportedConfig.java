@@ -19,6 +19,7 @@ import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.CallFailures;
@@ -27,7 +28,6 @@ import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.spring.boot.internal.connection.BootstrapClient;
@@ -196,8 +196,7 @@ public final class ImportedConfig implements AutoCloseable {
 
 	private synchronized void fetch() {
 		TxnRequest.Builder request = TxnRequest.newBuilder();
-		all().forEach((properties) -> request
-			.addSuccess(RequestOp.newBuilder().setRequestRange(properties.getSource().read())));
+		all().forEach((properties) -> request.addSuccess(Requests.op(properties.getSource().read())));
 		TxnResponse response = read(request.build());
 		this.lost = hasLostAll(response);
 		if (this.lost) {
@@ -399,8 +398,7 @@ public final class ImportedConfig implements AutoCloseable {
 			.setRevision(this.revision)
 			.setKeysOnly(true);
 		try {
-			RangeResponse found = read(
-					TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(before)).build())
+			RangeResponse found = read(TxnRequest.newBuilder().addSuccess(Requests.op(before.build())).build())
 				.getResponses(0)
 				.getResponseRange();
 			return found.getKvsCount() == 0 || found.getKvs(0).getModRevision() != known.modRevision();
@@ -465,12 +463,10 @@ public final class ImportedConfig implements AutoCloseable {
 	}
 
 	private synchronized BootstrapClient bootstrap() {
-		BootstrapClient current = this.bootstrap;
-		if (current == null) {
-			current = new BootstrapClient(this.binder);
-			this.bootstrap = current;
+		if (this.bootstrap == null) {
+			this.bootstrap = new BootstrapClient(this.binder);
 		}
-		return current;
+		return this.bootstrap;
 	}
 
 	/**
@@ -507,7 +503,7 @@ public final class ImportedConfig implements AutoCloseable {
 		List<KvWatch> watches = new ArrayList<>();
 		if (client != null) {
 			for (KvPropertySource properties : all()) {
-				KvWatchRequest request = properties.getSource().watch();
+				KvWatchRequest request = KvWatchRequest.prefix(properties.getSource().prefix());
 				List<KvEntry> read = properties.getSource().select(this.keys.stored());
 				watches.add(KvClient.contextOf(client)
 					.watch((this.revision > 0) ? request.afterRead(read, this.revision) : request.initialValues(),

@@ -9,7 +9,7 @@ import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.logging.LoggerGroups;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationListener;
-import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.PropertySource;
 
 /**
@@ -17,7 +17,8 @@ import org.springframework.core.env.PropertySource;
  * Boot applied them, the levels that they replace, such as those of {@code logback.xml},
  * would be lost.
  */
-final class LogLevelsListener implements ApplicationListener<SpringApplicationEvent>, Ordered {
+@Order(LoggingApplicationListener.DEFAULT_ORDER + 1)
+final class LogLevelsListener implements ApplicationListener<SpringApplicationEvent> {
 
 	private @Nullable ImportedLogLevels levels;
 
@@ -50,22 +51,13 @@ final class LogLevelsListener implements ApplicationListener<SpringApplicationEv
 		return found;
 	}
 
-	@Override
-	public int getOrder() {
-		return LoggingApplicationListener.DEFAULT_ORDER + 1;
-	}
-
 	/** Hides the imported levels while Spring Boot configures the log. */
-	static final class BeforeLogging implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+	@Order(LoggingApplicationListener.DEFAULT_ORDER - 1)
+	static final class BeforeLogging implements ApplicationListener<ApplicationEnvironmentPreparedEvent> {
 
 		@Override
 		public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
 			listLogLevels(event, false);
-		}
-
-		@Override
-		public int getOrder() {
-			return LoggingApplicationListener.DEFAULT_ORDER - 1;
 		}
 
 	}

@@ -3,7 +3,7 @@ package dev.kvserver.spring.boot.internal.connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.KvStore;
@@ -83,7 +83,8 @@ public final class ClientFactory {
 
 	private static void reject(String property, @Nullable String value, String needed) {
 		if (value != null) {
-			throw invalid(property, value, "It has no effect with the embedded server, and requires " + needed);
+			throw new InvalidConfigurationPropertyValueException(PREFIX + property, value,
+					"It has no effect with the embedded server, and requires " + needed + ".");
 		}
 	}
 
@@ -143,17 +144,8 @@ public final class ClientFactory {
 		return this.details.getEndpoints().isEmpty() ? ENDPOINTS_DEFAULT : this.details.getEndpoints();
 	}
 
-	private static <T> void set(String property, T value, Consumer<T> option) {
-		try {
-			option.accept(value);
-		}
-		catch (IllegalArgumentException ex) {
-			throw invalid(property, value, String.valueOf(ex.getMessage()));
-		}
-	}
-
-	private static InvalidConfigurationPropertyValueException invalid(String property, Object value, String reason) {
-		return new InvalidConfigurationPropertyValueException(PREFIX + property, value, reason + ".");
+	private static <T> void set(String property, T value, Function<T, ?> option) {
+		OptionsMapper.convert(PREFIX + property, value, () -> option.apply(value));
 	}
 
 }

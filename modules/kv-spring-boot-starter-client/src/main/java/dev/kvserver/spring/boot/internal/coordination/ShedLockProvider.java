@@ -194,10 +194,9 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 	}
 
 	/** Repeats a release until it succeeds, or the lock ends by itself. */
-	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void repeatAfterFailure(CompletableFuture<?> attempt, Supplier<CompletableFuture<?>> next, Instant until,
 			Backoff backoff) {
-		attempt.whenComplete((response, failure) -> {
+		Futures.onDone(attempt, (response, failure) -> {
 			if (failure != null && !Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
 				this.client.timer().schedule(() -> {
 					if (!this.closed && ClockProvider.now().isBefore(until)) {

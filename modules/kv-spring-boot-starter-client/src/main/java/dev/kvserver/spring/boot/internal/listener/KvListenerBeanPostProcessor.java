@@ -39,12 +39,6 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 
 	private @Nullable ConfigurableBeanFactory beanFactory;
 
-	/**
-	 * Creates the post-processor.
-	 */
-	public KvListenerBeanPostProcessor() {
-	}
-
 	@Override
 	public void setBeanFactory(BeanFactory factory) {
 		this.beanFactory = (factory instanceof ConfigurableBeanFactory configurable) ? configurable : null;

@@ -89,7 +89,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 			return this.clients.getObject();
 		}
 		catch (NoUniqueBeanDefinitionException ex) {
-			throw new IllegalStateException(listener.name() + " needs one KvClient, but there are several: "
+			throw new IllegalStateException(listener.invoker().name() + " needs one KvClient, but there are several: "
 					+ StringUtils.collectionToDelimitedString(ex.getBeanNamesFound(), ", ")
 					+ ". Mark one of them as @Primary", ex);
 		}

@@ -65,10 +65,6 @@ final class KvListenerMethod {
 		return this.invoker;
 	}
 
-	String name() {
-		return this.name;
-	}
-
 	KvWatchRequest request() {
 		return this.request;
 	}

@@ -3,7 +3,6 @@ package dev.kvserver.spring.boot.internal.listener;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
-import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.FlowAdapters;
@@ -13,6 +12,8 @@ import reactor.core.publisher.Flux;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
+
+import dev.kvserver.api.internal.Futures;
 
 /** Follows the result of a listener method, which may continue after it has returned. */
 final class ListenerResult {
@@ -40,26 +41,12 @@ final class ListenerResult {
 	 */
 	static void follow(@Nullable Object result, CompletableFuture<Void> end) {
 		if (result instanceof CompletionStage<?> stage) {
-			whenDone(stage, (failure) -> complete(end, failure));
+			var unused = stage.whenComplete((value, failure) -> Futures.complete(end, null, failure));
 			return;
 		}
 		Object adapted = (REACTIVE && result != null) ? ReactiveTypes.adapt(result) : result;
 		if (adapted instanceof Flow.Publisher<?> publisher) {
 			publisher.subscribe(new EndSubscriber(end));
-		}
-		else {
-			end.complete(null);
-		}
-	}
-
-	@SuppressWarnings("FutureReturnValueIgnored") // the action handles both outcomes
-	private static void whenDone(CompletionStage<?> stage, Consumer<@Nullable Throwable> action) {
-		stage.whenComplete((value, failure) -> action.accept(failure));
-	}
-
-	private static void complete(CompletableFuture<Void> end, @Nullable Throwable failure) {
-		if (failure != null) {
-			end.completeExceptionally(failure);
 		}
 		else {
 			end.complete(null);
@@ -103,7 +90,7 @@ final class ListenerResult {
 
 		@Override
 		public void onSubscribe(Flow.Subscription subscription) {
-			whenDone(this.end, (failure) -> {
+			Futures.onDone(this.end, (nothing, failure) -> {
 				if (this.end.isCancelled()) {
 					subscription.cancel();
 				}

@@ -1,8 +1,6 @@
 package dev.kvserver.spring.boot.internal.ratelimit;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
@@ -170,13 +169,8 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 	}
 
 	private ByteString hash(String key) {
-		try {
-			byte[] text = (this.secret + '\0' + key).getBytes(StandardCharsets.UTF_8);
-			return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(text), 0, Slot.ID_BYTES);
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException(ex);
-		}
+		byte[] text = (this.secret + '\0' + key).getBytes(StandardCharsets.UTF_8);
+		return ByteString.copyFrom(Hashing.sha256().hashBytes(text).asBytes(), 0, Slot.ID_BYTES);
 	}
 
 	private void warn(Object kind, String message) {

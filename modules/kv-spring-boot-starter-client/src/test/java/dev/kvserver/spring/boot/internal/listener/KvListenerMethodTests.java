@@ -46,7 +46,8 @@ class KvListenerMethodTests {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> new KvListenerMethod(new Listener(), "bean", method, all, false))
 			.withMessageContaining("use Integer instead of int");
-		assertThat(new KvListenerMethod(new Listener(), "bean", method, all.onlyPuts(), false).name()).isNotEmpty();
+		assertThat(new KvListenerMethod(new Listener(), "bean", method, all.onlyPuts(), false).invoker().name())
+			.isNotEmpty();
 	}
 
 	private KvWatchListener listener(String method, Class<?> parameter) throws NoSuchMethodException {
