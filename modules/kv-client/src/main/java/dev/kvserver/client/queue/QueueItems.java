@@ -402,11 +402,7 @@ final class QueueItems {
 			return consumer.await(session);
 		}
 		catch (InterruptedException | KvTimeoutException ex) {
-			Futures.onDone(session, (unused, failure) -> {
-				if (unused != null) {
-					unused.end();
-				}
-			});
+			var unused = session.thenAccept(Session::end);
 			throw ex;
 		}
 	}
@@ -423,8 +419,7 @@ final class QueueItems {
 			.addCompare(LockKeys.none(claimsOfItem))
 			.addSuccess(Requests.getOp(item))
 			.addSuccess(Requests.putOp(LockKeys.key(claimsOfItem, lease), ByteString.EMPTY, lease))
-			.addFailure(
-					RequestOp.newBuilder().setRequestTxn(claimRequest(candidates.subList(1, candidates.size()), lease)))
+			.addFailure(Requests.op(claimRequest(candidates.subList(1, candidates.size()), lease)))
 			.build();
 	}
 

@@ -29,7 +29,6 @@ import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
@@ -345,8 +344,7 @@ public final class KvStm {
 		if (!this.ownerships.isEmpty()) {
 			List<Compare> held = this.ownerships.stream().map(KvOwnership::condition).toList();
 			// The second comparison tells a lost ownership from a conflict.
-			request.addAllCompare(held)
-				.addFailure(RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addAllCompare(held)));
+			request.addAllCompare(held).addFailure(Requests.op(TxnRequest.newBuilder().addAllCompare(held).build()));
 		}
 		this.requested.forEach((key) -> request.addFailure(Requests.getOp(key)));
 		return request.build();

@@ -87,11 +87,8 @@ public final class KvTxn {
 	 * @return this transaction
 	 */
 	public KvTxn ifExists(KvValues<?> values, String key) {
-		return compare(values,
-				Requests.modifiedAt(values.name(this.client, key), 0)
-					.toBuilder()
-					.setResult(Compare.CompareResult.GREATER)
-					.build());
+		Compare absent = Requests.modifiedAt(values.name(this.client, key), 0);
+		return compare(values, absent.toBuilder().setResult(Compare.CompareResult.GREATER).build());
 	}
 
 	/**

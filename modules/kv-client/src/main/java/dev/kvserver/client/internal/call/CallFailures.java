@@ -47,17 +47,14 @@ public final class CallFailures {
 			return new HeapLimit.Exceeded("The response", "Read fewer keys at once, in pages");
 		}
 		return switch (status.getCode()) {
-			case DEADLINE_EXCEEDED -> timeout(status);
+			case DEADLINE_EXCEEDED ->
+				new KvTimeoutException("No response in time: " + text, status.asRuntimeException());
 			case UNAVAILABLE -> new KvUnavailableException(text, status.asRuntimeException());
 			// gRPC's status for calls on a connection that was closed before it noticed.
 			case UNKNOWN -> (status.getCause() instanceof ClosedChannelException)
 					? new KvUnavailableException(text, status.asRuntimeException()) : KvException.of(status);
 			default -> KvException.of(status);
 		};
-	}
-
-	private static KvTimeoutException timeout(Status status) {
-		return new KvTimeoutException("No response in time: " + status.getDescription(), status.asRuntimeException());
 	}
 
 	/**

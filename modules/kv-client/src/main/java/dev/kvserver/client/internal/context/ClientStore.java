@@ -91,14 +91,7 @@ final class ClientStore extends ForwardingKvStore {
 	}
 
 	private static <T> void connect(CompletableFuture<T> response, TracedFuture<T> traced) {
-		Futures.onDone(response, (value, failure) -> {
-			if (value != null) {
-				traced.complete(value);
-			}
-			else if (failure != null) {
-				traced.completeExceptionally(failure);
-			}
-		});
+		Futures.onDone(response, (value, failure) -> Futures.complete(traced, value, failure));
 		Futures.onDone(traced, (value, failure) -> {
 			if (traced.isCancelled()) {
 				response.cancel(true);

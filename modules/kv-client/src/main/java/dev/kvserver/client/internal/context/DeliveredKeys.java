@@ -8,12 +8,12 @@ import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
@@ -105,15 +105,11 @@ final class DeliveredKeys {
 			.setRangeEnd(request.rangeEnd())
 			.setRevision(revision)
 			.setCountOnly(true);
-		TxnRequest.Builder comparison = TxnRequest.newBuilder()
-			.addSuccess(RequestOp.newBuilder().setRequestRange(count));
+		TxnRequest.Builder comparison = TxnRequest.newBuilder().addSuccess(Requests.op(count.build()));
 		Change last = this.revisions.values().stream().max(Comparator.comparingLong(Change::revision)).orElse(null);
 		if (last != null) {
-			RangeRequest.Builder newest = RangeRequest.newBuilder()
-				.setKey(last.key())
-				.setRevision(revision)
-				.setKeysOnly(true);
-			comparison.addSuccess(RequestOp.newBuilder().setRequestRange(newest));
+			RangeRequest.Builder newest = Requests.range(last.key()).toBuilder().setRevision(revision);
+			comparison.addSuccess(Requests.op(newest.setKeysOnly(true).build()));
 		}
 		return new Check(comparison.build(), this.revisions.size(), (last != null) ? last.revision() : 0);
 	}

@@ -16,6 +16,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
@@ -81,9 +82,8 @@ public final class ExpiringLeases {
 
 	/** Returns a time to live, unless it is out of range. */
 	public static Duration check(Duration timeToLive) {
-		if (timeToLive.isNegative() || timeToLive.isZero() || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
-			throw new IllegalArgumentException("timeToLive: " + timeToLive + " (expected: above 0, up to 100 years)");
-		}
+		Checks.require(timeToLive.compareTo(Duration.ZERO) > 0 && timeToLive.compareTo(TIME_TO_LIVE_MAX) <= 0,
+				"timeToLive", timeToLive, "above 0, up to 100 years");
 		return timeToLive;
 	}
 

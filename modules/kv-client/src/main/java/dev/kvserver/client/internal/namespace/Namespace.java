@@ -3,6 +3,7 @@ package dev.kvserver.client.internal.namespace;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
@@ -55,13 +56,11 @@ record Namespace(ByteString prefix) {
 	}
 
 	private RequestOp addPrefix(RequestOp operation) {
-		RequestOp.Builder changed = RequestOp.newBuilder();
 		return switch (operation.getRequestCase()) {
-			case REQUEST_RANGE -> changed.setRequestRange(addPrefix(operation.getRequestRange())).build();
-			case REQUEST_PUT -> changed.setRequestPut(addPrefix(operation.getRequestPut())).build();
-			case REQUEST_DELETE_RANGE ->
-				changed.setRequestDeleteRange(addPrefix(operation.getRequestDeleteRange())).build();
-			case REQUEST_TXN -> changed.setRequestTxn(addPrefix(operation.getRequestTxn())).build();
+			case REQUEST_RANGE -> Requests.op(addPrefix(operation.getRequestRange()));
+			case REQUEST_PUT -> Requests.op(addPrefix(operation.getRequestPut()));
+			case REQUEST_DELETE_RANGE -> Requests.op(addPrefix(operation.getRequestDeleteRange()));
+			case REQUEST_TXN -> Requests.op(addPrefix(operation.getRequestTxn()));
 			case REQUEST_NOT_SET -> operation;
 		};
 	}

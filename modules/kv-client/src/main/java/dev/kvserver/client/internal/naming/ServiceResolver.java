@@ -16,6 +16,7 @@ import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.endpoint.HostsResolver;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServiceListener;
@@ -74,7 +75,6 @@ final class ServiceResolver extends HostsResolver<List<KvServiceInstance>> {
 		}
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // a failure is handled
 	private void subscribe() {
 		try {
 			this.watch = this.services.watch(this.service, new Instances());
@@ -85,7 +85,7 @@ final class ServiceResolver extends HostsResolver<List<KvServiceInstance>> {
 			return;
 		}
 		// Without a result, the calls of the channel would wait.
-		this.services.instancesAsync(this.service).whenComplete((found, failure) -> {
+		Futures.onDone(this.services.instancesAsync(this.service), (found, failure) -> {
 			if (failure != null) {
 				this.context.execute(() -> fail(failure));
 			}
