@@ -6,6 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.options.PeerOptions;
 
 /** Questions about a list of members. */
 public final class MemberLists {
@@ -28,6 +30,22 @@ public final class MemberLists {
 	/** A member adds its name when it runs for the first time. */
 	public static boolean hasRun(Member member) {
 		return !member.getName().isEmpty();
+	}
+
+	/**
+	 * Returns the initial members with their ids, which depend on the token of the
+	 * cluster.
+	 */
+	public static List<Member> initial(PeerOptions peers, String token) {
+		return peers.initialMembers()
+			.entrySet()
+			.stream()
+			.map((member) -> Member.newBuilder()
+				.setID(MemberIdentity.ofFirstMember(member.getValue(), token))
+				.setName(member.getKey())
+				.addAllPeerURLs(member.getValue())
+				.build())
+			.toList();
 	}
 
 }

@@ -4,13 +4,7 @@ import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OwnLog;
 
 /** A server that no other one can reach. It has its own log, and one engine. */
-final class SingleServer implements Topology {
-
-	private final CurrentEngine server;
-
-	SingleServer(CurrentEngine server) {
-		this.server = server;
-	}
+record SingleServer(CurrentEngine server) implements Topology {
 
 	@Override
 	public void start() {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import com.google.common.base.Throwables;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.raft.internal.peer.ReplicaLink;
+import dev.kvserver.server.internal.engine.serving.MemberCall;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,38 @@ public final class MemberRouter {
 		Route route = find(memberId);
 		return (route != null) ? CompletableFuture.completedFuture(route)
 				: next.thenCompose((polled) -> await(memberId, deadlineNanos));
+	}
+
+	/**
+	 * Sends a unary call to a member, and again if one refuses it without executing it.
+	 */
+	public <A> CompletableFuture<A> send(long memberId, MemberCall<?, A> call) {
+		CompletableFuture<A> result = new CompletableFuture<>();
+		attempt(memberId, call, deadlineNanos(), result);
+		return result;
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // each attempt completes the result
+	private <A> void attempt(long memberId, MemberCall<?, A> call, long deadlineNanos, CompletableFuture<A> result) {
+		await(memberId, deadlineNanos).thenCompose((route) -> sendOn(route, call)).whenComplete((response, failure) -> {
+			if (failure == null) {
+				result.complete(response);
+			}
+			else if (wasRefused(failure)) {
+				attempt(memberId, call, deadlineNanos, result);
+			}
+			else {
+				result.completeExceptionally(failure.getCause());
+			}
+		});
+	}
+
+	private static <A> CompletableFuture<A> sendOn(Route route, MemberCall<?, A> call) {
+		return call.send(route.link().channel()).whenComplete((response, failure) -> {
+			if (failure != null && wasRefused(failure)) {
+				route.avoid();
+			}
+		});
 	}
 
 	/** Whether a call has certainly not been executed, and can be sent elsewhere. */

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import dev.kvserver.server.internal.replication.consensus.ReplicaHeader;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -44,7 +44,7 @@ final class ReplicaCalls implements ServerInterceptor {
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		if (!headers.containsKey(ReplicaHeader.KEY)) {
+		if (!headers.containsKey(ResponseParts.OF_REPLICA)) {
 			return Statuses.refuse(call, NO_REPLICA);
 		}
 		CallMemoryTracker.CURRENT.get().account().logIn();

@@ -102,7 +102,7 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	private CompletableFuture<String> identify(ReportedCaller caller) {
-		return new RoutedCalls(this.autopilot.routes())
+		return this.autopilot.routes()
 			.send(MemberRouter.ANY,
 					new MemberCall<>(ReportedCaller.IDENTIFY, Empty.getDefaultInstance(), caller::headers,
 							LOOKUP_TIMEOUT))
@@ -110,8 +110,8 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	private CompletableFuture<LeaseKeys> leaseKeys(LeaseKeysRequest request) {
-		return new RoutedCalls(this.autopilot.routes()).send(MemberRouter.ANY,
-				new MemberCall<>(LeaseLookup.METHOD, request, Metadata::new, LOOKUP_TIMEOUT));
+		return this.autopilot.routes()
+			.send(MemberRouter.ANY, new MemberCall<>(LeaseLookup.METHOD, request, Metadata::new, LOOKUP_TIMEOUT));
 	}
 
 	/**

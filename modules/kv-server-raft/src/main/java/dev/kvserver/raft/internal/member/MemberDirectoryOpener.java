@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.files.DirectoryState;
 import dev.kvserver.raft.internal.files.HistoryFile;
@@ -124,7 +125,7 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 		ClusterOptions configured = this.options.cluster();
 		RestoredCluster prepared = restored.cluster();
 		MemberIdentity self = MemberIdentity.of(configured);
-		List<Member> members = InitialCluster.members(requireNonNull(configured.peers()), configured.token())
+		List<Member> members = MemberLists.initial(requireNonNull(configured.peers()), configured.token())
 			.stream()
 			.filter((member) -> source.backup() == null || member.getID() == self.memberId())
 			.toList();

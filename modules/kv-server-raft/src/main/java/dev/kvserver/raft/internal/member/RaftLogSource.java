@@ -5,6 +5,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.files.MemberDirectory;
@@ -69,7 +70,7 @@ public final class RaftLogSource implements LogSource {
 	public Membership members(KvServerOptions options, OpenedData data) {
 		Membership members = (data.log() != null) ? OwnLog.INSTANCE.members(options, data)
 				: Membership.loadOfCluster(data.storage(), data.memberId(),
-						InitialCluster.members(this.peers, options.cluster().token()), options.version());
+						MemberLists.initial(this.peers, options.cluster().token()), options.version());
 		members.requireMember();
 		members.requireOwnUrls(options.cluster().peerUrls());
 		MemberDirectory files = RaftProvider.directory(requireNonNull(data.files()));

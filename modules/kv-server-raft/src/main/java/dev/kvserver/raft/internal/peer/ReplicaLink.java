@@ -6,7 +6,7 @@ import java.time.Duration;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.server.internal.replication.consensus.ReplicaHeader;
+import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -53,7 +53,7 @@ public final class ReplicaLink implements AutoCloseable {
 	public ReplicaLink(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout) {
 		URI uri = URI.create(url);
 		Metadata headers = new Metadata();
-		headers.put(ReplicaHeader.KEY, "true");
+		headers.put(ResponseParts.OF_REPLICA, "true");
 		this.store = GrpcKvStore.on(NettyChannelBuilder.forAddress(address, credentials(uri, tls))
 			.overrideAuthority(uri.getRawAuthority())
 			.maxInboundMessageSize(Integer.MAX_VALUE)

@@ -20,7 +20,6 @@ import dev.kvserver.raft.internal.forwarding.ForwardingServices;
 import dev.kvserver.raft.internal.forwarding.MemberBackend;
 import dev.kvserver.raft.internal.forwarding.ReplicaBackend;
 import dev.kvserver.raft.internal.forwarding.ReplicaServices;
-import dev.kvserver.raft.internal.forwarding.RoutedCalls;
 import dev.kvserver.raft.internal.member.RaftLogSource;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerExtensions;
@@ -149,7 +148,7 @@ final class Replica extends PeerTopology {
 			@Override
 			public <Q, A> A call(long memberId, MemberCall<Q, A> call) {
 				return isOwn(memberId) ? own.call(memberId, call)
-						: MemberCall.await(new RoutedCalls(Replica.this.autopilot.routes()).send(memberId, call));
+						: MemberCall.await(Replica.this.autopilot.routes().send(memberId, call));
 			}
 
 		};

@@ -12,7 +12,6 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.files.HistoryFile;
-import dev.kvserver.raft.internal.member.InitialCluster;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
@@ -115,7 +114,7 @@ final class ModelMember {
 		List<ModelMember> peers = peers();
 		if (this.replica.log == null) {
 			ClusterOptions configured = this.replica.options().cluster();
-			List<Member> initial = InitialCluster.members(requireNonNull(configured.peers()), configured.token());
+			List<Member> initial = MemberLists.initial(requireNonNull(configured.peers()), configured.token());
 			if (this.startParameters.existing() != null
 					|| peers.stream().filter((each) -> each.replica.log == null).count() < initial.size()) {
 				return;

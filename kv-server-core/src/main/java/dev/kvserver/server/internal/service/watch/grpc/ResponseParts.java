@@ -28,6 +28,13 @@ public final class ResponseParts {
 
 	private static final int WRAPPER_BYTES = 1 + 2 * Integer.BYTES;
 
+	/**
+	 * In the metadata of each call that a replica forwards. It keeps etcd's clients from
+	 * getting all permissions by using an unprotected peer port by mistake.
+	 */
+	public static final Metadata.Key<String> OF_REPLICA = Metadata.Key.of("kv-replica",
+			Metadata.ASCII_STRING_MARSHALLER);
+
 	private ResponseParts() {
 	}
 

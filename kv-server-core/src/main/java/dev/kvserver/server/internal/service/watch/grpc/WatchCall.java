@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
-import dev.kvserver.server.internal.replication.consensus.ReplicaHeader;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
 import dev.kvserver.server.internal.service.watch.PartSink;
@@ -73,9 +72,10 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 		this.service = service;
 		call.setOnReadyThreshold(READY_BYTES);
 		this.takesMany = Boolean.TRUE.equals(call.getAttributes().get(EncodedMessages.TAKEN));
-		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED) && headers.containsKey(ReplicaHeader.KEY);
+		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED) && headers.containsKey(ResponseParts.OF_REPLICA);
 		// Another replica must not get a message that its heap cannot hold.
-		this.takesParts = headers.containsKey(ReplicaHeader.KEY) ? this.wrapsParts : ResponseParts.areTakenBy(call);
+		this.takesParts = headers.containsKey(ResponseParts.OF_REPLICA) ? this.wrapsParts
+				: ResponseParts.areTakenBy(call);
 		this.stream = loop.open(this, authorizer);
 		call.request(1);
 	}

@@ -22,21 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Logs the start of the server in one line, followed by the address of the console and
  * warnings about the configuration.
  */
-public final class StartupReport {
+public record StartupReport(KvServerOptions options, List<String> interceptors, @Nullable ConsoleSetup console) {
 
 	private static final Log logger = LogFactory.getLog(StartupReport.class);
-
-	private final KvServerOptions options;
-
-	private final List<String> interceptors;
-
-	private final @Nullable ConsoleSetup console;
-
-	public StartupReport(KvServerOptions options, List<String> interceptors, @Nullable ConsoleSetup console) {
-		this.console = console;
-		this.interceptors = interceptors;
-		this.options = options;
-	}
 
 	/**
 	 * Logs the start.
