@@ -19,7 +19,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
@@ -213,10 +212,10 @@ class PeerSecurityTests {
 	/** The options of the port, which is not opened. */
 	private static PortOptions options(ApplicationContext context) {
 		Binder binder = Binder.get(context.getEnvironment());
+		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		return ServerOptionsMapper
-			.builder(binder.bindOrCreate("kv.server", KvServerProperties.class),
-					binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default",
-					context.getBean(SslBundles.class), StoreOptions.DEFAULTS, KeepaliveOptions.DEFAULTS)
+			.builder(server, binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default",
+					context.getBean(SslBundles.class), server.getStore().options(), KeepaliveOptions.DEFAULTS)
 			.build()
 			.cluster()
 			.port();
