@@ -17,6 +17,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.raft.internal.peer.Peers;
+import dev.kvserver.raft.internal.peer.PendingProposals;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;

@@ -26,6 +26,7 @@ import dev.kvserver.raft.internal.peer.ClusterMember;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerRequests;
 import dev.kvserver.raft.internal.peer.Peers;
+import dev.kvserver.raft.internal.peer.PendingProposals;
 import dev.kvserver.raft.internal.snapshot.SnapshotStore;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;

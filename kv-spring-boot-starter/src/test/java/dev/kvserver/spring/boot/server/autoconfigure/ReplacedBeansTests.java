@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -159,7 +160,7 @@ class ReplacedBeansTests {
 	/** Writes the frames itself, since grpc-java waits ten seconds between its pings. */
 	private static String answerToPings(ApplicationContext context) throws IOException {
 		int pings = 10;
-		try (Socket socket = new Socket("127.0.0.1", context.getBean(KvServer.class).port())) {
+		try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), context.getBean(KvServer.class).port())) {
 			socket.setSoTimeout((int) TIMEOUT.toMillis());
 			String settings = "\0\0\0\4\0\0\0\0\0";
 			String ping = "\0\0\10\6\0\0\0\0\0any-data";

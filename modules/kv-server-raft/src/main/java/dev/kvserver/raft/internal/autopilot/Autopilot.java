@@ -24,7 +24,6 @@ import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.RaftProvider;
-import dev.kvserver.raft.internal.peer.ReplicaLink;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;

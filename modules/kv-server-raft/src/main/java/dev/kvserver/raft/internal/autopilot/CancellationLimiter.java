@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.replicapb.DescribeRequest;
 import dev.kvserver.proto.replicapb.ReplicaGrpc;
-import dev.kvserver.raft.internal.peer.ReplicaLink;
 import dev.kvserver.server.internal.service.rpc.CallMemory;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;

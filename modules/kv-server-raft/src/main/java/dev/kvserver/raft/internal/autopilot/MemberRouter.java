@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.common.base.Throwables;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.raft.internal.peer.ReplicaLink;
 import dev.kvserver.server.internal.engine.serving.MemberCall;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;

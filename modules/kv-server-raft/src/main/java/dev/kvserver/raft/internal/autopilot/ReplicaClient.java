@@ -30,7 +30,6 @@ import dev.kvserver.proto.replicapb.DescribeRequest;
 import dev.kvserver.proto.replicapb.ReplicaGrpc;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
-import dev.kvserver.raft.internal.peer.ReplicaLink;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.support.tls.ClientCertificates;
 import dev.kvserver.server.tls.TlsOptions;

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * The TLS credentials for connections to other members: the same keys and trusted
  * authorities as on the peer port of this member.
  */
-final class PeerCredentials {
+public final class PeerCredentials {
 
 	private static final Logger logger = LoggerFactory.getLogger(PeerCredentials.class);
 
@@ -93,7 +93,7 @@ final class PeerCredentials {
 		}
 	}
 
-	static boolean isSecure(URI url) {
+	public static boolean isSecure(URI url) {
 		return "https".equalsIgnoreCase(url.getScheme());
 	}
 

@@ -1,4 +1,4 @@
-package dev.kvserver.raft.internal;
+package dev.kvserver.raft.internal.peer;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

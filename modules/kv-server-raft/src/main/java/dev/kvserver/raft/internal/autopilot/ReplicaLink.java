@@ -1,4 +1,4 @@
-package dev.kvserver.raft.internal.peer;
+package dev.kvserver.raft.internal.autopilot;
 
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -6,6 +6,7 @@ import java.time.Duration;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.raft.internal.peer.PeerCredentials;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.CallOptions;
