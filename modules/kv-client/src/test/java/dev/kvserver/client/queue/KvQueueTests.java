@@ -39,7 +39,6 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 import static dev.kvserver.client.TwoInstances.LONG;
 import static dev.kvserver.client.TwoInstances.get;
@@ -341,7 +340,6 @@ class KvQueueTests {
 	}
 
 	@Test
-	@DisabledIfSystemProperty(named = "kv.endpoint", matches = ".+", disabledReason = "etcd sends whole events")
 	void idleWorkerIsWokenUpWithoutTheValue() throws Exception {
 		Queue<WatchResponse> responses = new ConcurrentLinkedQueue<>();
 		KvQueue<Integer> queue = queue(this.instances.client(new ForwardingStore(this.instances.store) {
@@ -357,9 +355,13 @@ class KvQueueTests {
 		await().until(() -> !responses.isEmpty());
 		this.far.add(1);
 		assertThat(get(worker).value()).isOne();
-		assertThat(responses).flatMap(WatchResponse::getEventsList)
-			.isNotEmpty()
-			.allMatch((event) -> event.getKv().getValue().isEmpty());
+		List<ByteString> values = responses.stream()
+			.flatMap((response) -> response.getEventsList().stream())
+			.map((event) -> event.getKv().getValue())
+			.toList();
+		assertThat(values).isNotEmpty();
+		// etcd ignores the field, and sends whole events.
+		assertThat(values.stream().allMatch(ByteString::isEmpty)).isEqualTo(System.getProperty("kv.endpoint") == null);
 	}
 
 	@Test

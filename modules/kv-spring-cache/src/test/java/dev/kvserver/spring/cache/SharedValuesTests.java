@@ -29,7 +29,6 @@ import dev.kvserver.spring.cache.Instances.Instance;
 import dev.kvserver.testing.KeyLayoutPage;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
 
@@ -101,7 +100,6 @@ class SharedValuesTests {
 	}
 
 	@Test
-	@DisabledIfSystemProperty(named = "kv.endpoint", matches = ".+", disabledReason = "etcd sends whole events")
 	void instanceDoesNotReceiveValuesThatItDoesNotLookUp() {
 		this.one.hold("a", "old");
 		this.other.cache().put("b", "x".repeat(100_000));
@@ -109,7 +107,14 @@ class SharedValuesTests {
 		await("the eviction").until(() -> this.one.cache().get("a") == null);
 		List<Event> events = this.one.connection().events();
 		assertThat(events).anyMatch((event) -> event.getKv().getKey().toStringUtf8().endsWith("/values/books/\"b\""));
-		assertThat(events.stream().mapToInt(Event::getSerializedSize).sum()).isLessThan(5_000);
+		int bytes = events.stream().mapToInt(Event::getSerializedSize).sum();
+		if (System.getProperty("kv.endpoint") == null) {
+			assertThat(bytes).isLessThan(5_000);
+		}
+		else {
+			// etcd ignores the field, and sends whole events.
+			assertThat(bytes).isGreaterThan(100_000);
+		}
 	}
 
 	@Test
