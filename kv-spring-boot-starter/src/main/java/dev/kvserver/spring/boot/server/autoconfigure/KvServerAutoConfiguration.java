@@ -96,9 +96,10 @@ public final class KvServerAutoConfiguration {
 			KvBackupProperties backup, Clock clock, ApplicationContext context, ObjectProvider<SslBundles> bundles,
 			StoreOptions store, KeepaliveOptions keepalive, ObjectProvider<KvServerOptionsCustomizer> customizers) {
 		StoreProperties configured = properties.getStore();
-		if (configured.getRestoreFrom() != null && !configured.excludesDataDir() && store.restore() == null) {
-			throw new InvalidPropertiesException("The StoreOptions bean ignores 'kv.server.store.restore-from'.",
-					"Name the snapshot with 'restore' in the builder of that bean, or remove the property.");
+		if ((configured.getRestoreFrom() != null && !configured.excludesDataDir() && store.restore() == null)
+				|| !store.discardedBranches().containsAll(configured.getDiscardHistory())) {
+			throw new InvalidPropertiesException("The StoreOptions bean ignores 'restore-from' or 'discard-history'.",
+					"Set 'restore' or 'discardedBranches' in the builder of that bean, or remove the property.");
 		}
 		return ServerOptionsMapper.options(properties, cluster, backup, Binder.get(context.getEnvironment()),
 				bundles.getIfAvailable(), store, keepalive, (builder) -> {

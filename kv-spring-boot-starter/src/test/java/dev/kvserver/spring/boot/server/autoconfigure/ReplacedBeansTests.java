@@ -97,6 +97,19 @@ class ReplacedBeansTests {
 	}
 
 	@Test
+	void decisionAboutHistoryThatTheBeanWouldIgnoreFailsTheStart() {
+		String branch = "5f3a9c01d2e4b687-29";
+		StoreOptions.Builder own = StoreOptions.builder();
+		ApplicationContextRunner deciding = this.runner.withPropertyValues("kv.server.store.discard-history=" + branch)
+			.withBean(StoreOptions.class, own::build);
+		deciding.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("discard-history"));
+		own.discardedBranches(List.of(branch));
+		deciding.run((context) -> assertThat(context).hasNotFailed());
+		this.runner.withPropertyValues("kv.server.store.discard-history=" + branch)
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
 	void replacedStoreHoldsForEveryEntrance(@TempDir Path directory) {
 		Path ignored = directory.resolve("ignored");
 		StoreOptions own = StoreOptions.builder().dataDirectory(directory.resolve("own")).build();
