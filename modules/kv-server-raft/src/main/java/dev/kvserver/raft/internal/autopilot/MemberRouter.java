@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.common.base.Throwables;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.engine.serving.AdminCalls;
 import dev.kvserver.server.internal.engine.serving.MemberCall;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberRouter {
 
 	/** A placeholder for a member ID that selects the most preferred member. */
-	public static final long ANY = 0;
+	public static final long ANY = AdminCalls.ANY;
 
 	private final Duration timeout;
 
