@@ -24,7 +24,7 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.raft.internal.autopilot.MemberRouter;
 import dev.kvserver.raft.internal.autopilot.MemberRouter.Route;
 import dev.kvserver.raft.internal.autopilot.ReplicaLink;
-import dev.kvserver.raft.internal.member.LeaderInterceptor;
+import dev.kvserver.server.internal.service.cluster.LeaderInterceptor;
 import dev.kvserver.server.internal.service.guard.MethodEffects;
 import dev.kvserver.server.internal.service.rpc.CallMemory;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import dev.kvserver.server.internal.replication.consensus.PendingProposals;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 

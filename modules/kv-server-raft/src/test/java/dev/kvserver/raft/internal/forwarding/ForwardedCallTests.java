@@ -18,7 +18,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.raft.internal.autopilot.TestRoutes;
-import dev.kvserver.raft.internal.member.LeaderInterceptor;
+import dev.kvserver.server.internal.service.cluster.LeaderInterceptor;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.kvserver.raft.internal.member;
+package dev.kvserver.server.internal.service.cluster;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,22 +1,21 @@
-package dev.kvserver.raft.internal.member;
+package dev.kvserver.server.internal.engine.membership;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.server.internal.engine.membership.LeaderTerm;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
 /**
  * Raises the format level of a cluster when all of its members, including learners, are
@@ -24,7 +23,7 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
  */
 public final class FormatMonitor implements Agent {
 
-	private static final Logger logger = LimitedLogger.withoutLimits(FormatMonitor.class);
+	private static final Logger logger = LoggerFactory.getLogger(FormatMonitor.class);
 
 	private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 

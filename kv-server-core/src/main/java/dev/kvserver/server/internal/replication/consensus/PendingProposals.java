@@ -1,4 +1,4 @@
-package dev.kvserver.raft.internal.peer;
+package dev.kvserver.server.internal.replication.consensus;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
