@@ -180,7 +180,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public static boolean supportsClusters() {
-		return TopologyProvider.find().isPresent();
+		return TopologyProvider.find(null).isPresent();
 	}
 
 	/**

@@ -6,6 +6,7 @@ import java.util.List;
 
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvOptions;
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,12 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 	 */
 	public boolean authAllowed() {
 		return this.values.authAllowed;
+	}
+
+	/** Whether other servers can reach this one, now or once they have joined. */
+	@KvSpi
+	public boolean hasPeers() {
+		return peers() != null || growth() != null || !port().listenAddresses().isEmpty();
 	}
 
 	/**

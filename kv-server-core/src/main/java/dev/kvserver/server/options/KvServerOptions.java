@@ -38,6 +38,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 				: cluster().growth() != null;
 		Checks.require(!member || store().dataDirectory() != null, "cluster", cluster().peerUrls(),
 				"members only together with dataDirectory");
+		Checks.require(store().database() == null || !cluster().hasPeers(), "database", store().database(),
+				"not together with a cluster or a peer port");
 		KvBackup backup = store().backup();
 		Checks.require(backup == null || !backup.restoresIfEmpty() || peers == null || peers.autopilot() != null,
 				"backup", backup, "an automatic restore only for a single server, or with the autopilot");

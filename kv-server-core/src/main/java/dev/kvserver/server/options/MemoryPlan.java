@@ -49,7 +49,7 @@ public final class MemoryPlan {
 		this.totalBytes = totalBytes;
 		this.requestBytes = options.port().maxRequestBytes();
 		this.responseBytes = options.port().maxBufferedBytes();
-		this.peers = cluster.peers() != null || cluster.growth() != null || !cluster.port().listenAddresses().isEmpty();
+		this.peers = cluster.hasPeers();
 		this.forwarding = cluster.autopilot() != null;
 		this.backups = options.store().backup() != null;
 	}

@@ -26,8 +26,12 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 		super(builder);
 		Checks.require(walDirectory() == null || dataDirectory() != null, "walDirectory", walDirectory(),
 				"only together with dataDirectory");
-		Checks.require(restore() == null || restore().backup() != null || dataDirectory() != null, "restore", restore(),
-				"only together with dataDirectory");
+		Checks.require(restore() == null || restore().backup() != null || isDurable(), "restore", restore(),
+				"only together with dataDirectory or database");
+		Checks.require(database() == null || dataDirectory() == null, "database", database(),
+				"not together with dataDirectory");
+		Checks.require(database() == null || backup() == null, "backup", backup(),
+				"not together with database, whose own backups contain the data");
 		Checks.notNegative(blockCacheBytes(), "blockCacheBytes");
 		Checks.require(discardedBranches().stream().allMatch(EpochHistory.BRANCH.asMatchPredicate()),
 				"discardedBranches", discardedBranches(), "names from the log, such as 5f3a9c01d2e4b687-29");
@@ -36,6 +40,19 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	/** Returns a builder with the defaults. */
 	public static Builder builder() {
 		return new Builder();
+	}
+
+	/** Whether the data survives the process, in a directory or in a database. */
+	public boolean isDurable() {
+		return dataDirectory() != null || database() != null;
+	}
+
+	/**
+	 * The database that has the data, which all servers that use it share; {@code null},
+	 * the default, for none. Each of them keeps a copy of the data in memory.
+	 */
+	public @Nullable KvDatabase database() {
+		return this.values.database;
 	}
 
 	/** The data directory; {@code null}, the default, keeps the data in memory. */
@@ -52,8 +69,8 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	}
 
 	/**
-	 * The snapshot to create the data from if the data directory is empty; {@code null},
-	 * the default, for none.
+	 * The snapshot to create the data from if the data directory or the database is
+	 * empty; {@code null}, the default, for none.
 	 */
 	public @Nullable RestoreOptions restore() {
 		return this.values.restore;
@@ -97,11 +114,13 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 	protected List<?> namesAndValues() {
 		return Arrays.asList("dataDirectory", dataDirectory(), "walDirectory", walDirectory(), "restore", restore(),
 				"quotaBytes", quotaBytes(), "blockCacheBytes", blockCacheBytes(), "backup", backup(),
-				"discardedBranches", discardedBranches());
+				"discardedBranches", discardedBranches(), "database", database());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
 	public static final class Builder extends KvOptions.AbstractBuilder {
+
+		private @Nullable KvDatabase database;
 
 		private @Nullable Path dataDirectory;
 
@@ -118,6 +137,12 @@ public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
 		private List<String> discardedBranches = List.of();
 
 		private Builder() {
+		}
+
+		/** Sets {@link StoreOptions#database()}. */
+		public Builder database(@Nullable KvDatabase value) {
+			this.database = value;
+			return this;
 		}
 
 		/** Sets {@link StoreOptions#dataDirectory()}. */

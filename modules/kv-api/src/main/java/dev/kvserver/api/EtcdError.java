@@ -145,6 +145,12 @@ public enum EtcdError {
 	 * Not an error of etcd.
 	 */
 	LEASE_KEYS_CHANGED(Status.Code.UNAVAILABLE, "kvserver: the keys of the lease have changed meanwhile; try again"),
+	/**
+	 * The call changes the members or the leader of a Raft cluster, but the servers share
+	 * a database. Not an error of etcd.
+	 */
+	NOT_SUPPORTED_WITH_DATABASE(Status.Code.FAILED_PRECONDITION,
+			"kvserver: the store is in a database, so instances join, leave and lead by themselves"),
 	/** The call requires a leader, and there is none. */
 	NO_LEADER(Status.Code.UNAVAILABLE, "etcdserver: no leader"),
 	/** Only the leader supports the request. */

@@ -94,7 +94,7 @@ final class Replication {
 		HeapQuota heap = resources.heap();
 		// Writes that were admitted together can exceed the limit a little.
 		this.apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
-		ConsensusParts parts = new ConsensusParts(options, data, state, this.apply, source.disk(), this::handle,
+		ConsensusParts parts = new ConsensusParts(options, data, state, this.apply, heap, source.disk(), this::handle,
 				resources.scheduler(), (cause) -> resources.failure().report("kv-consensus", cause));
 		this.consensus = resources.closer().add(log.open(parts));
 		this.barrier = new ReadBarrier(this.consensus::readIndex);

@@ -35,18 +35,27 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 		AlarmStore alarms = state.alarms();
 		QuotaAlarm alarm = new QuotaAlarm(alarms, consensus.proposer(), data.memberId(), early);
 		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : data.storage()::sizeBytes;
-		boolean alone = authority == LogSource.SpaceAuthority.SERVER;
 		boolean byLeader = authority == LogSource.SpaceAuthority.LEADER;
 		Runnable noAlarm = () -> {
 		};
-		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size, byLeader ? noAlarm : alarm, heap);
-		BooleanSupplier reported = byLeader ? () -> !quota.shortage().isEmpty() : () -> alone && quota.isOutOfSpace();
+		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size,
+				(byLeader || authority == LogSource.SpaceAuthority.NOBODY) ? noAlarm : alarm, heap);
+		BooleanSupplier reported = switch (authority) {
+			case SERVER -> quota::isOutOfSpace;
+			case EACH_MEMBER -> () -> false;
+			case LEADER -> () -> !quota.shortage().isEmpty();
+			case NOBODY -> () -> {
+				quota.refresh();
+				return quota.isOutOfSpace() || !quota.shortage().isEmpty();
+			};
+		};
 		alarms.setTemporary(() -> reported.getAsBoolean() ? alarm.member() : null);
 		FreeSpace freeSpace = data.freeSpace();
 		if (freeSpace == null) {
 			return new SpaceLimits(quota, alarm, null);
 		}
-		DiskAlarm disk = new DiskAlarm(freeSpace, segmentBytes, quota, (alone || byLeader) ? noAlarm : alarm, byLeader);
+		DiskAlarm disk = new DiskAlarm(freeSpace, segmentBytes, quota,
+				(authority == LogSource.SpaceAuthority.EACH_MEMBER) ? alarm : noAlarm, byLeader);
 		if (byLeader) {
 			// Check now, so that a full disk is never reported to the leader as free.
 			disk.check();

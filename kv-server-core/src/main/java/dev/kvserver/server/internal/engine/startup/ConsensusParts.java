@@ -8,6 +8,7 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.log.EntryLevels;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.support.loop.Scheduler;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 
@@ -18,13 +19,15 @@ import dev.kvserver.server.options.MemoryPlan;
  * @param data its data
  * @param state the state that was last stored
  * @param apply applies entries to that state
+ * @param heap the limit for the memory of that state
  * @param disk the disk and the build
  * @param leaderCalls processes calls on the leader
  * @param scheduler creates threads
  * @param onFailure makes the engine fail
  */
 public record ConsensusParts(KvServerOptions options, OpenedData data, ReplicatedState state, ApplyLoop apply,
-		DiskOptions disk, LeaderCallHandler leaderCalls, Scheduler scheduler, Consumer<Throwable> onFailure) {
+		HeapQuota heap, DiskOptions disk, LeaderCallHandler leaderCalls, Scheduler scheduler,
+		Consumer<Throwable> onFailure) {
 
 	/** Returns the limits for proposals. */
 	public LogLimits limits() {

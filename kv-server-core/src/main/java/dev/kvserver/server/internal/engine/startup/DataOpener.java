@@ -11,7 +11,6 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.MemberLogReader;
-import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataFile;
@@ -24,7 +23,6 @@ import dev.kvserver.server.internal.store.storage.RocksLibrary;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.RestoreOptions;
 
 /**
  * Opens the data for the successive engines of a server. Data in memory is kept here, so
@@ -99,19 +97,9 @@ public final class DataOpener implements AutoCloseable {
 		MemberData files = files(options);
 		OpenedData data = (files != null)
 				? log.directory(new DirectoryOpener.Context(options, used, files, this.disk, closer)).open()
-				: openInMemory(options, used, closer);
+				: log.openInMemory(options, used, this.memory, build(), closer);
 		this.start = new DataStart(null, used.forced(), used.admitted());
 		return data;
-	}
-
-	private OpenedData openInMemory(KvServerOptions options, DataStart used, Closer closer) {
-		RestoreOptions source = used.restore();
-		if (source != null) {
-			try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision(), build())) {
-				restored.into(this.memory, false);
-			}
-		}
-		return OpenedData.inMemory(options, used, this.memory, build(), closer);
 	}
 
 	/** Returns the reader of the backup location, the same for all engines. */

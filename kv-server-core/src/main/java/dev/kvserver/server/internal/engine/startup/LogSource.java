@@ -1,9 +1,14 @@
 package dev.kvserver.server.internal.engine.startup;
 
+import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.RestoreOptions;
 
 /**
  * Where the log of an engine is: in its own files or memory ({@link OwnLog}), or shared
@@ -13,7 +18,29 @@ import dev.kvserver.server.options.KvServerOptions;
 public interface LogSource {
 
 	/** Returns what opens a data directory for this log. */
-	DirectoryOpener directory(DirectoryOpener.Context context);
+	default DirectoryOpener directory(DirectoryOpener.Context context) {
+		return new DirectoryOpener(context);
+	}
+
+	/**
+	 * Opens the data of a server that has no data directory.
+	 * @param options the options of the engine
+	 * @param start how it starts from its data
+	 * @param kept a storage that all engines of the server get, and which is empty at
+	 * first
+	 * @param build says which formats are read and written
+	 * @param closer receives everything that is opened
+	 */
+	default OpenedData openInMemory(KvServerOptions options, DataStart start, MemoryStorage kept, Build build,
+			Closer closer) {
+		RestoreOptions source = start.restore();
+		if (source != null) {
+			try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision(), build)) {
+				restored.into(kept, false);
+			}
+		}
+		return OpenedData.inMemory(options, start, kept, build, closer);
+	}
 
 	/** Loads the members of the cluster. */
 	Membership members(KvServerOptions options, OpenedData data);
@@ -37,7 +64,13 @@ public interface LogSource {
 		EACH_MEMBER,
 
 		/** Members only report their shortage, and the leader raises the alarm. */
-		LEADER
+		LEADER,
+
+		/**
+		 * All members have the same limits, so each refuses writes by itself, and the log
+		 * has no alarm.
+		 */
+		NOBODY
 
 	}
 

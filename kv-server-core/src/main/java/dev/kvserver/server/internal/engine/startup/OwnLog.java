@@ -26,11 +26,6 @@ public enum OwnLog implements LogSource {
 	INSTANCE;
 
 	@Override
-	public DirectoryOpener directory(DirectoryOpener.Context context) {
-		return new DirectoryOpener(context);
-	}
-
-	@Override
 	public Membership members(KvServerOptions options, OpenedData data) {
 		// The own member may only be in the log.
 		return Membership.load(data.storage(), data.memberId(), ClusterOptions.DEFAULTS.peerUrls(), options.version());

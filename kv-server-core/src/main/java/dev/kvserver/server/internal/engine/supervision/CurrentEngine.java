@@ -85,7 +85,7 @@ public final class CurrentEngine implements AutoCloseable {
 		this.dependents = dependents;
 		this.lock = lock;
 		KvServerOptions first = options.get();
-		TopologyProvider provider = TopologyProvider.of(first.cluster());
+		TopologyProvider provider = TopologyProvider.of(first);
 		this.opener = new DataOpener((first.sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk);
 		this.opener.requireSupport(first);
 		this.liveness = new Liveness(

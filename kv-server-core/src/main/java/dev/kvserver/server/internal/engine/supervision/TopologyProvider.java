@@ -3,28 +3,47 @@ package dev.kvserver.server.internal.engine.supervision;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.failure.MissingLibraryException;
-import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvDatabase;
+import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * Creates the {@link Topology} of a server that other servers can reach. It is found by
- * {@link ServiceLoader}, and implemented by the module {@code kv-server-raft}.
+ * Creates the {@link Topology} of a server that shares its data with others. It is found
+ * by {@link ServiceLoader}, and implemented by the modules {@code kv-server-raft} and
+ * {@code kv-server-jdbc}.
  */
 public interface TopologyProvider {
 
-	/** Returns the provider that is on the class path. */
-	static Optional<TopologyProvider> find() {
-		return ServiceLoader.load(TopologyProvider.class, TopologyProvider.class.getClassLoader()).findFirst();
+	/**
+	 * Returns the provider on the class path for a database, or for servers that reach
+	 * each other if there is none.
+	 */
+	static Optional<TopologyProvider> find(@Nullable KvDatabase database) {
+		return ServiceLoader.load(TopologyProvider.class, TopologyProvider.class.getClassLoader())
+			.stream()
+			.map(ServiceLoader.Provider::get)
+			.filter((provider) -> provider.supports(database))
+			.findFirst();
 	}
 
 	/**
 	 * Chooses the way to run by the options.
 	 * @throws MissingLibraryException if it needs a module that is missing
 	 */
-	static TopologyProvider of(ClusterOptions cluster) {
-		boolean alone = cluster.peers() == null && cluster.growth() == null
-				&& cluster.port().listenAddresses().isEmpty();
-		return alone ? SingleServer::new : find().orElseThrow(MissingLibraryException::ofCluster);
+	static TopologyProvider of(KvServerOptions options) {
+		KvDatabase database = options.store().database();
+		if (database == null && !options.cluster().hasPeers()) {
+			return SingleServer::new;
+		}
+		return find(database)
+			.orElseThrow((database != null) ? MissingLibraryException::ofDatabase : MissingLibraryException::ofCluster);
+	}
+
+	/** Whether this provider is the one for a database, or for servers without one. */
+	default boolean supports(@Nullable KvDatabase database) {
+		return database == null;
 	}
 
 	/**

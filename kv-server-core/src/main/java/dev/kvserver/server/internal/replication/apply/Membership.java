@@ -315,6 +315,17 @@ public final class Membership {
 		return this.metrics;
 	}
 
+	/**
+	 * Sets the members of a log that keeps their list by itself, without storing them.
+	 * Apply thread.
+	 */
+	public void replace(Collection<Member> current) {
+		SortedMap<Long, Member> all = new TreeMap<>(Long::compareUnsigned);
+		current.forEach((member) -> all.put(member.getID(), member));
+		this.members = Collections.unmodifiableSortedMap(all);
+		this.listeners.forEach(Runnable::run);
+	}
+
 	/** Applies a request that concerns the cluster. Returns false for other requests. */
 	public boolean apply(InternalRaftRequest request, WriteBatch batch) {
 		if (request.hasMemberAdd()) {

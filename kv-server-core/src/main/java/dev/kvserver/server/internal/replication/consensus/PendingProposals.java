@@ -173,6 +173,12 @@ public final class PendingProposals implements Agent, Proposer {
 		return (taken != null) ? new LogEntry(index, term, taken.request, taken.proposal) : null;
 	}
 
+	/** Returns the request of a proposal; {@code null} if it is no longer pending. */
+	public @Nullable InternalRaftRequest find(long id) {
+		Pending waiting = this.pending.get(id);
+		return (waiting != null) ? waiting.request : null;
+	}
+
 	/**
 	 * Reports that no leader has accepted a proposal or will accept it, so that it is
 	 * sent again. May be called during {@link Sender#send}, as {@link #refuse}.

@@ -216,7 +216,7 @@ public final class Lease {
 		}
 	}
 
-	/** Whether the lease has expired, which is final. */
+	/** Whether the lease has expired, which only {@link #extend} undoes. */
 	boolean expire(long nowNanos) {
 		return hasExpired(nowNanos, this.deadlineNanos);
 	}
@@ -343,6 +343,11 @@ public final class Lease {
 	long dueNanos(long nowNanos) {
 		long deadline = this.deadlineNanos;
 		return (deadline == EXPIRED) ? nowNanos : deadline;
+	}
+
+	/** Whether it was found expired, and its time was not started again since. */
+	boolean isExpired() {
+		return this.deadlineNanos == EXPIRED;
 	}
 
 	boolean isRemoved() {

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -174,6 +175,7 @@ public final class LeaseExpiry implements Agent {
 			Batch batch = batches.next();
 			if (batch.isSettled()) {
 				batches.remove();
+				batch.restarted().forEach((lease) -> this.deadlines.add(lease, nowNanos));
 				work++;
 			}
 			else if (nowNanos - batch.repeatAtNanos >= 0) {
@@ -218,8 +220,8 @@ public final class LeaseExpiry implements Agent {
 		private final List<Lease> leases;
 
 		/**
-		 * All leases before this index are removed. It never decreases, so the checks
-		 * take linear time overall.
+		 * All leases before this index are removed or restarted. It never decreases, so
+		 * the checks take linear time overall.
 		 */
 		private int firstLeft;
 
@@ -230,14 +232,23 @@ public final class LeaseExpiry implements Agent {
 		}
 
 		boolean isSettled() {
-			while (this.firstLeft < this.leases.size() && this.leases.get(this.firstLeft).isRemoved()) {
+			while (this.firstLeft < this.leases.size() && !isDue(this.leases.get(this.firstLeft))) {
 				this.firstLeft++;
 			}
 			return this.firstLeft == this.leases.size();
 		}
 
 		long[] ids() {
-			return this.leases.stream().filter((lease) -> !lease.isRemoved()).mapToLong(Lease::id).toArray();
+			return this.leases.stream().filter(Batch::isDue).mapToLong(Lease::id).toArray();
+		}
+
+		/** Returns the leases that are left when the batch is settled. */
+		Stream<Lease> restarted() {
+			return this.leases.stream().filter((lease) -> !lease.isRemoved());
+		}
+
+		private static boolean isDue(Lease lease) {
+			return lease.isExpired() && !lease.isRemoved();
 		}
 
 	}

@@ -302,6 +302,22 @@ public final class Lessor {
 	}
 
 	/**
+	 * Starts the time to live again for a renewal that is in the log, even if the lease
+	 * has expired here. The log must then ignore a revocation that was decided before.
+	 * Any thread; never blocks.
+	 * @param id the id; ignored if the lease does not exist
+	 * @param nowNanos the clock's time
+	 */
+	public void restart(long id, long nowNanos) {
+		Lease lease = find(id);
+		if (lease != null) {
+			lease.extend(nowNanos);
+			this.metrics.renewed().increment();
+			changed();
+		}
+	}
+
+	/**
 	 * Finds a lease as of the published revision. Any thread.
 	 * @param id the id
 	 * @return the lease, or {@code null} if there is none

@@ -19,7 +19,7 @@ public final class HeapQuota {
 
 	private static final Logger logger = LoggerFactory.getLogger(HeapQuota.class);
 
-	private final long bytesMax;
+	private volatile long bytesMax;
 
 	private final List<LongSupplier> parts = new CopyOnWriteArrayList<>();
 
@@ -36,6 +36,11 @@ public final class HeapQuota {
 	 */
 	public void count(LongSupplier bytes) {
 		this.parts.add(bytes);
+	}
+
+	/** Changes the limit, for a server whose data has to fit into other heaps, too. */
+	public void limit(long bytes) {
+		this.bytesMax = bytes;
 	}
 
 	/** Returns the limit in bytes. */
