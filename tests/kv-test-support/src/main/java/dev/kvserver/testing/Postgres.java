@@ -1,0 +1,118 @@
+package dev.kvserver.testing;
+
+import java.io.File;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Debian's PostgreSQL, with a standby and with PgBouncer if a test wants them. */
+public final class Postgres extends DatabaseServer {
+
+	private final List<String> settings;
+
+	private final List<Process> poolers = new ArrayList<>();
+
+	private Postgres(String... settings) {
+		this.settings = List.of(settings);
+	}
+
+	/**
+	 * Creates and starts a server.
+	 * @param settings what differs from PostgreSQL's defaults, such as {@code fsync=off}
+	 */
+	public static Postgres create(String... settings) {
+		Postgres server = new Postgres(settings);
+		server.run(program("initdb"), "--pgdata=data", "--username=" + USER, "--auth=md5", "--no-sync", "--no-locale",
+				"--encoding=UTF8", "--pwfile=" + server.write("password", PASSWORD));
+		server.start();
+		return server;
+	}
+
+	private static String program(String name) {
+		File[] releases = new File("/usr/lib/postgresql").listFiles();
+		return Stream.of((releases != null) ? releases : new File[0])
+			.map((release) -> new File(release, "bin/" + name))
+			.filter(File::canExecute)
+			.max(Comparator.naturalOrder())
+			.orElseThrow(() -> new IllegalStateException("Install the package postgresql, as .ci/run does"))
+			.toString();
+	}
+
+	@Override
+	public String url(String database, int proxyPort) {
+		return "jdbc:postgresql://127.0.0.1:" + proxyPort + "/" + database;
+	}
+
+	@Override
+	String systemDatabase() {
+		return "postgres";
+	}
+
+	@Override
+	List<String> command() {
+		List<String> command = new ArrayList<>(List.of(program("postgres"), "-D", "data", "-h", "127.0.0.1", "-p",
+				Integer.toString(port()), "--unix_socket_directories=", "--dynamic_shared_memory_type=mmap"));
+		this.settings.forEach((setting) -> command.add("--" + setting));
+		return command;
+	}
+
+	/** Unlike a kill, this signal also releases the shared memory. Nothing is saved. */
+	@Override
+	void kill(Process server) {
+		run("kill", "-QUIT", Long.toString(server.pid()));
+		server.onExit().join();
+	}
+
+	/**
+	 * Starts a standby that has all data up to now, and receives nothing more: one that
+	 * lags.
+	 */
+	public Postgres laggingStandby() {
+		Postgres standby = new Postgres(this.settings.toArray(String[]::new));
+		standby.run(program("pg_basebackup"), "--pgdata=data", "--host=127.0.0.1", "--port=" + port(),
+				"--username=" + USER, "--checkpoint=fast", "--no-sync");
+		standby.run("touch", "data/standby.signal");
+		standby.start();
+		return standby;
+	}
+
+	/** Makes this standby a primary. */
+	public void promote() {
+		execute(systemDatabase(), "SELECT pg_promote()");
+	}
+
+	/** Starts PgBouncer in transaction mode, and returns its port. */
+	public int startPgBouncer() {
+		int port = freePort();
+		String configuration = """
+				[databases]
+				* = host=127.0.0.1 port=%d
+				[pgbouncer]
+				listen_addr = 127.0.0.1
+				listen_port = %d
+				unix_socket_dir =
+				auth_type = plain
+				auth_file = %s
+				pool_mode = transaction
+				default_pool_size = 4
+				server_round_robin = 1
+				server_login_retry = 1
+				ignore_startup_parameters = extra_float_digits
+				""".formatted(port(), port, write("users", "\"%s\" \"%s\"\n".formatted(USER, PASSWORD)));
+		this.poolers.add(spawn(List.of("/usr/sbin/pgbouncer", write("pgbouncer-" + port + ".ini", configuration))));
+		Waiting.await("PgBouncer")
+			.ignoreExceptionsInstanceOf(SQLException.class)
+			.untilAsserted(() -> DriverManager.getConnection(url(systemDatabase(), port), USER, PASSWORD).close());
+		return port;
+	}
+
+	@Override
+	public void close() {
+		this.poolers.forEach((pooler) -> pooler.destroyForcibly().onExit().join());
+		super.close();
+	}
+
+}
