@@ -40,6 +40,7 @@
 		<module>kv-server-core</module>
 		<module>modules/kv-client</module>
 		<module>modules/kv-server-raft</module>
+		<module>modules/kv-server-jdbc</module>
 		<module>modules/kv-console</module>
 		<module>modules/kv-v2</module>
 		<module>modules/kv-backup</module>
@@ -138,6 +139,11 @@
 			<dependency>
 				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-server-raft</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-server-jdbc</artifactId>
 				<version>${project.version}</version>
 			</dependency>
 			<dependency>

@@ -62,6 +62,11 @@
 			</dependency>
 			<dependency>
 				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-server-jdbc</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-client</artifactId>
 				<version>${project.version}</version>
 			</dependency>

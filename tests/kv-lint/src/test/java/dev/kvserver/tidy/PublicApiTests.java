@@ -109,10 +109,10 @@ class PublicApiTests {
 	}
 
 	@Test
-	void onlyRaftAndTheConsoleUseInternalPackagesOfTheCore() throws IOException {
+	void onlyTheLogsAndTheConsoleUseInternalPackagesOfTheCore() throws IOException {
 		assertThat(published()).filteredOn((file) -> file.text().contains("dev.kvserver.server.internal."))
 			.extracting((file) -> file.path().substring(0, file.path().indexOf(SOURCES)))
-			.containsOnly("kv-server-core", "modules/kv-server-raft", "modules/kv-console");
+			.containsOnly("kv-server-core", "modules/kv-server-raft", "modules/kv-server-jdbc", "modules/kv-console");
 	}
 
 	@Test

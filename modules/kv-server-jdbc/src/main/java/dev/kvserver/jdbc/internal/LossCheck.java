@@ -1,0 +1,84 @@
+package dev.kvserver.jdbc.internal;
+
+import java.sql.SQLException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.jdbc.internal.log.DatabaseLog;
+import dev.kvserver.jdbc.internal.sql.LogPosition;
+import dev.kvserver.jdbc.internal.sql.LogTable;
+import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.support.metrics.Counter;
+
+/**
+ * Finds out whether the database has lost what an earlier engine of this server had
+ * applied, as after a restore or the promotion of a standby that lagged. The revision
+ * then has to rise above all that were given out. Used by one thread at a time.
+ */
+final class LossCheck {
+
+	private static final Logger logger = LoggerFactory.getLogger(LossCheck.class);
+
+	private final Counter losses;
+
+	/** The last row of the previous engine; none if there is nothing to check. */
+	private @Nullable LogPosition position;
+
+	private EpochHistory history = EpochHistory.BLANK;
+
+	private long minRevision;
+
+	LossCheck(Counter losses) {
+		this.losses = losses;
+	}
+
+	/** Notes how far an engine has got, after its last row. */
+	void remember(LogPosition last, EpochHistory applied) {
+		this.position = last;
+		this.history = applied;
+	}
+
+	/**
+	 * Looks for the last row of the previous engine. A loss is written to the log at
+	 * once, since the other instances only wait a moment for it, and loading can take
+	 * longer.
+	 */
+	void beforeLoad(DatabaseLog log) throws SQLException {
+		LogPosition last = this.position;
+		LogTable table = new LogTable(log.connection());
+		if (last != null && table.read(last).outcome() == LogTable.Outcome.LOST) {
+			lost();
+			LogPosition end = table.last();
+			if (end != null) {
+				// The read tells the table which database server to expect.
+				table.read(end);
+				table.append(DatabaseLog.row(0, end).setMinRevision(this.minRevision).build(), end);
+			}
+		}
+	}
+
+	/**
+	 * Compares the histories, in case a snapshot has replaced the rows to compare.
+	 * @return the revision that the store must have at least, 0 for any
+	 */
+	long afterReplay(EpochHistory loaded) {
+		if (this.position != null && !loaded.contains(this.history)) {
+			lost();
+		}
+		return this.minRevision;
+	}
+
+	private void lost() {
+		this.position = null;
+		this.minRevision = this.history.revision() + EpochHistory.REVISION_MARGIN;
+		this.losses.increment();
+		logger.error(
+				"The database has gone back in time, as after a restore or a failover to a standby that lagged. "
+						+ "Acknowledged writes up to revision {} may be lost. The store continues at revision {}, "
+						+ "so that no revision is given out twice, and watchers read again",
+				this.history.revision(), this.minRevision);
+	}
+
+}

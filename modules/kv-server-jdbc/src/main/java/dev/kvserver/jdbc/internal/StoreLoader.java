@@ -1,0 +1,127 @@
+package dev.kvserver.jdbc.internal;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.jdbc.internal.log.HeapCapacity;
+import dev.kvserver.jdbc.internal.log.ReplacedSnapshotException;
+import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
+import dev.kvserver.jdbc.internal.sql.LogPosition;
+import dev.kvserver.jdbc.internal.sql.LogTable;
+import dev.kvserver.jdbc.internal.sql.SnapshotTable;
+import dev.kvserver.jdbc.internal.sql.StoreTable;
+import dev.kvserver.proto.databasepb.Batch;
+import dev.kvserver.proto.databasepb.SnapshotHeader;
+import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.RestoreOptions;
+
+/**
+ * Loads the newest snapshot of a database into memory. In empty tables, it first creates
+ * the store: a snapshot without data or with that of a file, and the first row of the
+ * log. All methods block.
+ */
+record StoreLoader(KvServerOptions options, Build build, DatabaseConnection connection) {
+
+	private static final Logger logger = LoggerFactory.getLogger(StoreLoader.class);
+
+	/**
+	 * Returns the id of the store, which is created if the tables are empty.
+	 * @param restore the file for a new store, {@code null} for none
+	 */
+	long open(@Nullable RestoreOptions restore) throws SQLException {
+		StoreTable store = new StoreTable(this.connection);
+		String token = this.options.cluster().token();
+		long found = store.open(token);
+		if (found != 0) {
+			if (restore != null) {
+				logger.warn("{} is not restored, since {} has a store already", restore.from(), location());
+			}
+			return found;
+		}
+		// The log and its owner are only ever written together.
+		if (new LogTable(this.connection).last() == null) {
+			byte[] first = Batch.newBuilder().setNonce(new SecureRandom().nextLong()).build().toByteArray();
+			writeFirstSnapshot(restore, new LogPosition(1, LogPosition.idOf(first), 0));
+			if (store.create(new SecureRandom().nextLong(1, Long.MAX_VALUE), token, first)) {
+				logger.info("Created the store in {}", location());
+			}
+		}
+		found = store.open(token);
+		if (found == 0) {
+			throw StoreTable.damage(this.connection, "The row of the table kv_store is missing");
+		}
+		return found;
+	}
+
+	private String location() {
+		return this.connection.database().location();
+	}
+
+	private void writeFirstSnapshot(@Nullable RestoreOptions restore, LogPosition position) throws SQLException {
+		try (MemoryStorage storage = new MemoryStorage(); WriteBatch level = storage.newBatch()) {
+			if (restore != null) {
+				restore(restore, storage);
+			}
+			else {
+				FormatLevel.put(level, this.build.minLevel());
+				storage.write(level);
+			}
+			SnapshotHeader header = SnapshotHeader.newBuilder()
+				.setFormatLevel(FormatLevel.read(storage))
+				.setWriter(this.build.version())
+				.setSizeBytes(storage.sizeBytes())
+				.build();
+			try (Storage.Pinned content = storage.pin()) {
+				new SnapshotTable(this.connection).write(content, position, header);
+			}
+		}
+	}
+
+	private void restore(RestoreOptions source, MemoryStorage target) {
+		try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision(), this.build)) {
+			if (!restored.unsaved().isEmpty()) {
+				throw new RestoreException("Cannot restore: etcd's log has writes that are missing in its database. "
+						+ "Use 'etcdctl snapshot save', or start etcd and stop it with SIGTERM", null);
+			}
+			restored.into(target, false);
+		}
+		HeapCapacity.of(this.options).require(target.heapBytes());
+	}
+
+	/** Fills an empty storage, and returns the snapshot that it then contains. */
+	SnapshotTable.Snapshot load(MemoryStorage target) throws SQLException {
+		SnapshotTable table = new SnapshotTable(this.connection);
+		SnapshotTable.Snapshot snapshot = table.newest();
+		if (snapshot == null) {
+			throw StoreTable.damage(this.connection,
+					"The newest snapshot in the table kv_snapshot, or its row in the table kv_log, is missing");
+		}
+		SnapshotHeader header = snapshot.header();
+		if (header.getFormatLevel() > this.build.maxLevel()) {
+			throw new UnsupportedFormatException("The store in " + location(), header.getFormatLevel(),
+					header.getWriter(), this.build);
+		}
+		HeapCapacity.of(this.options).require(header.getSizeBytes());
+		for (int part = 1; part <= header.getParts(); part++) {
+			if (!table.read(snapshot, part, target)) {
+				SnapshotTable.Snapshot newer = table.newest();
+				throw (newer != null && newer.id() != snapshot.id()) ? new ReplacedSnapshotException()
+						: table.damage(snapshot.position(), part, "is missing");
+			}
+		}
+		return snapshot;
+	}
+
+}

@@ -1,0 +1,303 @@
+package dev.kvserver.jdbc.internal.log;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.jdbc.internal.sql.LogPosition;
+import dev.kvserver.jdbc.internal.sql.SnapshotTable;
+import dev.kvserver.proto.databasepb.Instance;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.engine.startup.ConsensusParts;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.store.lease.Lease;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.AgentRunner;
+import dev.kvserver.server.internal.support.loop.CompositeAgent;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.LogMetrics;
+import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
+import dev.kvserver.server.options.KvServerOptions;
+
+/**
+ * The consensus of instances that share a database: the order of the rows in its log. No
+ * write needs the leader, or any other instance. This class connects the parts, and fails
+ * the calls that time out while the thread of the log waits for the database.
+ */
+public final class DatabaseConsensus implements Consensus {
+
+	private static final Logger logger = LoggerFactory.getLogger(DatabaseConsensus.class);
+
+	/** As in etcd with its default election timeout. */
+	private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
+
+	/** A database that does not answer must not delay the end of the server. */
+	private static final Executor AFTER_GRACE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+
+	private final ConsensusParts parts;
+
+	private final DatabaseLog log;
+
+	private final LogState state;
+
+	private final Leadership leadership;
+
+	private final ClusterMetrics clusterMetrics;
+
+	private final WaitingReads reads = new WaitingReads();
+
+	private final Outbox outbox;
+
+	private final LeaseQuestions questions;
+
+	private final LogFollower follower;
+
+	private final Presence presence;
+
+	private final DatabaseLoop loop;
+
+	private final SnapshotWriter snapshots;
+
+	private final AgentRunner thread;
+
+	/** Creates the consensus of a state that was loaded from a snapshot. */
+	public DatabaseConsensus(ConsensusParts parts, DatabaseLog log, SnapshotTable.Snapshot loaded) {
+		KvServerOptions options = parts.options();
+		this.parts = parts;
+		this.log = log;
+		this.state = new LogState(loaded.header().getCheckpoint());
+		this.leadership = new Leadership(log.memberId(), this.state.term());
+		this.clusterMetrics = new ClusterMetrics(log.memberId());
+		this.outbox = new Outbox(parts, REQUEST_TIMEOUT_NANOS, this::wakeUp);
+		this.questions = new LeaseQuestions(parts.state().lessor(), options.clock(), this.leadership);
+		this.follower = new LogFollower(parts, this.state, loaded.position(), this.outbox.pending(), this.questions);
+		this.presence = new Presence(describe(parts), this.state, this.leadership);
+		this.loop = new DatabaseLoop(log, this.follower, this.presence, this.outbox, this.questions, this.reads);
+		this.snapshots = new SnapshotWriter(log, this.follower, parts.data().storage(), this.leadership);
+		this.thread = parts.scheduler().dedicated("kv-apply", this.loop);
+	}
+
+	private static Instance describe(ConsensusParts parts) {
+		KvServerOptions options = parts.options();
+		return Instance.newBuilder()
+			.setMember(Member.newBuilder()
+				.setID(parts.data().memberId())
+				.setName(options.name())
+				.addAllClientURLs(options.advertisedUrls()))
+			.setBuild(parts.state().format().build().encode())
+			.setVersion(options.version())
+			.setCapacityBytes(HeapCapacity.of(options).bytes())
+			.build();
+	}
+
+	/** Applies the rows after the snapshot, before {@link #join}. Blocks. */
+	public void replay() throws SQLException {
+		this.loop.replay();
+	}
+
+	/**
+	 * Adds this instance to the others, before {@link #start()}. Blocks.
+	 * @param minRevision the revision to which a lower one is raised, 0 for none
+	 */
+	public void join(long minRevision) throws SQLException {
+		this.loop.join(minRevision);
+	}
+
+	@Override
+	public void start() {
+		this.parts.apply().onCompacting(this::wakeUp);
+		this.parts.scheduler().shared(new CompositeAgent(new Timeouts(), this.outbox.pending())).start();
+		this.parts.scheduler().blocking("kv-database-snapshot", this.snapshots).start();
+		this.thread.start();
+	}
+
+	private void wakeUp() {
+		this.thread.wakeUp();
+	}
+
+	/** Returns the last row that was applied. */
+	public LogPosition position() {
+		return this.follower.position();
+	}
+
+	/** Returns why this engine has to be replaced, or an empty string. */
+	public String outdated() {
+		return this.loop.outdated();
+	}
+
+	/** Returns why this instance does not follow the log, for the operator. */
+	public String outage() {
+		String failure = this.loop.failure();
+		return "The database " + this.log.location()
+				+ (failure.isEmpty() ? " does not answer" : " cannot be used: " + failure);
+	}
+
+	/** Sets the client URLs of this instance, for the others to list. */
+	public void advertise(List<String> clientUrls) {
+		this.presence.advertise(clientUrls);
+	}
+
+	@Override
+	public Proposer proposer() {
+		return this::propose;
+	}
+
+	private void propose(InternalRaftRequest request, Completion completion) {
+		if (request.hasMemberUpdate()) {
+			completion.failed(EtcdError.NOT_SUPPORTED_WITH_DATABASE.exception());
+		}
+		else {
+			this.outbox.pending().propose(request, completion);
+		}
+	}
+
+	@Override
+	public Proposer proposerOfLeader(long term) {
+		return this.outbox.pending().ofLeader(term);
+	}
+
+	@Override
+	public void readIndex(ReadBarrier.Reader reader) {
+		this.reads.add(reader);
+		wakeUp();
+	}
+
+	@Override
+	public Leadership leadership() {
+		return this.leadership;
+	}
+
+	@Override
+	public void callLeader(LeaderCall call, Message request, Completion response) {
+		switch (call) {
+			case RENEW -> renew(((LeaseKeepAliveRequest) request).getID(), response);
+			case TIME_TO_LIVE -> readIndex(RequestStep.afterBarrier(response,
+					() -> this.questions.ask(((LeaseTimeToLiveRequest) request).getID(), response)));
+			default -> response.failed(EtcdError.NOT_SUPPORTED_WITH_DATABASE.exception());
+		}
+	}
+
+	private void renew(long id, Completion response) {
+		propose(LeaseEntries.renewal(id), Completion.of((applied) -> {
+			Lease lease = this.parts.state().lessor().find(id);
+			response.done(LeaseKeepAliveResponse.newBuilder()
+				.setID(id)
+				.setTTL((lease != null) ? lease.ttlSeconds() : 0)
+				.build());
+		}, response::failed));
+	}
+
+	@Override
+	public void transferLeadership(long memberId, Completion response) {
+		response.failed(EtcdError.NOT_SUPPORTED_WITH_DATABASE.exception());
+	}
+
+	@Override
+	public Peer peer(long memberId) {
+		Instance instance = this.state.instances().get(memberId);
+		return (instance != null) ? new Peer(true, 0, instance.getVersion()) : Peer.UNCONNECTED;
+	}
+
+	@Override
+	public @Nullable Build build(long memberId) {
+		Instance instance = this.state.instances().get(memberId);
+		return (instance != null) ? LogState.build(instance) : null;
+	}
+
+	@Override
+	public void isolate(boolean isolated) {
+		// Instances have no connections to each other.
+	}
+
+	@Override
+	public long committedIndex() {
+		return this.parts.appliedIndex();
+	}
+
+	/** A database that hangs is an outage, which a restart of the server does not end. */
+	@Override
+	public String stallReason() {
+		return "";
+	}
+
+	@Override
+	public ProposalMetrics proposals() {
+		return this.outbox.pending().metrics();
+	}
+
+	@Override
+	public LogMetrics logMetrics() {
+		return this.log.metrics().log();
+	}
+
+	@Override
+	public ClusterMetrics clusterMetrics() {
+		return this.clusterMetrics;
+	}
+
+	@Override
+	public void stop() {
+		this.loop.stop();
+		this.snapshots.stop();
+		this.outbox.pending().stop();
+		this.reads.close();
+		this.questions.fail(System.nanoTime(), EtcdError.STOPPED);
+	}
+
+	@Override
+	public void close() {
+		boolean failed = this.loop.isStopped();
+		stop();
+		AFTER_GRACE.execute(this.log.connection()::abort);
+		this.thread.close();
+		this.parts.apply().onClose();
+		try {
+			if (!failed) {
+				this.loop.leave();
+			}
+		}
+		catch (SQLException | StorageException ex) {
+			logger.debug("This instance could not leave. The others will find it silent", ex);
+		}
+	}
+
+	/** Runs on the thread for timers. */
+	private final class Timeouts implements Agent {
+
+		@Override
+		public int doWork() {
+			long nowNanos = System.nanoTime();
+			DatabaseConsensus.this.presence.checkOutage(nowNanos);
+			DatabaseConsensus.this.reads.expire(nowNanos - REQUEST_TIMEOUT_NANOS, clusterMetrics().failedReads());
+			DatabaseConsensus.this.questions.fail(nowNanos - REQUEST_TIMEOUT_NANOS, EtcdError.TIMEOUT);
+			return 0;
+		}
+
+		@Override
+		public long idleNanos() {
+			return TimeUnit.MILLISECONDS.toNanos(100);
+		}
+
+	}
+
+}

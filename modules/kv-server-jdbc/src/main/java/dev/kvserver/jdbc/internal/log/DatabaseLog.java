@@ -1,0 +1,34 @@
+package dev.kvserver.jdbc.internal.log;
+
+import java.util.concurrent.ThreadLocalRandom;
+
+import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
+import dev.kvserver.jdbc.internal.sql.LogPosition;
+import dev.kvserver.proto.databasepb.Batch;
+
+/**
+ * The way of one engine to the log.
+ *
+ * @param memberId the id of this instance
+ * @param connection the connection for the log, with {@link #TIMEOUT_SECONDS}
+ * @param metrics the metrics of the server
+ * @param reload asks the supervisor for a new engine; does not block
+ */
+public record DatabaseLog(long memberId, DatabaseConnection connection, DatabaseMetrics metrics, Runnable reload) {
+
+	/** The time after which a silent connection is given up. */
+	public static final int TIMEOUT_SECONDS = 5;
+
+	String location() {
+		return this.connection.database().location();
+	}
+
+	/** Begins a row. */
+	public static Batch.Builder row(long writer, LogPosition seen) {
+		return Batch.newBuilder()
+			.setWriter(writer)
+			.setSeen(seen.seq())
+			.setNonce(ThreadLocalRandom.current().nextLong() | 1);
+	}
+
+}

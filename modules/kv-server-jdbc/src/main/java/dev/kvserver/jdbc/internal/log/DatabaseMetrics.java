@@ -1,0 +1,43 @@
+package dev.kvserver.jdbc.internal.log;
+
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.support.metrics.Counter;
+import dev.kvserver.server.internal.support.metrics.LogMetrics;
+import dev.kvserver.server.internal.support.metrics.MetricRegistry;
+
+/**
+ * The metrics about the database. They belong to the server, so they also count what an
+ * earlier engine has met.
+ *
+ * @param statements the round trips to the database
+ * @param failures the rounds that have failed
+ * @param snapshotFailures the failed attempts to write a snapshot or to delete the log
+ * @param losses how often the database was found to have gone back
+ * @param log the appends, as etcd's metrics of its write-ahead log
+ */
+public record DatabaseMetrics(Counter statements, Counter failures, Counter snapshotFailures, Counter losses,
+		LogMetrics log) {
+
+	public DatabaseMetrics() {
+		this(new Counter(), new Counter(), new Counter(), new Counter(), LogMetrics.create());
+	}
+
+	/** Adds the metrics to those of an engine. */
+	public void register(Engine engine) {
+		MetricRegistry registry = engine.metrics().registry();
+		registry.gauge("kvserver_database_up", "Whether this instance follows the log in the database.",
+				() -> (engine.isUp() && engine.consensus().leadership().hasLeader()) ? 1 : 0);
+		registry.gauge("kvserver_database_instances", "Instances that share the database.",
+				() -> engine.membership().members().size());
+		registry.counter("kvserver_database_statements_total", "Round trips to the database.", this.statements::value);
+		registry.counter("kvserver_database_failures_total", "Failed attempts to read the log or to append to it.",
+				this.failures::value);
+		registry.counter("kvserver_database_snapshot_failures_total",
+				"Failed attempts to write a snapshot to the database, or to delete the log before it.",
+				this.snapshotFailures::value);
+		registry.counter("kvserver_database_losses_total",
+				"Times that this instance has found the database without rows that it had committed.",
+				this.losses::value);
+	}
+
+}

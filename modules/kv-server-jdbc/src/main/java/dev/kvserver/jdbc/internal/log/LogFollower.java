@@ -1,0 +1,186 @@
+package dev.kvserver.jdbc.internal.log;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.jdbc.internal.sql.LogPosition;
+import dev.kvserver.jdbc.internal.sql.LogTable;
+import dev.kvserver.proto.databasepb.Batch;
+import dev.kvserver.proto.databasepb.Instance;
+import dev.kvserver.proto.databasepb.SnapshotHeader;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
+import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.engine.startup.ConsensusParts;
+import dev.kvserver.server.internal.replication.consensus.PendingProposals;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
+import dev.kvserver.server.internal.store.storage.Storage;
+
+/**
+ * Applies rows of the log to the state of this instance, and completes its own proposals
+ * among them. Used by the thread of the log; the lock lets another one take a snapshot
+ * between two pages.
+ */
+final class LogFollower {
+
+	private final ConsensusParts parts;
+
+	private final LogState log;
+
+	private final PendingProposals pending;
+
+	private final LeaseQuestions questions;
+
+	private final HeapCapacity capacity;
+
+	private final List<LogEntry> entries = new ArrayList<>();
+
+	private final List<Long> renewals = new ArrayList<>();
+
+	private volatile LogPosition position;
+
+	/** The instances that the members and the limit of the heap were last set for. */
+	private @Nullable Map<Long, Instance> listed;
+
+	LogFollower(ConsensusParts parts, LogState log, LogPosition position, PendingProposals pending,
+			LeaseQuestions questions) {
+		this.parts = parts;
+		this.log = log;
+		this.position = position;
+		this.pending = pending;
+		this.questions = questions;
+		this.capacity = HeapCapacity.of(parts.options());
+	}
+
+	/** Returns the last row that was applied. Any thread. */
+	LogPosition position() {
+		return this.position;
+	}
+
+	/** Returns whether the rows had more than heartbeats and renewals. */
+	synchronized boolean apply(List<LogTable.Row> rows) {
+		boolean changed = false;
+		for (LogTable.Row row : rows) {
+			if (!row.batch().getUnknownFields().isEmpty()) {
+				throw new UnsupportedFormatException(
+						"The log has a row for which " + this.parts.state().format().build() + " is too old.",
+						"The data is intact. Upgrade this instance.");
+			}
+			Batch counting = this.log.accept(row.position().seq(), row.batch());
+			changed |= updateMembers();
+			changed |= take(counting);
+			this.position = row.position();
+		}
+		flush();
+		if (!this.log.instances().containsKey(this.parts.data().memberId())) {
+			// The others only keep within the heaps of listed instances.
+			this.capacity.require(this.parts.heap().bytes());
+		}
+		return changed;
+	}
+
+	private boolean take(Batch row) {
+		if (row.getClaim() != 0) {
+			add(InternalRaftRequest.newBuilder().setID(row.getNonce()).build(), false);
+		}
+		if (row.getMinRevision() != 0) {
+			raiseRevision(row);
+		}
+		boolean own = row.getWriter() == this.parts.data().memberId();
+		boolean changed = row.getDecisionsCount() + row.getQuestionsCount() > 0;
+		for (InternalRaftRequest request : row.getRequestsList()) {
+			add(request, own);
+			if (LeaseEntries.isRenewal(request)) {
+				this.renewals.add(LeaseEntries.renewed(request));
+			}
+			else {
+				changed = true;
+			}
+		}
+		row.getDecisionsList().forEach((decision) -> add(decision, own));
+		this.questions.take(row);
+		return changed;
+	}
+
+	private void raiseRevision(Batch row) {
+		flush();
+		EpochHistory history = this.parts.state().epochs().published().history();
+		if (history.revision() < row.getMinRevision()) {
+			RecoveryRequest.Builder recovery = RecoveryRequest.newBuilder()
+				.setPreviousId(history.id())
+				.setId(row.getNonce())
+				.setRevision(row.getMinRevision());
+			add(InternalRaftRequest.newBuilder().setRecovery(recovery).build(), false);
+			// Renewals may have been lost, too.
+			this.log.depose();
+		}
+	}
+
+	private void add(InternalRaftRequest request, boolean own) {
+		long index = this.parts.appliedIndex() + 1 + this.entries.size();
+		LogEntry proposed = own ? this.pending.take(request.getHeader().getID(), index, this.log.term()) : null;
+		this.entries
+			.add(new LogEntry(index, this.log.term(), request, (proposed != null) ? proposed.completion() : null));
+	}
+
+	private void flush() {
+		if (!this.entries.isEmpty()) {
+			List<LogEntry> batch = List.copyOf(this.entries);
+			this.entries.clear();
+			this.parts.apply().apply(batch);
+		}
+		long nowNanos = this.parts.options().clock().nanoTime();
+		this.renewals.forEach((lease) -> this.parts.state().lessor().restart(lease, nowNanos));
+		this.renewals.clear();
+	}
+
+	/** Shows the instances as members, and limits the data to the smallest heap. */
+	@SuppressWarnings("ReferenceEquality") // each change replaces the map
+	private boolean updateMembers() {
+		Map<Long, Instance> instances = this.log.instances();
+		if (instances == this.listed) {
+			return false;
+		}
+		this.listed = instances;
+		this.parts.state().membership().replace(instances.values().stream().map(Instance::getMember).toList());
+		this.parts.heap()
+			.limit(instances.values()
+				.stream()
+				.mapToLong(Instance::getCapacityBytes)
+				.reduce(this.capacity.bytes(), Math::min));
+		return true;
+	}
+
+	/** Removes some compacted revisions, and returns 0 if there were none. */
+	synchronized int compact() {
+		return this.parts.apply().doWork();
+	}
+
+	/** Returns the time until more compacted revisions are to be removed. */
+	long idleNanos() {
+		return this.parts.apply().idleNanos();
+	}
+
+	/** Pins the state after the last applied row. Any thread; waits for the page. */
+	synchronized PinnedLog pin() {
+		Storage storage = this.parts.data().storage();
+		FormatLevel format = this.parts.state().format();
+		return new PinnedLog(storage.pin(), this.position,
+				SnapshotHeader.newBuilder()
+					.setFormatLevel(format.active())
+					.setWriter(format.build().version())
+					.setSizeBytes(storage.sizeBytes())
+					.setCheckpoint(this.log.checkpoint())
+					.build());
+	}
+
+	/** What a snapshot consists of. The content has to be closed. */
+	record PinnedLog(Storage.Pinned content, LogPosition position, SnapshotHeader header) {
+	}
+
+}

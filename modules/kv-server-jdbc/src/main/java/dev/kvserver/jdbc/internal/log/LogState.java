@@ -1,0 +1,170 @@
+package dev.kvserver.jdbc.internal.log;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+import com.google.common.collect.Maps;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.proto.databasepb.Batch;
+import dev.kvserver.proto.databasepb.Instance;
+import dev.kvserver.proto.databasepb.LogCheckpoint;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Decides what a row of the log means. Any instance can append anything at any time, also
+ * one that was paused, or a statement that it has given up. So the order of the rows
+ * decides, by rules that give the same result on every instance:
+ * <ul>
+ * <li>A row only counts if its writer is listed, and had seen its own previous row. Of
+ * two rows that were sent from the same state, at most one counts. So a request can be
+ * sent again after a lost answer, once the log has been searched for it, and is applied
+ * once.
+ * <li>The first claim of a term makes its writer the leader. Decisions only count in the
+ * term in which they were made.
+ * <li>A decision about a lease does not count if the lease was renewed since the previous
+ * row of the leader, which may not have known of that.
+ * <li>The format level only rises if every listed instance wants that.
+ * </ul>
+ * Uses neither a clock nor random numbers. Only {@link #instances()} is thread-safe.
+ */
+final class LogState {
+
+	private long term;
+
+	private long leader;
+
+	/** By their member ids. Immutable, and replaced by each change. */
+	private volatile Map<Long, Instance> instances;
+
+	private final Map<Long, Long> lastRows;
+
+	private final Set<Long> renewed;
+
+	LogState(LogCheckpoint checkpoint) {
+		this.term = checkpoint.getTerm();
+		this.leader = checkpoint.getLeader();
+		this.instances = Maps.uniqueIndex(checkpoint.getInstancesList(), (instance) -> instance.getMember().getID());
+		this.lastRows = new HashMap<>(checkpoint.getLastRowsMap());
+		this.renewed = new HashSet<>(checkpoint.getRenewedList());
+	}
+
+	LogCheckpoint checkpoint() {
+		return LogCheckpoint.newBuilder()
+			.setTerm(this.term)
+			.setLeader(this.leader)
+			.addAllInstances(this.instances.values())
+			.putAllLastRows(this.lastRows)
+			.addAllRenewed(this.renewed)
+			.build();
+	}
+
+	long term() {
+		return this.term;
+	}
+
+	/** Returns the member id of the leader, 0 if any instance may claim the next term. */
+	long leader() {
+		return this.leader;
+	}
+
+	Map<Long, Instance> instances() {
+		return this.instances;
+	}
+
+	/** Returns the last row that has counted of each instance, by its member id. */
+	Map<Long, Long> lastRows() {
+		return this.lastRows;
+	}
+
+	/** Takes the next row, and returns those of its fields that count. */
+	Batch accept(long seq, Batch row) {
+		long writer = row.getWriter();
+		Long previous = this.lastRows.get(writer);
+		Batch.Builder counting = Batch.newBuilder()
+			.setWriter(writer)
+			.setNonce(row.getNonce())
+			.setMinRevision(row.getMinRevision());
+		// A writer that has seen a later row follows a history that the database has
+		// lost.
+		if (row.getSeen() >= seq || ((previous != null) ? row.getSeen() < previous : !row.hasJoin())) {
+			return counting.build();
+		}
+		this.lastRows.put(writer, seq);
+		if (row.hasJoin()) {
+			list(writer, row.getJoin());
+		}
+		if (row.getClaim() == this.term + 1) {
+			this.term++;
+			this.leader = writer;
+			counting.setClaim(this.term);
+		}
+		if (previous != null) {
+			acceptRequests(row, counting);
+		}
+		return counting.build();
+	}
+
+	private void acceptRequests(Batch row, Batch.Builder counting) {
+		for (InternalRaftRequest request : row.getRequestsList()) {
+			if (request.hasLeaseGrant()) {
+				this.renewed.add(request.getLeaseGrant().getID());
+			}
+			else if (LeaseEntries.isRenewal(request)) {
+				this.renewed.add(LeaseEntries.renewed(request));
+			}
+		}
+		counting.addAllRequests(row.getRequestsList()).putAllQuestions(row.getQuestionsMap());
+		boolean leading = row.getWriter() == this.leader && row.getTerm() == this.term;
+		if (leading) {
+			row.getDecisionsList().stream().map(this::limit).forEach(counting::addDecisions);
+			counting.putAllAnswers(row.getAnswersMap());
+		}
+		if (row.getWriter() == this.leader) {
+			this.renewed.clear();
+		}
+		for (long id : row.getLeaveList()) {
+			if (leading || id == row.getWriter()) {
+				list(id, null);
+			}
+		}
+	}
+
+	/** Removes what other rows have overtaken from a decision. */
+	private InternalRaftRequest limit(InternalRaftRequest decision) {
+		int level = decision.getFormatLevel();
+		if (level != 0 && this.instances.values().stream().anyMatch((each) -> build(each).defaultLevel() < level)) {
+			// No level is lower, so the entry has no effect.
+			return decision.toBuilder().setFormatLevel(Build.FIRST_LEVEL).build();
+		}
+		return LeaseEntries.retain(decision, (lease, seconds) -> !this.renewed.contains(lease));
+	}
+
+	static Build build(Instance instance) {
+		return requireNonNull(Build.decode(instance.getBuild()));
+	}
+
+	private void list(long id, @Nullable Instance instance) {
+		Map<Long, Instance> changed = new HashMap<>(this.instances);
+		if (instance != null) {
+			changed.put(id, instance);
+		}
+		else {
+			changed.remove(id);
+			this.lastRows.remove(id);
+			this.leader = (this.leader == id) ? 0 : this.leader;
+		}
+		this.instances = Map.copyOf(changed);
+	}
+
+	/** Ends the term, so that the next leader starts the time of all leases again. */
+	void depose() {
+		this.leader = 0;
+	}
+
+}

@@ -1,0 +1,141 @@
+package dev.kvserver.jdbc.internal.log;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
+import dev.kvserver.jdbc.internal.sql.LogPosition;
+import dev.kvserver.jdbc.internal.sql.SnapshotTable;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.metrics.Counter;
+
+/**
+ * Keeps the tables bounded. The leader writes a snapshot when the log since the last one
+ * is as large as that, so snapshots take a constant share of what is written. It deletes
+ * what a snapshot replaces a little later, which leaves time to instances that are behind
+ * or are just starting. It has its own thread and connection, so writes go on meanwhile.
+ */
+final class SnapshotWriter implements Agent {
+
+	private static final Logger logger = LoggerFactory.getLogger(SnapshotWriter.class);
+
+	/** Deleting many rows can take long. */
+	private static final int TIMEOUT_SECONDS = 60;
+
+	private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+	/** The age of a snapshot from which all instances are expected to be past it. */
+	private static final Duration RETENTION = Duration.ofSeconds(15);
+
+	private static final long LOG_BYTES_MIN = 8 << 20;
+
+	/** What a row counts as besides its payload, so that heartbeats are deleted too. */
+	private static final long ROW_BYTES = 512;
+
+	private final long memberId;
+
+	private final DatabaseConnection connection;
+
+	private final SnapshotTable table;
+
+	private final LogFollower follower;
+
+	private final Storage storage;
+
+	private final Leadership leadership;
+
+	private final Counter failures;
+
+	/** The id of the snapshot before which everything is deleted. */
+	private long keptId;
+
+	private long idleNanos = CHECK_NANOS;
+
+	private volatile boolean stopped;
+
+	SnapshotWriter(DatabaseLog log, LogFollower follower, Storage storage, Leadership leadership) {
+		this.connection = new DatabaseConnection(log.connection().database(), TIMEOUT_SECONDS,
+				log.metrics().statements());
+		this.memberId = log.memberId();
+		this.table = new SnapshotTable(this.connection);
+		this.follower = follower;
+		this.storage = storage;
+		this.leadership = leadership;
+		this.failures = log.metrics().snapshotFailures();
+	}
+
+	@Override
+	public int doWork() {
+		this.idleNanos = CHECK_NANOS;
+		if (this.leadership.leaderId() != this.memberId) {
+			this.connection.close();
+			return 0;
+		}
+		try {
+			maintain();
+		}
+		catch (SQLException | StorageException ex) {
+			if (!this.stopped) {
+				this.failures.increment();
+				this.idleNanos = RETRY_NANOS;
+				logger.warn("The log in the database could not be replaced by a snapshot. This is tried again: {}",
+						ex.getMessage());
+			}
+		}
+		return 0;
+	}
+
+	private void maintain() throws SQLException {
+		SnapshotTable.Snapshot newest = this.table.newest();
+		if (newest != null && newest.age().compareTo(RETENTION) < 0) {
+			return;
+		}
+		if (newest != null && newest.id() != this.keptId) {
+			this.table.deleteBefore(newest);
+			this.keptId = newest.id();
+		}
+		if (newest == null || isDue(newest)) {
+			LogFollower.PinnedLog pinned = this.follower.pin();
+			try (Storage.Pinned content = pinned.content()) {
+				this.table.write(content, pinned.position(), pinned.header());
+			}
+			logger.debug("Wrote a snapshot at row {}", pinned.position().seq());
+		}
+	}
+
+	/** Whether the log has outgrown a snapshot, or most of its data was deleted. */
+	private boolean isDue(SnapshotTable.Snapshot newest) {
+		LogPosition from = newest.position();
+		LogPosition to = this.follower.position();
+		long logBytes = to.totalBytes() - from.totalBytes() + (to.seq() - from.seq()) * ROW_BYTES;
+		long dataBytes = this.storage.sizeBytes();
+		long savedBytes = newest.header().getSizeBytes();
+		return logBytes > Math.max(LOG_BYTES_MIN, savedBytes) || savedBytes > LOG_BYTES_MIN + 2 * dataBytes;
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.idleNanos;
+	}
+
+	/** Ends the current snapshot, and prevents further ones. Any thread. */
+	void stop() {
+		this.stopped = true;
+		this.connection.abort();
+	}
+
+	@Override
+	public void onClose() {
+		this.connection.close();
+	}
+
+}

@@ -1,0 +1,132 @@
+package dev.kvserver.jdbc.internal.sql;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.failure.StorageException;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The schema, and the row that says whose store the tables have. Several instances can
+ * create both at the same time. All methods block.
+ */
+public record StoreTable(DatabaseConnection connection) {
+
+	private static final int ATTEMPTS = 5;
+
+	/** The states of PostgreSQL and of MySQL for a table that does not exist. */
+	private static final Set<String> NO_TABLE = Set.of("42P01", "42S02");
+
+	/** The beginning of the states for a violated constraint. */
+	private static final String CONSTRAINT = "23";
+
+	/**
+	 * Returns the id of the store, after creating the tables if that is wanted.
+	 * @param token names the application
+	 * @return 0 if the tables are empty
+	 * @throws StorageException if they are missing, or belong to another application
+	 */
+	public long open(String token) throws SQLException {
+		SQLException failure = null;
+		for (int attempt = 0; attempt <= ATTEMPTS; attempt++) {
+			try {
+				return clusterId(token);
+			}
+			catch (SQLException ex) {
+				if (!NO_TABLE.contains(String.valueOf(ex.getSQLState()))) {
+					throw ex;
+				}
+			}
+			if (!this.connection.database().initializeSchema()) {
+				throw missing(
+						"Run the script %s, or let the server create them by not setting "
+							.formatted(this.connection.dialect().script()) + "'kv.server.store.jdbc.initialize-schema'",
+						null);
+			}
+			try {
+				for (String statement : script()) {
+					this.connection.execute(statement);
+				}
+			}
+			catch (SQLException ex) {
+				// Another instance may be creating the same table.
+				failure = ex;
+			}
+		}
+		throw missing("They could not be created: %s. Allow the user to create them, or run the script %s"
+			.formatted(requireNonNull(failure).getMessage(), this.connection.dialect().script()), failure);
+	}
+
+	private StorageException missing(String remedy, @Nullable SQLException cause) {
+		return new StorageException("The tables of the store are missing in %s. %s"
+			.formatted(this.connection.database().location(), remedy), cause);
+	}
+
+	private long clusterId(String token) throws SQLException {
+		List<Map.Entry<Long, String>> rows = this.connection.query("SELECT cluster_id, token FROM kv_store",
+				(row) -> Map.entry(row.getLong(1), row.getString(2)));
+		if (rows.isEmpty()) {
+			return 0;
+		}
+		String owner = rows.get(0).getValue();
+		if (!owner.equals(token)) {
+			throw new StorageException("""
+					The store in %s belongs to the application '%s', and this one is '%s'. For a store of its own, \
+					set 'kv.server.store.jdbc.table-prefix' (the command: --database-table-prefix). To share the \
+					store, or after a change of the name, set 'kv.cluster.token' (the command: \
+					--initial-cluster-token) to '%s'""".formatted(this.connection.database().location(), owner, token,
+					owner), null);
+		}
+		return rows.get(0).getKey();
+	}
+
+	private List<String> script() {
+		try (InputStream in = requireNonNull(
+				StoreTable.class.getResourceAsStream("/" + this.connection.dialect().script()))) {
+			String text = new String(in.readAllBytes(), StandardCharsets.UTF_8).replaceAll("(?m)^--.*\\R", "");
+			return Pattern.compile(";\\R(\\R|$)").splitAsStream(text).map(String::strip).toList();
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/**
+	 * Begins the log, for which a snapshot must exist.
+	 * @param first the payload of the first row
+	 * @return {@code false} if another instance has done that first
+	 */
+	public boolean create(long clusterId, String token, byte[] first) throws SQLException {
+		try {
+			this.connection.execute("START TRANSACTION; INSERT INTO kv_store (id, cluster_id, token) VALUES (1, ?, ?); "
+					+ "INSERT INTO kv_log (seq, id, previous_id, total_bytes, payload) VALUES (1, ?, 0, 0, ?); COMMIT",
+					clusterId, token, LogPosition.idOf(first), first);
+			return true;
+		}
+		catch (SQLException ex) {
+			if (String.valueOf(ex.getSQLState()).startsWith(CONSTRAINT)) {
+				return false;
+			}
+			throw ex;
+		}
+	}
+
+	/** Returns the failure for a row that is damaged or missing. */
+	public static StorageException damage(DatabaseConnection connection, String problem) {
+		return new StorageException("""
+				%s in %s. If another instance still serves, save a snapshot of it with 'etcdctl snapshot save', and \
+				restore that with another table prefix. Otherwise restore the database from its backup\
+				""".formatted(connection.withPrefix(problem), connection.database().address()), null);
+	}
+
+}
