@@ -41,14 +41,16 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	/** The scheme of a wrapping driver comes before that of the database. */
 	private static final Pattern SUPPORTED = Pattern.compile("jdbc:([\\w-]+:)*(postgresql|mysql|mariadb):.*");
 
+	private static final Pattern USER_INFO = Pattern.compile("//[^/=]*@|^[^?;]*@");
+
 	private JdbcDatabase(Builder builder) {
 		super(builder);
 		String scheme = url().replaceFirst("(?s)^((jdbc:)?[\\w-]*).*", "$1");
 		Checks.require(SUPPORTED.matcher(url()).matches(), "url", scheme,
 				"a JDBC URL of PostgreSQL, MySQL or MariaDB, such as jdbc:postgresql://localhost/shop");
 		// Drivers log a URL that they cannot read.
-		Checks.require(!address().contains("@") && !address().toLowerCase(Locale.ROOT).contains("password"), "url",
-				scheme, "no user or password before the parameters; set them separately");
+		Checks.require(!USER_INFO.matcher(url()).find() && !address().toLowerCase(Locale.ROOT).contains("password"),
+				"url", scheme, "no user or password before the parameters; set them separately");
 		Checks.require(TABLE_PREFIX.matcher(tablePrefix()).matches(), "tablePrefix", tablePrefix(),
 				"up to 50 letters, digits and underscores, such as kv_, or myschema.kv_ with a schema");
 		Checks.notNegative(minRevision(), "minRevision");

@@ -3,23 +3,24 @@ package dev.kvserver.jdbc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
 
@@ -36,7 +37,7 @@ final class Instances implements AutoCloseable {
 
 	private final String database;
 
-	private final Map<KvServer, DatabaseProxy> proxies = new LinkedHashMap<>();
+	private final Map<KvServer, DatabaseProxy> proxies = new ConcurrentHashMap<>();
 
 	private int port;
 
@@ -89,9 +90,7 @@ final class Instances implements AutoCloseable {
 		try {
 			KvServer started = opener
 				.apply(options.store(options.build().store().toBuilder().database(database.build()).build()).build());
-			synchronized (this) {
-				this.proxies.put(started, proxy);
-			}
+			this.proxies.put(started, proxy);
 			return started;
 		}
 		catch (RuntimeException ex) {
@@ -119,15 +118,27 @@ final class Instances implements AutoCloseable {
 	/** Returns an empty key-value pair if the key does not exist. */
 	static KeyValue get(KvServer instance, String key) {
 		RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-		return Iterables.getFirst(await(instance.store().range(request)).getKvsList(), KeyValue.getDefaultInstance());
+		return join(instance.store().range(request)).getKvsList()
+			.stream()
+			.findFirst()
+			.orElse(KeyValue.getDefaultInstance());
 	}
 
 	static String value(KvServer instance, String key) {
 		return get(instance, key).getValue().toStringUtf8();
 	}
 
-	static <T> T await(CompletableFuture<T> call) {
+	static <T> T join(CompletableFuture<T> call) {
 		return KvStore.await(call, TIMEOUT);
+	}
+
+	static long grant(KvServer instance, long seconds) {
+		return join(instance.store().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build())).getID();
+	}
+
+	/** Returns the sum of a metric. */
+	static double metric(KvServer instance, String name) {
+		return requireNonNull(instance.metric(name)).samples().stream().mapToDouble(MetricSample::value).sum();
 	}
 
 	@Override

@@ -43,6 +43,7 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 	long open(@Nullable RestoreOptions restore) throws SQLException {
 		StoreTable store = new StoreTable(this.connection);
 		String token = this.options.cluster().token();
+		store.checkDurability();
 		long found = store.open(token);
 		if (found != 0) {
 			if (restore != null) {

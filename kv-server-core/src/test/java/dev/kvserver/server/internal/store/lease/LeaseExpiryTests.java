@@ -77,6 +77,24 @@ class LeaseExpiryTests {
 	}
 
 	@Test
+	void expiredLeaseThatTheLogHasRenewedExpiresAgainAtItsNewTime() {
+		this.harness.grant(7, 10);
+		this.harness.turn();
+		this.harness.advance(Duration.ofSeconds(11));
+		this.harness.turn();
+		this.harness.proposed.remove();
+
+		this.harness.lessor.restart(7, this.harness.clock.nanoTime());
+		this.harness.advance(Duration.ofSeconds(9));
+		this.harness.turn();
+		assertThat(this.harness.proposed).isEmpty();
+
+		this.harness.advance(Duration.ofSeconds(1).plus(TICK));
+		this.harness.turn();
+		assertThat(this.harness.proposed).containsExactly(new long[] { 7 });
+	}
+
+	@Test
 	void renewalBeforeTheStartCounts() {
 		this.harness.grant(7, 10);
 		assertThat(renew(7)).isEqualTo(10);

@@ -66,7 +66,7 @@ public final class DatabaseConsensus implements Consensus {
 
 	private final WaitingReads reads = new WaitingReads();
 
-	private final Outbox outbox;
+	private final ProposalOutbox outbox;
 
 	private final LeaseQuestions questions;
 
@@ -88,7 +88,7 @@ public final class DatabaseConsensus implements Consensus {
 		this.state = new LogState(loaded.header().getCheckpoint());
 		this.leadership = new Leadership(log.memberId(), this.state.term());
 		this.clusterMetrics = new ClusterMetrics(log.memberId());
-		this.outbox = new Outbox(parts, REQUEST_TIMEOUT_NANOS, this::wakeUp);
+		this.outbox = new ProposalOutbox(parts, REQUEST_TIMEOUT_NANOS, this::wakeUp);
 		this.questions = new LeaseQuestions(parts.state().lessor(), options.clock(), this.leadership);
 		this.follower = new LogFollower(parts, this.state, loaded.position(), this.outbox.pending(), this.questions);
 		this.presence = new Presence(describe(parts), this.state, this.leadership);
@@ -247,7 +247,7 @@ public final class DatabaseConsensus implements Consensus {
 
 	@Override
 	public LogMetrics logMetrics() {
-		return this.log.metrics().log();
+		return this.loop.appends();
 	}
 
 	@Override

@@ -47,11 +47,13 @@ final class DatabaseLoop implements Agent {
 
 	private final Presence presence;
 
-	private final Outbox outbox;
+	private final ProposalOutbox outbox;
 
 	private final LeaseQuestions questions;
 
 	private final WaitingReads reads;
+
+	private final LogMetrics appends = LogMetrics.create();
 
 	/** Whether the last round has reached the end of the log. Only then is a row sent. */
 	private boolean current;
@@ -73,8 +75,8 @@ final class DatabaseLoop implements Agent {
 
 	private volatile boolean stopped;
 
-	DatabaseLoop(DatabaseLog log, LogFollower follower, Presence presence, Outbox outbox, LeaseQuestions questions,
-			WaitingReads reads) {
+	DatabaseLoop(DatabaseLog log, LogFollower follower, Presence presence, ProposalOutbox outbox,
+			LeaseQuestions questions, WaitingReads reads) {
 		this.log = log;
 		this.table = new LogTable(log.connection());
 		this.follower = follower;
@@ -82,6 +84,10 @@ final class DatabaseLoop implements Agent {
 		this.outbox = outbox;
 		this.questions = questions;
 		this.reads = reads;
+	}
+
+	LogMetrics appends() {
+		return this.appends;
 	}
 
 	String failure() {
@@ -229,11 +235,10 @@ final class DatabaseLoop implements Agent {
 	}
 
 	private LogTable.Page append(Batch row) throws SQLException {
-		LogMetrics metrics = this.log.metrics().log();
 		long begin = Histogram.begin();
 		LogTable.Page page = this.table.append(row, this.follower.position());
-		metrics.syncs().end(begin);
-		metrics.bytes().add(row.getSerializedSize());
+		this.appends.syncs().end(begin);
+		this.appends.bytes().add(row.getSerializedSize());
 		return page;
 	}
 

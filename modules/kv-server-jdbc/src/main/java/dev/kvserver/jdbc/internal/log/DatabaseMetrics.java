@@ -2,7 +2,6 @@ package dev.kvserver.jdbc.internal.log;
 
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.support.metrics.Counter;
-import dev.kvserver.server.internal.support.metrics.LogMetrics;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 
 /**
@@ -13,13 +12,11 @@ import dev.kvserver.server.internal.support.metrics.MetricRegistry;
  * @param failures the rounds that have failed
  * @param snapshotFailures the failed attempts to write a snapshot or to delete the log
  * @param losses how often the database was found to have gone back
- * @param log the appends, as etcd's metrics of its write-ahead log
  */
-public record DatabaseMetrics(Counter statements, Counter failures, Counter snapshotFailures, Counter losses,
-		LogMetrics log) {
+public record DatabaseMetrics(Counter statements, Counter failures, Counter snapshotFailures, Counter losses) {
 
 	public DatabaseMetrics() {
-		this(new Counter(), new Counter(), new Counter(), new Counter(), LogMetrics.create());
+		this(new Counter(), new Counter(), new Counter(), new Counter());
 	}
 
 	/** Adds the metrics to those of an engine. */

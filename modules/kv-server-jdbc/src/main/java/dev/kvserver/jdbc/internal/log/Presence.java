@@ -3,6 +3,7 @@ package dev.kvserver.jdbc.internal.log;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.proto.databasepb.Batch;
@@ -118,7 +119,7 @@ final class Presence {
 	/** Adds the own term to a row, and returns whether it has added more than that. */
 	boolean addTo(Batch.Builder row, long nowNanos) {
 		Instance own = this.description;
-		if (!own.equals(this.log.instances().get(this.self))) {
+		if (!Objects.equals(own, this.log.instances().get(this.self))) {
 			row.setJoin(own);
 		}
 		long leader = this.log.leader();

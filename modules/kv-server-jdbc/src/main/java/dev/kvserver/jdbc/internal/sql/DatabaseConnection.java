@@ -95,9 +95,13 @@ public final class DatabaseConnection implements AutoCloseable {
 		query(sql, (row) -> row, parameters);
 	}
 
+	boolean holds(String condition) throws SQLException {
+		return number("SELECT CASE WHEN " + condition + " THEN 1 ELSE 0 END") == 1;
+	}
+
 	/** Fails if the connection leads to a standby, which answers from the past. */
 	void requirePrimary() throws SQLException {
-		if (number("SELECT CASE WHEN " + this.dialect.primary() + " THEN 1 ELSE 0 END") == 0) {
+		if (!holds(this.dialect.primary())) {
 			close();
 			throw new SQLException("The database is a standby or read-only, but the URL must lead to the primary");
 		}

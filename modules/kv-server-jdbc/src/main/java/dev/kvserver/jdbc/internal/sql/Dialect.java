@@ -23,6 +23,11 @@ enum Dialect {
 		}
 
 		@Override
+		String durability() {
+			return "current_setting('fsync') = 'on'";
+		}
+
+		@Override
 		String append() {
 			return "CALL kv_append(?, ?, ?, ?)";
 		}
@@ -42,6 +47,11 @@ enum Dialect {
 		List<String> sessionSettings() {
 			return List.of("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
 					"SET SESSION innodb_lock_wait_timeout = 4, time_zone = '+00:00'");
+		}
+
+		@Override
+		String durability() {
+			return "@@innodb_flush_log_at_trx_commit IN (1, 3)";
 		}
 
 		/** The driver sends all statements in one message, which runs to its end. */
@@ -73,6 +83,9 @@ enum Dialect {
 
 	/** Returns the defaults for the driver. */
 	abstract Map<String, String> properties(int timeoutSeconds);
+
+	/** Returns the condition for durable commits that a session cannot set. */
+	abstract String durability();
 
 	/** Returns the statements for each new connection. */
 	List<String> sessionSettings() {

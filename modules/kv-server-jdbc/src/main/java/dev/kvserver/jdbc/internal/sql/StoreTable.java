@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.failure.StorageException;
 
@@ -21,6 +23,8 @@ import static java.util.Objects.requireNonNull;
  * create both at the same time. All methods block.
  */
 public record StoreTable(DatabaseConnection connection) {
+
+	private static final Logger logger = LoggerFactory.getLogger(StoreTable.class);
 
 	private static final int ATTEMPTS = 5;
 
@@ -88,6 +92,15 @@ public record StoreTable(DatabaseConnection connection) {
 					owner), null);
 		}
 		return rows.get(0).getKey();
+	}
+
+	/** Logs a warning if the database does not sync its commits. */
+	public void checkDurability() throws SQLException {
+		String expected = this.connection.dialect().durability();
+		if (!this.connection.holds(expected)) {
+			logger.warn("The database {} does not sync commits to its disk, so a crash of its machine can lose "
+					+ "acknowledged writes (expected: {})", this.connection.database().address(), expected);
+		}
 	}
 
 	private List<String> script() {

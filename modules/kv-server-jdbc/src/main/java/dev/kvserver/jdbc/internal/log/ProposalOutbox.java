@@ -19,7 +19,7 @@ import dev.kvserver.server.internal.store.lease.Lease;
  * failed, so one whose row did not arrive or did not count is in the next row again. Any
  * thread can propose; the thread of the log takes them.
  */
-final class Outbox {
+final class ProposalOutbox {
 
 	/**
 	 * The size at which a row is complete. It does not depend on the heap, since every
@@ -33,9 +33,9 @@ final class Outbox {
 
 	private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
 
-	Outbox(ConsensusParts parts, long timeoutNanos, Runnable wakeUp) {
+	ProposalOutbox(ConsensusParts parts, long timeoutNanos, Runnable wakeUp) {
 		this.parts = parts;
-		this.pending = new PendingProposals(parts.data().memberId(), System.currentTimeMillis(),
+		this.pending = new PendingProposals(parts.data().memberId(), Clock.system().now().toEpochMilli(),
 				(id, request, term) -> {
 					this.queue.add(new Queued(id, term));
 					wakeUp.run();

@@ -1,0 +1,224 @@
+package dev.kvserver.jdbc;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+
+import com.google.common.io.Resources;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.OtherRelease;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.FormatFixtures;
+
+import static dev.kvserver.jdbc.Instances.get;
+import static dev.kvserver.jdbc.Instances.grant;
+import static dev.kvserver.jdbc.Instances.join;
+import static dev.kvserver.jdbc.Instances.put;
+import static dev.kvserver.jdbc.Instances.value;
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Instances with other heaps or releases, and the ways into a database. */
+class DifferentInstancesTests extends OnPostgres {
+
+	private static final String LARGE = "x".repeat(1 << 20);
+
+	private static final Build OLD = new Build("1.0", 1, 1, 1);
+
+	private static final Build NEW = new Build("3.0", 1, 2, 2);
+
+	@Test
+	void smallestHeapLimitsTheWritesOfAllInstances() {
+		KvServer large = this.instances.start();
+		KvServer small = startSmall();
+		long capacity = MemoryPlan.of(small.options()).bytes(MemoryShare.DATA);
+		assertThat(value(large, "key")).isEmpty();
+
+		List<CompletableFuture<PutResponse>> writes = IntStream.range(0, 40)
+			.mapToObj((i) -> large.store().put(putOf("key" + i, LARGE)))
+			.toList();
+
+		assertFails(writes.get(39), EtcdError.NO_SPACE);
+		assertThat(value(small, "key0")).isEqualTo(LARGE);
+		assertThat(small.status().space().size()).isLessThan(capacity + (3 << 20));
+		assertThat(large.status().alarms()).extracting(AlarmMember::getAlarm).containsExactly(AlarmType.NOSPACE);
+
+		small.close();
+		assertThat(value(large, "key")).isEmpty();
+		IntStream.range(0, 40).forEach((i) -> put(large, "key" + i, LARGE));
+		assertThat(large.status().alarms()).isEmpty();
+		assertThatExceptionOfType(StorageException.class).isThrownBy(this::startSmall)
+			.withMessageContainingAll("needs at least", "-Xmx");
+		put(large, "still", "accepted");
+	}
+
+	private KvServer startSmall() {
+		return this.instances.start((database, options) -> options.memoryBytes(MemoryPlan.SMALL_BYTES));
+	}
+
+	@Test
+	void quotaLeavesNoAlarmOfAnInstanceThatIsGone() {
+		KvServer first = startWithQuota();
+		put(first, "key", LARGE);
+		assertFails(first.store().put(putOf("more", LARGE)), EtcdError.NO_SPACE);
+		first.close();
+
+		KvServer second = startWithQuota();
+		second.store().delete("key", Instances.TIMEOUT);
+
+		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> put(second, "more", LARGE) > 0);
+	}
+
+	private KvServer startWithQuota() {
+		return this.instances.start((database, options) -> options.earlyCompaction(true)
+			.store(options.build().store().toBuilder().quotaBytes(3 << 19).build()));
+	}
+
+	@Test
+	void formatLevelRisesOnceTheOlderReleaseHasLeft() {
+		KvServer newer = start(NEW, 1);
+		KvServer older = start(OLD, 0);
+		KvServer next = start(NEW, 0);
+		newer.close();
+		put(next, "key", "value");
+		assertThat(value(older, "key")).isEqualTo("value");
+		assertThat(next.formats().level()).isEqualTo(1);
+
+		older.close();
+
+		await().until(() -> next.formats().level() == 2);
+		assertThatExceptionOfType(UnsupportedFormatException.class).isThrownBy(() -> start(OLD, 0))
+			.withMessageContainingAll("format level 2", "too old");
+		assertThat(next.status().members()).hasSize(1);
+	}
+
+	@Test
+	void releaseThatCannotWriteTheActiveLevelIsRefused() {
+		start(OLD, 0);
+
+		assertThatExceptionOfType(UnsupportedFormatException.class)
+			.isThrownBy(() -> start(new Build("4.0", 2, 2, 2), 0))
+			.withMessageContaining("too new");
+	}
+
+	private KvServer start(Build build, int maxLevel) {
+		return this.instances.start((database, options) -> options.maxFormatLevel(maxLevel),
+				(options) -> OtherRelease.open(options, build));
+	}
+
+	@Test
+	void snapshotOfAnInstanceRestoresIntoEmptyTablesOnce(@TempDir Path directory) throws IOException {
+		KvServer source = this.instances.start();
+		long revision = put(source, "key", "saved");
+		long lease = grant(source, 600);
+		Path file = source.saveSnapshot(directory.resolve("snapshot.db")).file();
+		BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> restoring = (database, options) -> {
+			database.tablePrefix("public.restored_");
+			options.store(options.build().store().toBuilder().restore(RestoreOptions.of(file)).build());
+		};
+
+		KvServer first = this.instances.start(restoring);
+
+		assertThat(get(first, "key").getModRevision()).isEqualTo(revision);
+		assertThat(join(first.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(600);
+		put(first, "key", "changed");
+		assertThat(value(this.instances.start(restoring), "key")).isEqualTo("changed");
+		assertThat(value(source, "key")).isEqualTo("saved");
+	}
+
+	@Test
+	void shippedScriptAndTheDocumentedPrivilegesSuffice() throws IOException {
+		String user = this.instances.database() + "_user";
+		BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> restricted = (database,
+				options) -> database.username(user).initializeSchema(false);
+		this.instances.execute("CREATE USER %s PASSWORD '%s'".formatted(user, DatabaseServer.PASSWORD));
+		String script = "dev/kvserver/jdbc/schema-postgresql.sql";
+		assertThatExceptionOfType(StorageException.class).isThrownBy(() -> this.instances.start(restricted))
+			.withMessageContainingAll("tables of the store are missing", script);
+		assertThatExceptionOfType(StorageException.class)
+			.isThrownBy(() -> this.instances.start((database, options) -> database.username(user)))
+			.withMessageContainingAll("permission denied", script);
+
+		this.instances.execute(Resources.toString(Resources.getResource(script), StandardCharsets.UTF_8),
+				"GRANT SELECT, INSERT, UPDATE, DELETE ON kv_store, kv_log, kv_snapshot TO " + user);
+
+		assertThat(put(this.instances.start(restricted), "key", "")).isEqualTo(2);
+	}
+
+	@Test
+	void membersCannotBeChanged() {
+		KvServer first = this.instances.start();
+		String other = this.instances.start().options().name();
+		assertThat(value(first, "key")).isEmpty();
+
+		assertThatThrownBy(() -> first.admin().remove(other)).hasMessageContaining("the store is in a database");
+	}
+
+	/** The fixture has the rows of the three tables, as SQL. */
+	@Test
+	void tablesOfEachFormatLevelCanBeRead(@TempDir Path work) throws Exception {
+		FormatFixtures.checkFiles("database", work, (level, directory) -> {
+			KvServer source = KvServer.open(KvServerOptions.builder().build());
+			put(source, "in the snapshot", "1");
+			Path file = source.saveSnapshot(work.resolve("snapshot.db")).file();
+			source.close();
+			try (KvServer writer = this.instances.start((database, options) -> options.name("fixture")
+				.store(options.build().store().toBuilder().restore(RestoreOptions.of(file)).build()))) {
+				put(writer, "in the log", "2");
+				join(writer.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build()));
+				join(writer.store().leaseKeepAlive(7));
+			}
+			Files.write(directory.resolve("rows.sql"), dump());
+		}, (level, directory) -> {
+			this.instances.start().close();
+			this.instances.execute("TRUNCATE kv_store, kv_log, kv_snapshot",
+					Files.readString(directory.resolve("rows.sql")));
+			try (KvServer reader = this.instances.start()) {
+				assertThat(value(reader, "in the snapshot")).isEqualTo("1");
+				assertThat(value(reader, "in the log")).isEqualTo("2");
+				assertThat(join(reader.store().leaseKeepAlive(7)).getTTL()).isEqualTo(600);
+			}
+		});
+	}
+
+	private List<String> dump() throws SQLException {
+		List<String> lines = new ArrayList<>();
+		for (String table : List.of("kv_store", "kv_log", "kv_snapshot")) {
+			try (Connection connection = server.connect(this.instances.database());
+					ResultSet rows = connection.createStatement().executeQuery("SELECT t::TEXT FROM " + table + " t")) {
+				while (rows.next()) {
+					lines.add("INSERT INTO %1$s SELECT ('%2$s'::%1$s).*;".formatted(table, rows.getString(1)));
+				}
+			}
+		}
+		return lines;
+	}
+
+}

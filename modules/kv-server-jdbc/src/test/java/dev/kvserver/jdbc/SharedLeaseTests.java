@@ -1,0 +1,158 @@
+package dev.kvserver.jdbc;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.LeaseExpireRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.support.loop.ManualClock;
+import dev.kvserver.testing.DatabaseProxy;
+
+import static dev.kvserver.jdbc.Instances.grant;
+import static dev.kvserver.jdbc.Instances.join;
+import static dev.kvserver.jdbc.Instances.put;
+import static dev.kvserver.jdbc.Instances.value;
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Leases follow a clock that the tests move. The contact with the database does not. */
+class SharedLeaseTests extends OnPostgres {
+
+	private final ManualClock clock = new ManualClock(0);
+
+	private KvServer leader;
+
+	private KvServer follower;
+
+	@BeforeEach
+	void startInstances() {
+		this.leader = start();
+		this.follower = start();
+	}
+
+	private KvServer start() {
+		return this.instances.start((database, options) -> options.clock(this.clock));
+	}
+
+	/** Returns a lease whose time the leader has started. */
+	private long lease(String key, long seconds) {
+		long lease = grant(this.follower, seconds);
+		join(this.follower.store().put(putOf(key, "leased").toBuilder().setLease(lease).build()));
+		join(this.leader.store().leaseKeepAlive(lease));
+		remaining(this.leader, lease);
+		return lease;
+	}
+
+	private static long remaining(KvServer instance, long lease) {
+		return join(instance.store().leaseTimeToLive(lease)).getTTL();
+	}
+
+	/** A busy machine can cause another term, which starts the time again. */
+	private void advanceUntilGone(KvServer instance, String key) {
+		await().until(() -> {
+			this.clock.advance(Duration.ofSeconds(1));
+			return value(instance, key).isEmpty();
+		});
+	}
+
+	@Test
+	void renewalOnAnyInstanceCountsAndMakesNoRevision() {
+		long renewed = lease("renewed", 1_000);
+		lease("forgotten", 100);
+		long revision = this.follower.status().revision();
+		this.clock.advance(Duration.ofSeconds(50));
+
+		LeaseKeepAliveResponse renewal = join(this.follower.store().leaseKeepAlive(renewed));
+
+		assertThat(renewal.getTTL()).isEqualTo(1_000);
+		assertThat(remaining(this.leader, renewed)).isGreaterThanOrEqualTo(1_000);
+		assertThat(this.leader.status().revision()).isEqualTo(revision);
+		advanceUntilGone(this.follower, "forgotten");
+		assertThat(value(this.follower, "renewed")).isEqualTo("leased");
+		assertThat(join(this.follower.store().leaseKeepAlive(1234)).getTTL()).isZero();
+	}
+
+	@Test
+	void newInstanceReportsTheTimeThatTheLeaderCounts() {
+		long lease = lease("key", 200);
+		KvServer late = start();
+
+		await().until(() -> {
+			this.clock.advance(Duration.ofSeconds(20));
+			long ofLeader = remaining(this.leader, lease);
+			return ofLeader < 190 && ofLeader > 0 && remaining(late, lease) == ofLeader;
+		});
+		assertThat(remaining(late, 1234)).isEqualTo(-1);
+	}
+
+	@Test
+	void renewalBeforeALateRevocationKeepsTheLease() {
+		long lease = lease("key", 10);
+		DatabaseProxy network = this.instances.network(this.leader);
+		ByteString ids = LeaseExpireRequest.newBuilder().addIDs(lease).build().toByteString();
+		CompletableFuture<Boolean> held = network.freezeWithin(ids.toString(StandardCharsets.ISO_8859_1), 10_000);
+		await("the revocation").until(() -> {
+			this.clock.advance(Duration.ofSeconds(1));
+			return held.isDone();
+		});
+
+		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
+		network.thaw();
+
+		assertThat(value(this.leader, "key")).isEqualTo("leased");
+		assertThat(value(this.follower, "key")).isEqualTo("leased");
+		advanceUntilGone(this.follower, "key");
+	}
+
+	@Test
+	void silentLeaderIsReplacedAndDelaysNeitherWritesNorRenewals() {
+		long lease = lease("key", 10);
+		this.instances.network(this.leader).freeze();
+
+		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
+		put(this.follower, "other", "");
+
+		advanceUntilGone(this.follower, "key");
+		await("its removal").until(() -> this.follower.status().members().size() == 1);
+		this.instances.network(this.leader).thaw();
+		put(this.leader, "back", "");
+		assertThat(value(this.leader, "key")).isEmpty();
+		assertThat(this.leader.status().members()).hasSize(2);
+	}
+
+	@Test
+	void outageFailsCallsAndExpiresNoLease() {
+		long lease = lease("key", 10);
+		server.crash();
+		CompletableFuture<?> write = this.follower.store().put(putOf("late", "written"));
+		CompletableFuture<?> read = this.leader.store()
+			.range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
+		this.clock.advance(Duration.ofHours(1));
+		try {
+			assertFails(write, EtcdError.TIMEOUT);
+			assertFails(read, EtcdError.TIMEOUT);
+			assertThat(this.leader.health().reason()).contains("The database jdbc:postgresql:", "cannot be used");
+			assertThat(this.leader.health().live()).isTrue();
+			assertThat(Instances.metric(this.leader, "kvserver_database_up")).isZero();
+		}
+		finally {
+			server.start();
+		}
+
+		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> remaining(this.follower, lease) >= 10);
+		assertThat(value(this.leader, "key")).isEqualTo("leased");
+		assertThat(value(this.leader, "late")).isEmpty();
+		assertThat(this.leader.health().reason()).isEmpty();
+		advanceUntilGone(this.follower, "key");
+	}
+
+}

@@ -1,0 +1,244 @@
+package dev.kvserver.jdbc;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.DatabaseServer;
+
+import static dev.kvserver.jdbc.Instances.get;
+import static dev.kvserver.jdbc.Instances.grant;
+import static dev.kvserver.jdbc.Instances.join;
+import static dev.kvserver.jdbc.Instances.put;
+import static dev.kvserver.jdbc.Instances.value;
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** What holds on each database, and on each way to it. */
+@Tag("database")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class SharedStoreContract {
+
+	private static final String LARGE = "x".repeat(1 << 20);
+
+	private DatabaseServer server;
+
+	private Instances instances;
+
+	abstract DatabaseServer createServer();
+
+	/** Changes how the instances of a test reach the database. */
+	void connect(Instances next) {
+	}
+
+	/** Returns SQL for a payload with other bytes. */
+	abstract String otherPayload();
+
+	@BeforeAll
+	void startServer() {
+		this.server = createServer();
+	}
+
+	@AfterAll
+	void stopServer() {
+		this.server.close();
+	}
+
+	@BeforeEach
+	void createDatabase() {
+		this.instances = new Instances(this.server);
+		connect(this.instances);
+	}
+
+	@AfterEach
+	void stopInstances() {
+		this.instances.close();
+	}
+
+	@Test
+	void instancesThatStartTogetherShareOneStore() {
+		List<KvServer> all = Stream.generate(() -> CompletableFuture.supplyAsync(this.instances::start, this::inThread))
+			.limit(4)
+			.toList()
+			.stream()
+			.map(CompletableFuture::join)
+			.toList();
+
+		for (int i = 0; i < 20; i++) {
+			assertThat(put(all.get(i % 4), "key", "value " + i)).isEqualTo(i + 2);
+			assertThat(value(all.get((i + 1) % 4), "key")).isEqualTo("value " + i);
+		}
+		assertThat(all).extracting((each) -> each.status().clusterId()).containsOnly(all.get(0).status().clusterId());
+		assertThat(all.get(0).status().members()).extracting(Member::getName)
+			.containsExactlyInAnyOrderElementsOf(all.stream().map((each) -> each.options().name()).toList());
+	}
+
+	private void inThread(Runnable task) {
+		new Thread(task).start();
+	}
+
+	@Test
+	void storeSurvivesWithoutAnyInstance() {
+		KvServer first = this.instances.start();
+		long revision = put(first, "key", "kept");
+		long lease = grant(first, 600);
+		first.close();
+
+		KvServer second = this.instances.start();
+
+		assertThat(get(second, "key").getModRevision()).isEqualTo(revision);
+		assertThat(join(second.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(600);
+		assertThat(second.status().members()).extracting(Member::getID).containsExactly(second.status().memberId());
+		assertThat(second.health().reason()).isEmpty();
+	}
+
+	@Test
+	void writeWhoseAnswerWasLostIsFoundAndAppliedOnce() {
+		KvServer instance = this.instances.start();
+		CompletableFuture<Boolean> cut = this.instances.network(instance).cutAfter("unanswered");
+
+		long revision = put(instance, "key", "unanswered");
+
+		assertThat(cut).isCompleted();
+		assertThat(revision).isEqualTo(2);
+		assertThat(put(instance, "other", "")).isEqualTo(3);
+		assertThat(get(this.instances.start(), "key").getVersion()).isEqualTo(1);
+	}
+
+	/** The last five bytes are the message after which PostgreSQL commits by itself. */
+	@ParameterizedTest
+	@ValueSource(ints = { 5, 700 })
+	void instanceThatPausesInAnAppendDelaysNoOther(int heldBytes) {
+		KvServer paused = this.instances.start();
+		KvServer other = this.instances.start();
+		DatabaseProxy network = this.instances.network(paused);
+		CompletableFuture<Boolean> frozen = network.freezeWithin("interrupted", heldBytes);
+		CompletableFuture<PutResponse> write = paused.store()
+			.put(PutRequest.newBuilder()
+				.setKey(ByteString.copyFromUtf8("key"))
+				.setValue(ByteString.copyFromUtf8("interrupted"))
+				.build());
+		frozen.join();
+
+		for (int i = 0; i < 10; i++) {
+			put(other, "other", "");
+		}
+		assertThat(write).isNotDone();
+		network.thaw();
+
+		join(write);
+		assertThat(get(other, "key").getVersion()).isEqualTo(1);
+	}
+
+	@Test
+	void snapshotReplacesTheLogAndAnInstanceThatWasBehindReloads() {
+		KvServer leader = this.instances.start();
+		KvServer behind = this.instances.start();
+		this.instances.network(behind).freeze();
+		long first = this.instances.number("SELECT MAX(seq) FROM kv_log");
+		for (int i = 0; i < 9; i++) {
+			put(leader, "key", i + LARGE);
+		}
+
+		awaitDeletedLog(first + 9);
+
+		assertThat(this.instances.number("SELECT SUM(LENGTH(payload)) FROM kv_log")).isLessThan(2 << 20);
+		assertThat(value(this.instances.start(), "key")).isEqualTo(8 + LARGE);
+		this.instances.network(behind).thaw();
+		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> value(behind, "key").startsWith("8"));
+		assertThat(put(behind, "key", "")).isEqualTo(11);
+		assertThat(Instances.metric(behind, "kvserver_database_losses_total")).isZero();
+
+		leader.admin().compact();
+		await("a small snapshot").ignoreExceptionsInstanceOf(IllegalStateException.class).until(() -> {
+			ageSnapshots();
+			return this.instances.number("SELECT SUM(LENGTH(payload)) FROM kv_snapshot") < 1 << 20;
+		});
+	}
+
+	private void awaitDeletedLog(long seq) {
+		await("a snapshot").ignoreExceptionsInstanceOf(IllegalStateException.class).until(() -> {
+			ageSnapshots();
+			return this.instances.number("SELECT MIN(seq) FROM kv_log") >= seq;
+		});
+	}
+
+	/** Fails if the leader deletes a snapshot at the same time. */
+	private void ageSnapshots() {
+		this.instances.execute("UPDATE kv_snapshot SET created = '2020-01-01 00:00:00' WHERE part = 0");
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			DELETE FROM kv_log WHERE seq = 3                    | Row 3 of the table kv_log is missing
+			UPDATE kv_log SET payload = OTHER WHERE seq = 3     | Row 3 of the table kv_log is damaged
+			UPDATE kv_log SET previous_id = 1 WHERE seq = 3     | Row 3 of the table kv_log does not follow
+			DELETE FROM kv_log                                  | or its row in the table kv_log, is missing
+			DELETE FROM kv_snapshot                             | The newest snapshot in the table kv_snapshot
+			UPDATE kv_snapshot SET payload = OTHER              | Part 0 of the snapshot at row 1
+			DELETE FROM kv_store                                | The row of the table kv_store is missing
+			""")
+	void damageFailsTheStart(String damage, String message) {
+		try (KvServer first = this.instances.start()) {
+			put(first, "a", "");
+			put(first, "b", "");
+		}
+		this.instances.execute(damage.replace("OTHER", otherPayload()));
+
+		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
+			.withMessageContainingAll(message, "restore");
+	}
+
+	@Test
+	void anotherApplicationIsRefusedUnlessItFollowsTheAdvice() {
+		put(this.instances.start((database, options) -> options.cluster(named("shop"))), "key", "of the shop");
+
+		assertThatExceptionOfType(StorageException.class)
+			.isThrownBy(() -> this.instances.start((database, options) -> options.cluster(named("billing"))))
+			.withMessageContainingAll("belongs to the application 'shop'", "table-prefix", "kv.cluster.token");
+
+		assertThat(value(this.instances.start((database, options) -> {
+			database.tablePrefix("billing_kv_");
+			options.cluster(named("billing"));
+		}), "key")).isEmpty();
+		assertThat(value(this.instances.start((database, options) -> options.cluster(named("shop"))), "key"))
+			.isEqualTo("of the shop");
+	}
+
+	private static ClusterOptions named(String application) {
+		return ClusterOptions.builder().token(application).build();
+	}
+
+	@Test
+	void wrongPasswordFailsTheStartWithoutShowingIt() {
+		this.instances.rewriteUrls((url) -> url + "?password=not-this-one");
+
+		assertThatExceptionOfType(StorageException.class)
+			.isThrownBy(() -> this.instances.start((database, options) -> database.password("not-this-one")))
+			.withMessageContaining("cannot be used")
+			.satisfies((ex) -> assertThat(Throwables.getStackTraceAsString(ex)).doesNotContain("not-this-one"));
+	}
+
+}
