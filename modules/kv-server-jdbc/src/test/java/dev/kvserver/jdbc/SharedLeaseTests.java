@@ -3,6 +3,7 @@ package dev.kvserver.jdbc;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,6 +128,25 @@ class SharedLeaseTests extends OnPostgres {
 		put(this.leader, "back", "");
 		assertThat(value(this.leader, "key")).isEmpty();
 		assertThat(this.leader.status().members()).hasSize(2);
+	}
+
+	@Test
+	void waitForASilentInstanceAfterAnOutageExpiresNoLease() {
+		long lease = lease("key", 10);
+		this.instances.network(start()).freeze();
+		server.crash();
+		// Writes and renewals wait for six seconds after the start of the database.
+		long withinTheWait = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+		server.start();
+
+		await().until(() -> {
+			boolean over = System.nanoTime() - withinTheWait > 0;
+			this.clock.advance(Duration.ofSeconds(over ? 0 : 10));
+			return over;
+		});
+
+		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> put(this.leader, "after", "") > 0);
+		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
 	}
 
 	@Test

@@ -148,7 +148,8 @@ final class DatabaseLoop implements Agent {
 		}
 		int work = this.follower.compact();
 		long nowNanos = System.nanoTime();
-		boolean writing = (this.outbox.hasProposals() || this.questions.isUrgent()) && mayWrite(nowNanos);
+		checkFailover(nowNanos);
+		boolean writing = (this.outbox.hasProposals() || this.questions.isUrgent()) && mayWrite();
 		boolean wanted = this.failure.isEmpty() && (writing || !this.current || !this.reads.isEmpty());
 		if (!wanted && nowNanos - this.nextRoundNanos < 0) {
 			return work;
@@ -188,7 +189,7 @@ final class DatabaseLoop implements Agent {
 		if (!due && !writing) {
 			return null;
 		}
-		if (mayWrite(nowNanos)) {
+		if (mayWrite()) {
 			this.outbox.addTo(row);
 			this.questions.addTo(row);
 		}
@@ -203,13 +204,18 @@ final class DatabaseLoop implements Agent {
 	/**
 	 * After a failover, writes wait until the other instances have looked at the log. One
 	 * of them may have acknowledged rows that are lost, and raises the revision then.
+	 * Renewals wait too, so the time of all leases starts again afterwards.
 	 */
-	private boolean mayWrite(long nowNanos) {
+	private void checkFailover(long nowNanos) {
 		Failover last = this.failover;
 		if (last != null
 				&& (nowNanos - last.nanos() > FAILOVER_NANOS || this.presence.othersHaveWrittenAfter(last.seq()))) {
 			this.failover = null;
+			this.presence.interrupt();
 		}
+	}
+
+	private boolean mayWrite() {
 		return this.failover == null && this.presence.isListed();
 	}
 
