@@ -3,7 +3,6 @@ package dev.kvserver.jdbc;
 import java.sql.DriverManager;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -41,7 +40,7 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	/** The scheme of a wrapping driver comes before that of the database. */
 	private static final Pattern SUPPORTED = Pattern.compile("jdbc:([\\w-]+:)*(postgresql|mysql|mariadb):.*");
 
-	private static final Pattern USER_INFO = Pattern.compile("//[^/=]*@|^[^?;]*@");
+	private static final Pattern USER_INFO = Pattern.compile("(?i)//[^/=]*@|^[^?]*(@|password)|;password");
 
 	private JdbcDatabase(Builder builder) {
 		super(builder);
@@ -49,8 +48,8 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 		Checks.require(SUPPORTED.matcher(url()).matches(), "url", scheme,
 				"a JDBC URL of PostgreSQL, MySQL or MariaDB, such as jdbc:postgresql://localhost/shop");
 		// Drivers log a URL that they cannot read.
-		Checks.require(!USER_INFO.matcher(url()).find() && !address().toLowerCase(Locale.ROOT).contains("password"),
-				"url", scheme, "no user or password before the parameters; set them separately");
+		Checks.require(!USER_INFO.matcher(url()).find(), "url", scheme,
+				"a user and a password only as parameters after ? or &; or set them separately");
 		Checks.require(TABLE_PREFIX.matcher(tablePrefix()).matches(), "tablePrefix", tablePrefix(),
 				"up to 50 letters, digits and underscores, such as kv_, or myschema.kv_ with a schema");
 		Checks.notNegative(minRevision(), "minRevision");

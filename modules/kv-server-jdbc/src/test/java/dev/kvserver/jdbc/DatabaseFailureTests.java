@@ -2,9 +2,12 @@ package dev.kvserver.jdbc;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
@@ -78,17 +81,19 @@ class DatabaseFailureTests extends OnPostgres {
 			.until(() -> put(instance, key, ""), (revision) -> true);
 	}
 
-	@Test
-	void instanceThatHasLostNothingWaitsForOneThatHas() {
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void instanceThatHasLostNothingWaitsForOneThatHas(boolean startsLater) {
 		KvServer ahead = this.instances.start();
-		KvServer behind = this.instances.start();
-		this.instances.network(behind).freeze();
+		KvServer running = this.instances.start();
+		this.instances.network(running).freeze();
 		try (Postgres standby = server.laggingStandby()) {
 			long given = put(ahead, "lost", "");
 			standby.promote();
 			this.instances.network(ahead).freeze();
 			this.instances.redirect(standby.port());
-			this.instances.network(behind).thaw();
+			this.instances.network(running).thaw();
+			KvServer behind = startsLater ? this.instances.start() : running;
 			assertThat(value(behind, "lost")).isEmpty();
 
 			CompletableFuture<PutResponse> write = behind.store().put(putOf("next", ""));
@@ -120,13 +125,76 @@ class DatabaseFailureTests extends OnPostgres {
 	}
 
 	@Test
+	void runningInstanceLeavesTheTablesAloneDuringARestore() {
+		KvServer instance = this.instances.start();
+		put(instance, "kept", "in the backup");
+		List<String> tables = List.of("kv_log", "kv_snapshot", "kv_store");
+		tables.forEach((table) -> this.instances.execute("CREATE TABLE saved_%1$s AS TABLE %1$s".formatted(table)));
+		long given = put(instance, "lost", "");
+
+		this.instances.execute("TRUNCATE " + String.join(", ", tables));
+		await().until(() -> instance.health().reason().contains("kv_store is missing"));
+		tables.forEach((table) -> this.instances.execute("INSERT INTO %1$s TABLE saved_%1$s".formatted(table)));
+
+		assertThat(putWhenPossible(instance, "next")).isGreaterThan(given);
+		assertThat(value(instance, "kept")).isEqualTo("in the backup");
+	}
+
+	@Test
+	void lossIsFoundAlthoughASnapshotHasReplacedTheRowsSince() {
+		KvServer survivor = this.instances.start();
+		long restored = this.instances.number("SELECT MAX(seq) FROM kv_log");
+		long given = put(survivor, "lost", "old");
+		this.instances.network(survivor).freeze();
+		this.instances.execute("DELETE FROM kv_log WHERE seq > " + restored);
+		KvServer fresh = this.instances.start();
+		await("a new term").until(() -> fresh.status().leaderId() == fresh.status().memberId());
+		IntStream.range(0, 20).forEach((i) -> put(fresh, "new", ""));
+		this.instances.execute("UPDATE kv_snapshot SET payload = payload || '0'::BYTEA");
+		await("a snapshot in place of the damaged one").until(() -> {
+			this.instances.execute("UPDATE kv_snapshot SET created = '2020-01-01' WHERE part = 0");
+			return this.instances.number("SELECT MIN(seq) FROM kv_log") > restored + 20;
+		});
+
+		this.instances.network(survivor).thaw();
+
+		assertThat(putWhenPossible(survivor, "next")).isGreaterThan(given + 1_000_000);
+	}
+
+	@Test
+	void databaseThatRefusesWritesIsAnOutage() {
+		KvServer instance = this.instances.start();
+		this.instances.execute("ALTER TABLE kv_log ADD CONSTRAINT full_disk CHECK (seq < 0) NOT VALID");
+
+		await().until(() -> instance.health().reason().contains("full_disk"));
+
+		this.instances.execute("ALTER TABLE kv_log DROP CONSTRAINT full_disk");
+		assertThat(put(instance, "key", "")).isEqualTo(2);
+	}
+
+	@Test
+	void connectionOnWhichNothingCanBeSentIsGivenUp() {
+		this.instances.rewriteUrls((url) -> url + "?sendBufferSize=8192");
+		KvServer instance = this.instances.start();
+		this.instances.network(instance).freezeWithin("blocked", 1);
+
+		CompletableFuture<PutResponse> write = instance.store().put(putOf("blocked", "x".repeat(1 << 20)));
+
+		await().until(() -> Instances.metric(instance, "kvserver_database_failures_total") > 0);
+		assertThat(write.isDone() && !write.isCompletedExceptionally()).as("acknowledged").isFalse();
+	}
+
+	@Test
 	void minRevisionRaisesTheRevisionOnce() {
-		put(this.instances.start(), "key", "kept");
+		KvServer first = this.instances.start();
+		put(first, "key", "kept");
+		long term = first.status().term();
 
 		KvServer raised = this.instances.start((database, options) -> database.minRevision(5_000));
 
 		assertThat(put(raised, "next", "")).isEqualTo(5_001);
 		assertThat(value(raised, "key")).isEqualTo("kept");
+		await("a new term for the leases").until(() -> raised.status().term() > term);
 		assertThat(put(this.instances.start((database, options) -> database.minRevision(5_000)), "next", ""))
 			.isEqualTo(5_002);
 	}

@@ -25,6 +25,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.OtherRelease;
 import dev.kvserver.server.failure.StorageException;
@@ -70,9 +71,20 @@ class DifferentInstancesTests extends OnPostgres {
 		assertThat(small.status().space().size()).isLessThan(capacity + (3 << 20));
 		assertThat(large.status().alarms()).extracting(AlarmMember::getAlarm).containsExactly(AlarmType.NOSPACE);
 
+		TxnRequest.Builder copies = TxnRequest.newBuilder();
+		IntStream.range(0, 8)
+			.mapToObj((i) -> putOf("key" + i, "").toBuilder().setIgnoreValue(true))
+			.forEach((copy) -> copies.addSuccessBuilder().setRequestPut(copy));
+		IntStream.range(8, 40).forEach((i) -> large.store().delete("key" + i, Instances.TIMEOUT));
+		large.admin().compact();
+		await().until(() -> large.status().alarms().isEmpty());
+		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> join(large.store().txn(copies.build())));
+
 		small.close();
 		assertThat(value(large, "key")).isEmpty();
-		IntStream.range(0, 40).forEach((i) -> put(large, "key" + i, LARGE));
+		for (int i = 8; large.status().space().size() < capacity + (1 << 20); i++) {
+			put(large, "key" + i, LARGE);
+		}
 		assertThat(large.status().alarms()).isEmpty();
 		assertThatExceptionOfType(StorageException.class).isThrownBy(this::startSmall)
 			.withMessageContainingAll("needs at least", "-Xmx");

@@ -42,6 +42,8 @@ class JdbcDatabaseTests {
 			postgres://shop:secret@db/shop                 | url: postgres (expected: a JDBC URL of PostgreSQL
 			jdbc:postgresql://shop:secret@db/shop          | set them separately
 			jdbc:postgresql://shop:secret?@db/shop         | set them separately
+			jdbc:mysql://db/shop;password=secret           | set them separately
+			jdbc:mariadb://db/shop?a=b;password=secret     | set them separately
 			jdbc:mysql://(host=db,password=secret)/shop    | set them separately
 			""")
 	void otherUrlsAreRefusedWithoutShowingThem(String url, String message) {

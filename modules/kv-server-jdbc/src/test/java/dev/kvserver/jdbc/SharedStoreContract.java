@@ -1,5 +1,6 @@
 package dev.kvserver.jdbc;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -116,23 +117,41 @@ abstract class SharedStoreContract {
 
 	@Test
 	void writeWhoseAnswerWasLostIsFoundAndAppliedOnce() {
-		KvServer instance = this.instances.start();
-		CompletableFuture<Boolean> cut = this.instances.network(instance).cutAfter("unanswered");
+		long revision = 1;
+		for (KvServer instance : List.of(this.instances.start(), this.instances.start())) {
+			CompletableFuture<Boolean> cut = this.instances.network(instance).cutAfter("unanswered");
 
-		long revision = put(instance, "key", "unanswered");
+			assertThat(put(instance, "key", "unanswered")).isEqualTo(++revision);
 
-		assertThat(cut).isCompleted();
-		assertThat(revision).isEqualTo(2);
-		assertThat(put(instance, "other", "")).isEqualTo(3);
-		assertThat(get(this.instances.start(), "key").getVersion()).isEqualTo(1);
+			assertThat(cut).isCompleted();
+		}
+		assertThat(get(this.instances.start(), "key").getVersion()).isEqualTo(2);
+	}
+
+	@Test
+	void readWaitsForAQueryOfItsOwnAndForAllOfItsPages() {
+		KvServer writer = this.instances.start();
+		KvServer reader = this.instances.start();
+		this.instances.network(reader).delay(Duration.ofMillis(300));
+
+		for (int i = 0; i < 3; i++) {
+			put(writer, "key", "value " + i);
+			assertThat(value(reader, "key")).isEqualTo("value " + i);
+		}
+		this.instances.network(reader).freeze();
+		for (int i = 0; i < 5; i++) {
+			put(writer, "large", i + LARGE);
+		}
+		this.instances.network(reader).thaw();
+		assertThat(get(reader, "large").getVersion()).isEqualTo(5);
 	}
 
 	/** The last five bytes are the message after which PostgreSQL commits by itself. */
 	@ParameterizedTest
 	@ValueSource(ints = { 5, 700 })
 	void instanceThatPausesInAnAppendDelaysNoOther(int heldBytes) {
-		KvServer paused = this.instances.start();
 		KvServer other = this.instances.start();
+		KvServer paused = this.instances.start();
 		DatabaseProxy network = this.instances.network(paused);
 		CompletableFuture<Boolean> frozen = network.freezeWithin("interrupted", heldBytes);
 		CompletableFuture<PutResponse> write = paused.store()
@@ -140,7 +159,7 @@ abstract class SharedStoreContract {
 				.setKey(ByteString.copyFromUtf8("key"))
 				.setValue(ByteString.copyFromUtf8("interrupted"))
 				.build());
-		frozen.join();
+		join(frozen);
 
 		for (int i = 0; i < 10; i++) {
 			put(other, "other", "");

@@ -9,7 +9,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -149,6 +151,13 @@ public final class DatabaseProxy implements AutoCloseable {
 
 	/** A fault that waits for its text. A negative number of bytes stands for a cut. */
 	private record Trigger(String text, int heldBytes, CompletableFuture<Boolean> reached) {
+
+		/** The driver of MySQL sends bytes in hexadecimal. */
+		boolean isIn(String sent) {
+			String hex = HexFormat.of().formatHex(this.text.getBytes(StandardCharsets.ISO_8859_1));
+			return sent.contains(this.text) || sent.toLowerCase(Locale.ROOT).contains(hex);
+		}
+
 	}
 
 	/** The two sockets of a connection. */
@@ -200,7 +209,7 @@ public final class DatabaseProxy implements AutoCloseable {
 		private void send(byte[] bytes, int count) throws IOException {
 			Trigger fault = DatabaseProxy.this.trigger.get();
 			int sent = 0;
-			if (fault != null && new String(bytes, 0, count, StandardCharsets.ISO_8859_1).contains(fault.text())
+			if (fault != null && fault.isIn(new String(bytes, 0, count, StandardCharsets.ISO_8859_1))
 					&& DatabaseProxy.this.trigger.compareAndSet(fault, null)) {
 				if (fault.heldBytes() < 0) {
 					this.cutting = fault;

@@ -54,7 +54,7 @@ final class DatabaseLogSource implements LogSource {
 		MemoryStorage storage = closer.add(new MemoryStorage());
 		closer.add(() -> this.onClose.run());
 		try {
-			long clusterId = loader.open(start.restore());
+			long clusterId = this.losses.hasServed() ? loader.reopen() : loader.open(start.restore());
 			this.losses.beforeLoad(this.log);
 			this.loaded = loader.load(storage);
 			return new OpenedData(storage, null, new MemberIdentity(clusterId, this.log.memberId()),

@@ -14,6 +14,7 @@ import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.Topology;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.options.KvServerOptions;
 
 import static java.util.Objects.requireNonNull;
 
@@ -56,6 +57,12 @@ final class DatabaseTopology implements Topology {
 			.consensus()
 			.readIndex(ReadBarrier.Reader.of(() -> read.complete(true), (failure) -> read.complete(false)));
 		read.join();
+	}
+
+	/** Each rollout changes the leader, so long leases would otherwise never end. */
+	@Override
+	public KvServerOptions options(KvServerOptions configured) {
+		return configured.toBuilder().leaseCheckpoint(true).build();
 	}
 
 	@Override

@@ -34,6 +34,11 @@ final class LossCheck {
 		this.losses = losses;
 	}
 
+	/** Whether an earlier engine has followed the log. */
+	boolean hasServed() {
+		return this.position != null || this.minRevision != 0;
+	}
+
 	/** Notes how far an engine has got, after its last row. */
 	void remember(LogPosition last, EpochHistory applied) {
 		this.position = last;
@@ -60,7 +65,8 @@ final class LossCheck {
 	}
 
 	/**
-	 * Compares the histories, in case a snapshot has replaced the rows to compare.
+	 * Compares the histories, in case a snapshot has replaced the rows to compare. That
+	 * misses a loss if as many writes have followed it within the same term.
 	 * @return the revision that the store must have at least, 0 for any
 	 */
 	long afterReplay(EpochHistory loaded) {

@@ -44,7 +44,7 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 		StoreTable store = new StoreTable(this.connection);
 		String token = this.options.cluster().token();
 		store.checkDurability();
-		long found = store.open(token);
+		long found = store.open(token, this.connection.database().initializeSchema());
 		if (found != 0) {
 			if (restore != null) {
 				logger.warn("{} is not restored, since {} has a store already", restore.from(), location());
@@ -59,7 +59,15 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 				logger.info("Created the store in {}", location());
 			}
 		}
-		found = store.open(token);
+		return reopen();
+	}
+
+	/**
+	 * Returns the id of a store that must exist. Tables that are missing or empty are
+	 * left alone, since the database may be in the middle of a restore.
+	 */
+	long reopen() throws SQLException {
+		long found = new StoreTable(this.connection).open(this.options.cluster().token(), false);
 		if (found == 0) {
 			throw StoreTable.damage(this.connection, "The row of the table kv_store is missing");
 		}

@@ -66,7 +66,7 @@ final class KvWrites {
 
 	private final long valueBytesMax;
 
-	private final long copiedBytesMax;
+	private final long copyMemoryBytes;
 
 	KvWrites(MvccStore store, Proposer proposer, ReadBarrier barrier, KvServerOptions options, SpaceQuota quota,
 			Executor readers, MemoryBudget memory, Authorizer authorizer) {
@@ -81,7 +81,7 @@ final class KvWrites {
 		this.expensive = new ExpensiveTxns(readers, options.maxTxnOps());
 		this.window = new WriteWindow(quota, MemoryPlan.of(options).bytes(MemoryShare.PROPOSALS));
 		this.valueBytesMax = options.port().maxRequestBytes();
-		this.copiedBytesMax = memory.bytesMax() / MEMORY_PER_COPIED_BYTE;
+		this.copyMemoryBytes = memory.bytesMax() / MEMORY_PER_COPIED_BYTE;
 	}
 
 	/**
@@ -100,7 +100,7 @@ final class KvWrites {
 			if (request.hasTxn() || cost.copies() > 0 || cost.responseKeys() > 0) {
 				cost = effect(this.store, request, ExpensiveTxns.CHEAP_STEPS_MAX).cost();
 			}
-			cost.checkCopies(this.copiedBytesMax);
+			cost.checkCopies(copiedBytesMax());
 			if (!user.isAnonymous()) {
 				request.setHeader(user.header());
 			}
@@ -108,10 +108,17 @@ final class KvWrites {
 				request.getHeaderBuilder().setUsesReserve(true);
 			}
 			if (cost.copies() > 1) {
-				request.getHeaderBuilder().setCopiedBytesMax(this.copiedBytesMax);
+				request.getHeaderBuilder().setCopiedBytesMax(copiedBytesMax());
 			}
 			awaitTurn(request.build(), cost, completion);
 		});
+	}
+
+	/**
+	 * The limit of the heap can be that of another server, which has to apply the same.
+	 */
+	private long copiedBytesMax() {
+		return Math.min(this.copyMemoryBytes, Math.max(this.valueBytesMax, this.quota.heap().bytesMax() / 4));
 	}
 
 	private void awaitTurn(InternalRaftRequest request, RequestCost cost, Completion completion) {
@@ -148,7 +155,7 @@ final class KvWrites {
 	/** Reserves for the worst case, since a value can grow before it is copied. */
 	private void awaitRoom(InternalRaftRequest request, RequestCost cost, Completion completion) {
 		long copiedAtMost = Math.min(cost.copies() * this.valueBytesMax,
-				Math.max(this.copiedBytesMax, this.valueBytesMax));
+				Math.max(copiedBytesMax(), this.valueBytesMax));
 		this.window.add(request, cost.storedBytes() + Math.max(cost.copiedBytes(), copiedAtMost), completion,
 				(pending) -> {
 					long copied = (cost.copies() > 0) ? effect(this.store, request, 0).cost().copiedBytes() : 0;

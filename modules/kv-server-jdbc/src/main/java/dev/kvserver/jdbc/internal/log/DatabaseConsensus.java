@@ -120,6 +120,7 @@ public final class DatabaseConsensus implements Consensus {
 	 * @param minRevision the revision to which a lower one is raised, 0 for none
 	 */
 	public void join(long minRevision) throws SQLException {
+		this.follower.requireRoom();
 		this.loop.join(minRevision);
 	}
 

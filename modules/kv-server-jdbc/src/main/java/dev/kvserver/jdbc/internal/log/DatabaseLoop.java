@@ -36,9 +36,6 @@ final class DatabaseLoop implements Agent {
 
 	private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-	/** Longer than another instance takes to give up a connection that hangs. */
-	private static final long FAILOVER_NANOS = TimeUnit.SECONDS.toNanos(DatabaseLog.TIMEOUT_SECONDS + 1L);
-
 	private final DatabaseLog log;
 
 	private final LogTable table;
@@ -53,10 +50,12 @@ final class DatabaseLoop implements Agent {
 
 	private final WaitingReads reads;
 
+	private final FailoverWait failover;
+
 	private final LogMetrics appends = LogMetrics.create();
 
 	/** Whether the last round has reached the end of the log. Only then is a row sent. */
-	private boolean current;
+	private boolean caughtUp;
 
 	private long nextRoundNanos = System.nanoTime();
 
@@ -64,10 +63,7 @@ final class DatabaseLoop implements Agent {
 
 	private long appendedNanos = this.nextRoundNanos;
 
-	/** The last failover, until all instances have been heard of since. */
-	private @Nullable Failover failover;
-
-	/** Why the last round has failed; empty if it has not. */
+	/** Why a round has failed; empty once a row was appended again. */
 	private volatile String failure = "";
 
 	/** Why the state has to be loaded again; empty while the log can be followed. */
@@ -84,6 +80,8 @@ final class DatabaseLoop implements Agent {
 		this.outbox = outbox;
 		this.questions = questions;
 		this.reads = reads;
+		// Renewals have waited too, so the time of all leases has to start again.
+		this.failover = new FailoverWait(follower.log(), presence::endTerm);
 	}
 
 	LogMetrics appends() {
@@ -113,9 +111,10 @@ final class DatabaseLoop implements Agent {
 			requireFollowed(exchange(null));
 			this.follower.compact();
 		}
-		while (!this.current);
+		while (!this.caughtUp);
+		this.presence.contact(System.nanoTime());
 		// An earlier engine of this server may have been the leader.
-		this.presence.interrupt();
+		this.presence.endTerm();
 	}
 
 	/** Adds this instance to the list, with a revision of at least the given one. */
@@ -124,8 +123,9 @@ final class DatabaseLoop implements Agent {
 		while (!this.presence.hasWrittenAfter(before)) {
 			Batch.Builder row = row().setMinRevision(minRevision);
 			this.presence.addTo(row, System.nanoTime());
-			requireFollowed(exchange(this.current ? row.build() : null));
+			requireFollowed(exchange(this.caughtUp ? row.build() : null));
 		}
+		this.presence.contact(System.nanoTime());
 	}
 
 	private static void requireFollowed(boolean followed) {
@@ -136,7 +136,7 @@ final class DatabaseLoop implements Agent {
 
 	/** Lets the others go on at once. The thread must have ended. */
 	void leave() throws SQLException {
-		if (this.current) {
+		if (this.caughtUp) {
 			this.table.append(row().addLeave(this.log.memberId()).build(), this.follower.position());
 		}
 	}
@@ -148,9 +148,8 @@ final class DatabaseLoop implements Agent {
 		}
 		int work = this.follower.compact();
 		long nowNanos = System.nanoTime();
-		checkFailover(nowNanos);
 		boolean writing = (this.outbox.hasProposals() || this.questions.isUrgent()) && mayWrite();
-		boolean wanted = this.failure.isEmpty() && (writing || !this.current || !this.reads.isEmpty());
+		boolean wanted = this.failure.isEmpty() && (writing || !this.caughtUp || !this.reads.isEmpty());
 		if (!wanted && nowNanos - this.nextRoundNanos < 0) {
 			return work;
 		}
@@ -165,28 +164,36 @@ final class DatabaseLoop implements Agent {
 
 	private void round(boolean writing, long nowNanos) throws SQLException {
 		long mark = this.reads.mark();
-		this.current &= !this.presence.checkInterruption(nowNanos);
-		if (!exchange(this.current ? nextRow(writing, nowNanos) : null)) {
+		boolean failing = !this.failure.isEmpty();
+		Batch row = this.caughtUp ? nextRow(writing || failing, nowNanos) : null;
+		if (!exchange(row)) {
 			this.outdated = "it has to load the store from the database again";
 			stop();
 			this.log.reload().run();
 			return;
 		}
-		if (!this.failure.isEmpty()) {
-			this.failure = "";
-			logger.info("The database {} answers again", this.log.location());
+		if (failing && row == null) {
+			// A database that answers queries can still refuse writes, as with a full
+			// disk.
+			this.nextRoundNanos = nowNanos;
+			return;
 		}
+		if (failing) {
+			this.failure = "";
+			logger.info("The database {} can be used again", this.log.location());
+		}
+		this.presence.contact(System.nanoTime());
 		this.presence.publish();
-		if (this.current) {
+		if (this.caughtUp) {
 			this.reads.release(mark);
 		}
 	}
 
 	/** Returns {@code null} if there is nothing to append. */
-	private @Nullable Batch nextRow(boolean writing, long nowNanos) {
+	private @Nullable Batch nextRow(boolean wanted, long nowNanos) {
 		Batch.Builder row = row();
 		boolean due = this.presence.addTo(row, nowNanos) || nowNanos - this.appendedNanos >= Presence.HEARTBEAT_NANOS;
-		if (!due && !writing) {
+		if (!due && !wanted) {
 			return null;
 		}
 		if (mayWrite()) {
@@ -198,42 +205,24 @@ final class DatabaseLoop implements Agent {
 	}
 
 	private Batch.Builder row() {
-		return DatabaseLog.row(this.log.memberId(), this.follower.position());
-	}
-
-	/**
-	 * After a failover, writes wait until the other instances have looked at the log. One
-	 * of them may have acknowledged rows that are lost, and raises the revision then.
-	 * Renewals wait too, so the time of all leases starts again afterwards.
-	 */
-	private void checkFailover(long nowNanos) {
-		Failover last = this.failover;
-		if (last != null
-				&& (nowNanos - last.nanos() > FAILOVER_NANOS || this.presence.othersHaveWrittenAfter(last.seq()))) {
-			this.failover = null;
-			this.presence.interrupt();
-		}
+		return DatabaseLog.row(this.log.memberId(), this.follower.position()).setServer(this.table.server());
 	}
 
 	private boolean mayWrite() {
-		return this.failover == null && this.presence.isListed();
+		return !this.failover.isWaiting() && this.presence.isListed();
 	}
 
 	/** Returns {@code false} if the log no longer has the last row that was applied. */
 	private boolean exchange(@Nullable Batch row) throws SQLException {
-		this.current = false;
-		long server = this.table.server();
+		this.caughtUp = false;
 		LogTable.Page page = (row != null) ? append(row) : this.table.read(this.follower.position());
 		if (page.outcome() == LogTable.Outcome.DELETED || page.outcome() == LogTable.Outcome.LOST) {
 			return false;
 		}
 		boolean changed = this.follower.apply(page.rows());
 		long nowNanos = System.nanoTime();
-		if (server != 0 && server != this.table.server()) {
-			this.failover = new Failover(this.follower.position().seq(), nowNanos);
-		}
-		this.presence.contact(nowNanos);
-		this.current = page.outcome() == LogTable.Outcome.COMPLETE;
+		this.failover.update(this.table.server(), nowNanos);
+		this.caughtUp = page.outcome() == LogTable.Outcome.COMPLETE;
 		this.changedNanos = changed ? nowNanos : this.changedNanos;
 		this.nextRoundNanos = nowNanos
 				+ Longs.constrainToRange((nowNanos - this.changedNanos) / QUIET_SHARE, POLL_NANOS_MIN, POLL_NANOS_MAX);
@@ -248,7 +237,9 @@ final class DatabaseLoop implements Agent {
 		return page;
 	}
 
-	/** The first attempt is made at once, since often only the connection is broken. */
+	/**
+	 * The first new attempt is made at once, since often only the connection is broken.
+	 */
 	private void failed(SQLException ex) {
 		String reason = String.valueOf(ex.getMessage());
 		this.log.metrics().failures().increment();
@@ -263,10 +254,6 @@ final class DatabaseLoop implements Agent {
 	public long idleNanos() {
 		return this.stopped ? Long.MAX_VALUE
 				: Math.min(this.follower.idleNanos(), Math.max(1, this.nextRoundNanos - System.nanoTime()));
-	}
-
-	/** When another database server has first answered, and the last row by then. */
-	private record Failover(long seq, long nanos) {
 	}
 
 }

@@ -21,7 +21,16 @@ public record HeapCapacity(long bytes) {
 
 	/** Refuses data before it fills the heap, which the application needs, too. */
 	public void require(long usedBytes) {
-		if (usedBytes > this.bytes + this.bytes / 4 + EXCESS_BYTES) {
+		require(usedBytes, this.bytes + this.bytes / 4 + EXCESS_BYTES);
+	}
+
+	/** Refuses data for which this instance would stop the writes of larger ones. */
+	void requireRoom(long usedBytes) {
+		require(usedBytes, this.bytes);
+	}
+
+	private void require(long usedBytes, long bytesMax) {
+		if (usedBytes > bytesMax) {
 			throw new StorageException("""
 					The store in the database needs at least %d MB of the heap, but this instance only has %d MB for \
 					it. Increase the heap (-Xmx) or 'kv.server.memory'""".formatted(usedBytes >> 20, this.bytes >> 20),

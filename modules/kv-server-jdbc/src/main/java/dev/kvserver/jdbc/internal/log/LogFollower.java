@@ -1,6 +1,7 @@
 package dev.kvserver.jdbc.internal.log;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
@@ -15,6 +16,7 @@ import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.replication.consensus.PendingProposals;
 import dev.kvserver.server.internal.replication.log.LogEntry;
@@ -47,6 +49,9 @@ final class LogFollower {
 	/** The instances that the members and the limit of the heap were last set for. */
 	private @Nullable Map<Long, Instance> listed;
 
+	/** Not set after a failure within a page. */
+	private boolean consistent = true;
+
 	LogFollower(ConsensusParts parts, LogState log, LogPosition position, PendingProposals pending,
 			LeaseQuestions questions) {
 		this.parts = parts;
@@ -57,6 +62,10 @@ final class LogFollower {
 		this.capacity = HeapCapacity.of(parts.options());
 	}
 
+	LogState log() {
+		return this.log;
+	}
+
 	/** Returns the last row that was applied. Any thread. */
 	LogPosition position() {
 		return this.position;
@@ -65,6 +74,7 @@ final class LogFollower {
 	/** Returns whether the rows had more than heartbeats and renewals. */
 	synchronized boolean apply(List<LogTable.Row> rows) {
 		boolean changed = false;
+		this.consistent = false;
 		for (LogTable.Row row : rows) {
 			if (!row.batch().getUnknownFields().isEmpty()) {
 				throw new UnsupportedFormatException(
@@ -77,6 +87,7 @@ final class LogFollower {
 			this.position = row.position();
 		}
 		flush();
+		this.consistent = true;
 		if (!this.log.instances().containsKey(this.parts.data().memberId())) {
 			// The others only keep within the heaps of listed instances.
 			this.capacity.require(this.parts.heap().bytes());
@@ -156,6 +167,16 @@ final class LogFollower {
 		return true;
 	}
 
+	/** Fails if this instance has the smallest heap, and the data has outgrown it. */
+	void requireRoom() {
+		Collection<Instance> others = this.log.instances().values();
+		if (!others.isEmpty()
+				&& others.stream().allMatch((other) -> other.getCapacityBytes() > this.capacity.bytes())) {
+			this.capacity
+				.requireRoom(this.parts.heap().bytes() - this.parts.state().store().historySize().obsoleteHeapBytes());
+		}
+	}
+
 	/** Removes some compacted revisions, and returns 0 if there were none. */
 	synchronized int compact() {
 		return this.parts.apply().doWork();
@@ -168,6 +189,9 @@ final class LogFollower {
 
 	/** Pins the state after the last applied row. Any thread; waits for the page. */
 	synchronized PinnedLog pin() {
+		if (!this.consistent) {
+			throw new StorageException("This instance has failed to apply the log", null);
+		}
 		Storage storage = this.parts.data().storage();
 		FormatLevel format = this.parts.state().format();
 		return new PinnedLog(storage.pin(), this.position,

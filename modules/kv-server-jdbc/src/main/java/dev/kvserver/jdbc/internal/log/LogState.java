@@ -46,7 +46,13 @@ final class LogState {
 
 	private final Set<Long> renewed;
 
+	private long server;
+
+	private long serverSince;
+
 	LogState(LogCheckpoint checkpoint) {
+		this.server = checkpoint.getServer();
+		this.serverSince = checkpoint.getServerSince();
 		this.term = checkpoint.getTerm();
 		this.leader = checkpoint.getLeader();
 		this.instances = Maps.uniqueIndex(checkpoint.getInstancesList(), (instance) -> instance.getMember().getID());
@@ -61,6 +67,8 @@ final class LogState {
 			.addAllInstances(this.instances.values())
 			.putAllLastRows(this.lastRows)
 			.addAllRenewed(this.renewed)
+			.setServer(this.server)
+			.setServerSince(this.serverSince)
 			.build();
 	}
 
@@ -82,6 +90,12 @@ final class LogState {
 		return this.lastRows;
 	}
 
+	/** Whether every listed instance has written its last row to a database server. */
+	boolean allHaveReached(long databaseServer) {
+		return this.server == databaseServer
+				&& this.lastRows.values().stream().allMatch((row) -> row >= this.serverSince);
+	}
+
 	/** Takes the next row, and returns those of its fields that count. */
 	Batch accept(long seq, Batch row) {
 		long writer = row.getWriter();
@@ -96,6 +110,10 @@ final class LogState {
 			return counting.build();
 		}
 		this.lastRows.put(writer, seq);
+		if (row.getServer() != this.server) {
+			this.server = row.getServer();
+			this.serverSince = seq;
+		}
 		if (row.hasJoin()) {
 			list(writer, row.getJoin());
 		}

@@ -16,8 +16,10 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
  * harm: the leader only decides about leases, and an instance that was removed joins
  * again.
  * <p>
- * A leader that had no contact with the database for a moment cannot know which renewals
- * were held up. It claims a new term, which starts the time of all leases again.
+ * While the database does not answer, renewals are held up. After a short stall they are
+ * still on their way, so the leader only has to wait a moment with its decisions. After
+ * an outage their callers may have given up, so it claims a new term, which starts the
+ * time of all leases again.
  * <p>
  * Used by the thread of the log, unless a method says otherwise.
  */
@@ -26,11 +28,14 @@ final class Presence {
 	/** The longest time between two rows of an instance. */
 	static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** Less than the time that the shortest lease has left when it is renewed. */
-	private static final long INTERRUPTION_NANOS = TimeUnit.SECONDS.toNanos(1);
+	/**
+	 * The time without contact that counts as a stall. The shortest lease has more than
+	 * that left when it is renewed.
+	 */
+	private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** The time without contact after which this instance reports that nobody leads. */
-	private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
+	/** The time without contact that counts as an outage. */
+	private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
 	private static final long LEADER_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -42,7 +47,7 @@ final class Presence {
 
 	private final Leadership leadership;
 
-	/** When the last row of each instance was found, by its member id. */
+	/** The observed time at which each instance was last heard of, by its member id. */
 	private final Map<Long, Heard> heard = new HashMap<>();
 
 	private volatile Instance description;
@@ -50,7 +55,13 @@ final class Presence {
 	private volatile long contactNanos = System.nanoTime();
 
 	/** This instance does not lead in terms up to this one. */
-	private long interruptedTerm;
+	private long endedTerm;
+
+	/** A clock that stands still while the database does not answer. */
+	private long observedNanos;
+
+	/** The time of that clock until which the leader decides nothing. */
+	private long undecidedUntilNanos;
 
 	Presence(Instance description, LogState log, Leadership leadership) {
 		this.self = description.getMember().getID();
@@ -70,33 +81,30 @@ final class Presence {
 		return this.log.instances().containsKey(this.self);
 	}
 
-	/** Returns whether the contact with the database is or was interrupted. */
-	boolean checkInterruption(long nowNanos) {
-		boolean interrupted = nowNanos - this.contactNanos > INTERRUPTION_NANOS;
-		if (interrupted) {
-			interrupt();
-		}
-		return interrupted;
+	/** Makes this instance claim a new term, if it is the leader. */
+	void endTerm() {
+		this.endedTerm = this.log.term();
 	}
 
-	/** Ends the own term, and forgets for how long the others have been silent. */
-	void interrupt() {
-		this.interruptedTerm = this.log.term();
-		this.heard.clear();
-	}
-
-	/** Notes that the database has answered, and that its rows were applied. */
+	/** Notes that the database works, and that its rows were applied. */
 	void contact(long nowNanos) {
-		checkInterruption(nowNanos);
+		long gapNanos = nowNanos - this.contactNanos;
 		this.contactNanos = nowNanos;
+		this.observedNanos += Math.min(gapNanos, STALL_NANOS);
+		if (gapNanos > OUTAGE_NANOS) {
+			endTerm();
+		}
+		if (gapNanos > STALL_NANOS) {
+			this.undecidedUntilNanos = this.observedNanos + STALL_NANOS;
+		}
 		this.heard.keySet().retainAll(this.log.lastRows().keySet());
 		this.log.lastRows()
-			.forEach((id, row) -> this.heard.merge(id, new Heard(row, nowNanos),
+			.forEach((id, row) -> this.heard.merge(id, new Heard(row, this.observedNanos),
 					(before, now) -> (before.row() == now.row()) ? before : now));
 	}
 
 	private boolean isLeading() {
-		return this.log.leader() == this.self && this.log.term() > this.interruptedTerm;
+		return this.log.leader() == this.self && this.log.term() > this.endedTerm;
 	}
 
 	/** Tells the engine who leads. If nobody does, this instance is about to. */
@@ -116,42 +124,36 @@ final class Presence {
 		}
 	}
 
-	/** Adds the own term to a row, and returns whether it has added more than that. */
+	/**
+	 * Adds the term in which this instance may decide, and returns whether it has added
+	 * more.
+	 */
 	boolean addTo(Batch.Builder row, long nowNanos) {
 		Instance own = this.description;
 		if (!Objects.equals(own, this.log.instances().get(this.self))) {
 			row.setJoin(own);
 		}
 		long leader = this.log.leader();
-		if (isLeading()) {
-			row.setTerm(this.log.term());
-			this.heard.keySet()
-				.stream()
-				.filter((id) -> isSilent(id, INSTANCE_SILENCE_NANOS, nowNanos))
-				.forEach(row::addLeave);
+		if (!isLeading()) {
+			if (leader == 0 || leader == this.self || isSilent(leader, LEADER_SILENCE_NANOS)) {
+				row.setClaim(this.log.term() + 1);
+			}
 		}
-		else if (leader == 0 || leader == this.self || isSilent(leader, LEADER_SILENCE_NANOS, nowNanos)) {
-			row.setClaim(this.log.term() + 1);
+		else if (nowNanos - this.contactNanos <= STALL_NANOS && this.observedNanos >= this.undecidedUntilNanos) {
+			row.setTerm(this.log.term());
+			this.heard.keySet().stream().filter((id) -> isSilent(id, INSTANCE_SILENCE_NANOS)).forEach(row::addLeave);
 		}
 		return row.hasJoin() || row.getClaim() != 0 || row.getLeaveCount() > 0;
 	}
 
-	private boolean isSilent(long id, long limitNanos, long nowNanos) {
+	private boolean isSilent(long id, long limitNanos) {
 		Heard last = this.heard.get(id);
-		return id != this.self && last != null && nowNanos - last.nanos() > limitNanos;
+		return id != this.self && last != null && this.observedNanos - last.nanos() > limitNanos;
 	}
 
 	/** Whether a row of this instance has counted after a given one. */
 	boolean hasWrittenAfter(long seq) {
 		return this.log.lastRows().getOrDefault(this.self, 0L) > seq;
-	}
-
-	/** Whether all other instances have written a row after a given one. */
-	boolean othersHaveWrittenAfter(long seq) {
-		return this.log.lastRows()
-			.entrySet()
-			.stream()
-			.allMatch((last) -> last.getKey() == this.self || last.getValue() > seq);
 	}
 
 	private record Heard(long row, long nanos) {

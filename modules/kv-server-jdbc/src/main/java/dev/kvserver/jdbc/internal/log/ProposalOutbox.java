@@ -10,7 +10,6 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
-import dev.kvserver.server.internal.replication.apply.Effect;
 import dev.kvserver.server.internal.replication.consensus.PendingProposals;
 import dev.kvserver.server.internal.store.lease.Lease;
 
@@ -50,7 +49,7 @@ final class ProposalOutbox {
 	/** Forgets the proposals that are complete, and returns whether there are others. */
 	boolean hasProposals() {
 		for (Queued first = this.queue.peek(); first != null; first = this.queue.peek()) {
-			if (this.pending.find(first.id) != null) {
+			if (this.pending.find(first.id()) != null) {
 				return true;
 			}
 			this.queue.remove();
@@ -60,39 +59,27 @@ final class ProposalOutbox {
 
 	/**
 	 * Adds the oldest proposals to a row. All earlier rows must have been looked up.
-	 * @param row has the term in which this instance leads, or 0
+	 * @param row has the term in which this instance may decide, or 0
 	 */
 	void addTo(Batch.Builder row) {
-		boolean full = this.parts.heap().isFull();
 		long bytes = 0;
 		for (Iterator<Queued> all = this.queue.iterator(); all.hasNext() && bytes < ROW_BYTES;) {
 			Queued next = all.next();
-			InternalRaftRequest request = this.pending.find(next.id);
+			InternalRaftRequest request = this.pending.find(next.id());
 			if (request == null) {
 				continue;
 			}
-			if (next.term != PendingProposals.ANY_TERM && next.term != row.getTerm()) {
-				this.pending.refuse(next.id, EtcdError.LEADER_CHANGED.exception());
+			bytes += request.getSerializedSize();
+			if (next.term() == PendingProposals.ANY_TERM) {
+				row.addRequests(request);
 			}
-			else if (full && !next.sent && needsSpace(request)) {
-				// A large heap admits more at once than the smallest one has room for.
-				this.pending.refuse(next.id, EtcdError.NO_SPACE.exception());
+			else if (next.term() == row.getTerm()) {
+				row.addDecisions(LeaseEntries.retain(request, this::hasAtMost));
 			}
 			else {
-				next.sent = true;
-				bytes += request.getSerializedSize();
-				if (next.term == PendingProposals.ANY_TERM) {
-					row.addRequests(request);
-				}
-				else {
-					row.addDecisions(LeaseEntries.retain(request, this::hasAtMost));
-				}
+				this.pending.refuse(next.id(), EtcdError.LEADER_CHANGED.exception());
 			}
 		}
-	}
-
-	private static boolean needsSpace(InternalRaftRequest request) {
-		return !request.getHeader().getUsesReserve() && Effect.of(request).cost().storedBytes() > 0;
 	}
 
 	/** A renewal can have been applied since the decision was proposed. */
@@ -105,20 +92,7 @@ final class ProposalOutbox {
 	/**
 	 * A proposal, whose request is not referred to, since it can time out in an outage.
 	 */
-	private static final class Queued {
-
-		private final long id;
-
-		private final long term;
-
-		/** Whether it was in a row, and so may still be applied. */
-		private boolean sent;
-
-		Queued(long id, long term) {
-			this.id = id;
-			this.term = term;
-		}
-
+	private record Queued(long id, long term) {
 	}
 
 }

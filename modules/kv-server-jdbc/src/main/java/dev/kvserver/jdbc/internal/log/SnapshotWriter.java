@@ -4,6 +4,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Snapshot;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,7 +97,7 @@ final class SnapshotWriter implements Agent {
 	}
 
 	private void maintain() throws SQLException {
-		SnapshotTable.Snapshot newest = this.table.newest();
+		SnapshotTable.Snapshot newest = newestIntact();
 		if (newest != null && newest.age().compareTo(RETENTION) < 0) {
 			return;
 		}
@@ -109,6 +111,16 @@ final class SnapshotWriter implements Agent {
 				this.table.write(content, pinned.position(), pinned.header());
 			}
 			logger.debug("Wrote a snapshot at row {}", pinned.position().seq());
+		}
+	}
+
+	private SnapshotTable.@Nullable Snapshot newestIntact() throws SQLException {
+		try {
+			return this.table.newest();
+		}
+		catch (StorageException ex) {
+			logger.error("The newest snapshot in the database is damaged. This instance writes another one");
+			return null;
 		}
 	}
 

@@ -9,11 +9,15 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import com.google.common.base.CharMatcher;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.internal.support.metrics.Counter;
 
@@ -26,6 +30,9 @@ import static java.util.Objects.requireNonNull;
  * for {@link #abort()}.
  */
 public final class DatabaseConnection implements AutoCloseable {
+
+	/** A statement up to this size fits into the buffer of the socket. */
+	private static final int BUFFERED_BYTES = 8 << 10;
 
 	private final JdbcDatabase database;
 
@@ -67,7 +74,12 @@ public final class DatabaseConnection implements AutoCloseable {
 
 	/** Returns the rows of the first statement in the SQL that has any result set. */
 	<T> List<T> query(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+		CompletableFuture<Boolean> done = new CompletableFuture<>();
 		try (PreparedStatement statement = prepare(sql, parameters)) {
+			if (Stream.of(parameters)
+				.anyMatch((each) -> each instanceof byte[] bytes && bytes.length > BUFFERED_BYTES)) {
+				abortUnless(done, statement.getConnection());
+			}
 			boolean hasRows = statement.execute();
 			// The update count does not mark the end, since a call has none.
 			for (int rest = CharMatcher.is(';').countIn(sql); rest > 0 && !hasRows; rest--) {
@@ -84,6 +96,18 @@ public final class DatabaseConnection implements AutoCloseable {
 			close();
 			throw ex;
 		}
+		finally {
+			done.complete(true);
+		}
+	}
+
+	/** The timeouts of JDBC only cover reads, but sending can block as well. */
+	private void abortUnless(CompletableFuture<Boolean> done, Connection connection) {
+		Futures.onDone(done.orTimeout(this.timeoutSeconds, TimeUnit.SECONDS), (completed, timeout) -> {
+			if (timeout != null) {
+				abort(connection);
+			}
+		});
 	}
 
 	/** Returns the number in a result of one row and one column; 0 for NULL. */
@@ -159,6 +183,9 @@ public final class DatabaseConnection implements AutoCloseable {
 					? new SQLException(message.replace(this.database.url(), this.database.address()), ex.getSQLState())
 					: ex;
 		}
+		catch (IllegalArgumentException ex) {
+			throw new SQLException("The driver cannot read the parameters of the URL");
+		}
 	}
 
 	private void requireNotAborted() throws SQLException {
@@ -170,7 +197,10 @@ public final class DatabaseConnection implements AutoCloseable {
 	/** Makes the current statement and all later ones fail. Any thread. */
 	public void abort() {
 		this.aborted = true;
-		Connection connection = this.open;
+		abort(this.open);
+	}
+
+	private static void abort(@Nullable Connection connection) {
 		try {
 			if (connection != null) {
 				connection.abort(DaemonThreads.ASYNC);

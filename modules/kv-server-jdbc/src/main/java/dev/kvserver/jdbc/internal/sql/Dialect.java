@@ -35,7 +35,8 @@ enum Dialect {
 	},
 
 	/** MySQL and MariaDB, each with the driver of either. */
-	MYSQL("mysql", "@@read_only IN ('0', 'OFF')", "CRC32(CONCAT_WS(':', @@hostname, @@port, @@server_id))") {
+	MYSQL("mysql", "@@read_only IN ('0', 'OFF') AND @@innodb_read_only = 0",
+			"CRC32(CONCAT_WS(':', @@hostname, @@port, @@server_id))") {
 
 		@Override
 		Map<String, String> properties(int timeoutSeconds) {

@@ -35,12 +35,13 @@ public record StoreTable(DatabaseConnection connection) {
 	private static final String CONSTRAINT = "23";
 
 	/**
-	 * Returns the id of the store, after creating the tables if that is wanted.
+	 * Returns the id of the store, if there is one.
 	 * @param token names the application
+	 * @param create whether to create missing tables
 	 * @return 0 if the tables are empty
 	 * @throws StorageException if they are missing, or belong to another application
 	 */
-	public long open(String token) throws SQLException {
+	public long open(String token, boolean create) throws SQLException {
 		SQLException failure = null;
 		for (int attempt = 0; attempt <= ATTEMPTS; attempt++) {
 			try {
@@ -51,7 +52,7 @@ public record StoreTable(DatabaseConnection connection) {
 					throw ex;
 				}
 			}
-			if (!this.connection.database().initializeSchema()) {
+			if (!create) {
 				throw missing(
 						"Run the script %s, or let the server create them by not setting "
 							.formatted(this.connection.dialect().script()) + "'kv.server.store.jdbc.initialize-schema'",
