@@ -52,6 +52,7 @@
 		<module>modules/kv-spring-cache</module>
 		<module>modules/kv-spring-cloud</module>
 		<module>modules/kv-spring-session</module>
+		<module>modules/kv-spring-boot-starter-jdbc</module>
 		<module>tests/kv-client-only</module>
 		<module>tests/kv-coexistence</module>
 		<module>tests/kv-flood</module>
@@ -179,6 +180,11 @@
 			<dependency>
 				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-spring-boot-starter-client</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-boot-starter-jdbc</artifactId>
 				<version>${project.version}</version>
 			</dependency>
 			<dependency>

@@ -33,6 +33,11 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter-jdbc</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-session</artifactId>
 		</dependency>
 		<dependency>
@@ -47,6 +52,11 @@
 		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>runtime</scope>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>

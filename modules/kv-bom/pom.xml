@@ -102,6 +102,11 @@
 			</dependency>
 			<dependency>
 				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-boot-starter-jdbc</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-spring-boot-starter-test</artifactId>
 				<version>${project.version}</version>
 			</dependency>

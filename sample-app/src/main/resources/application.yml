@@ -52,6 +52,7 @@ kv:
       # advertise: http://kv.example.com:2379   # address that is reported to clients
       # metrics-addresses: '*:2381'   # a port for metrics and health only
     store:
+      type: auto                      # no database. The profile 'jdbc' uses one, see application-jdbc.yml
       # With a data directory, the data survives a restart, and writes are synced to disk before they are acknowledged.
       # On the command line: --kv.server.store.data-dir=data
       # data-dir: data

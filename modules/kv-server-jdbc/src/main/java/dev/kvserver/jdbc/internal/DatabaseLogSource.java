@@ -13,7 +13,6 @@ import dev.kvserver.jdbc.internal.log.DatabaseConsensus;
 import dev.kvserver.jdbc.internal.log.DatabaseLog;
 import dev.kvserver.jdbc.internal.sql.SnapshotTable;
 import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.engine.startup.DataStart;
@@ -61,13 +60,8 @@ final class DatabaseLogSource implements LogSource {
 					new FormatLevel(storage, build), null, null, null, start);
 		}
 		catch (SQLException ex) {
-			throw unusable(ex);
+			throw this.log.connection().unusable(ex);
 		}
-	}
-
-	private StorageException unusable(SQLException cause) {
-		return new StorageException("The database %s cannot be used: %s"
-			.formatted(this.log.connection().database().location(), cause.getMessage()), cause);
 	}
 
 	/** The log lists the instances, so the store has none. */
@@ -92,7 +86,7 @@ final class DatabaseLogSource implements LogSource {
 			consensus.join(Math.max(database.minRevision(), this.losses.afterReplay(history.get())));
 		}
 		catch (SQLException ex) {
-			throw unusable(ex);
+			throw this.log.connection().unusable(ex);
 		}
 		this.onClose = () -> this.losses.remember(consensus.position(), history.get());
 		return consensus;

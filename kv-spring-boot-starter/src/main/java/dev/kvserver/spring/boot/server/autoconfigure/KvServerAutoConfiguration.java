@@ -26,9 +26,9 @@ import dev.kvserver.spring.boot.server.internal.lifecycle.KvLivenessReporter;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
-import dev.kvserver.spring.boot.server.internal.options.PodDefaults;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.internal.options.SslBundleReloader;
+import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
@@ -80,8 +80,9 @@ public final class KvServerAutoConfiguration {
 	/** Backs off for the application's own options, which it would not describe. */
 	@Bean
 	@ConditionalOnMissingBean({ StoreOptions.class, KvServerOptions.class })
-	StoreOptions kvStoreOptions(KvServerProperties properties) {
-		return PodDefaults.current().store(properties.getStore());
+	StoreOptions kvStoreOptions(KvServerProperties properties, ConfigurableApplicationContext context) {
+		return StoreOptionsMapper.options(properties.getStore(), Binder.get(context.getEnvironment()),
+				context.getBeanFactory());
 	}
 
 	@Bean
@@ -96,8 +97,8 @@ public final class KvServerAutoConfiguration {
 			KvBackupProperties backup, Clock clock, ApplicationContext context, ObjectProvider<SslBundles> bundles,
 			StoreOptions store, KeepaliveOptions keepalive, ObjectProvider<KvServerOptionsCustomizer> customizers) {
 		StoreProperties configured = properties.getStore();
-		if ((configured.getRestoreFrom() != null && !configured.excludesDataDir() && store.restore() == null)
-				|| !store.discardedBranches().containsAll(configured.getDiscardHistory())) {
+		if ((configured.getRestoreFrom() != null && (store.isDurable() || !configured.excludesDataDir())
+				&& store.restore() == null) || !store.discardedBranches().containsAll(configured.getDiscardHistory())) {
 			throw new InvalidPropertiesException("The StoreOptions bean ignores 'restore-from' or 'discard-history'.",
 					"Set 'restore' or 'discardedBranches' in the builder of that bean, or remove the property.");
 		}

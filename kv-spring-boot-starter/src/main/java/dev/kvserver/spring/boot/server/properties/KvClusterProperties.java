@@ -170,9 +170,13 @@ public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
 	 * Token that makes the IDs of the cluster unique among clusters with the same URLs
-	 * (etcd: --initial-cluster-token).
+	 * (etcd: --initial-cluster-token). With a store in a database, it names the
+	 * application that owns the tables, and defaults to 'spring.application.name'.
 	 */
 	private String token = "etcd-cluster";
+
+	/** Whether the token was set, possibly to its default. */
+	private boolean tokenSet;
 
 	/**
 	 * Secret that all members share, at least 32 random characters, for example from
@@ -387,6 +391,11 @@ public class KvClusterProperties implements KvPropertyGroup {
 
 	public void setToken(String token) {
 		this.token = token;
+		this.tokenSet = true;
+	}
+
+	public boolean hasOwnToken() {
+		return this.tokenSet;
 	}
 
 	public @Nullable String getSecret() {

@@ -6,11 +6,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
@@ -22,10 +25,11 @@ import org.springframework.util.unit.DataSize;
 public class StoreProperties {
 
 	/**
-	 * Type of the store. The type 'auto' is 'rocksdb' if a data directory is set, and
+	 * Type of the store. Defaults to 'jdbc' with 'kv-spring-boot-starter-jdbc', and to
+	 * 'auto' without it. The type 'auto' is 'rocksdb' if a data directory is set, and
 	 * 'memory' otherwise.
 	 */
-	private StoreType type = StoreType.AUTO;
+	private @Nullable StoreType type;
 
 	/**
 	 * Data directory (etcd: --data-dir). Created if it does not exist. Only one server
@@ -45,7 +49,8 @@ public class StoreProperties {
 
 	/**
 	 * Snapshot or database file of etcd to import into the data directory, which must be
-	 * empty. Remove this property after the first start.
+	 * empty, or into the tables of the database if they are empty. Remove this property
+	 * after the first start.
 	 */
 	private @Nullable String restoreFrom;
 
@@ -98,11 +103,14 @@ public class StoreProperties {
 	 */
 	private int batchLimit = 10000;
 
-	public StoreType getType() {
+	@NestedConfigurationProperty
+	private final JdbcStoreProperties jdbc = new JdbcStoreProperties();
+
+	public @Nullable StoreType getType() {
 		return this.type;
 	}
 
-	public void setType(StoreType type) {
+	public void setType(@Nullable StoreType type) {
 		this.type = type;
 	}
 
@@ -200,9 +208,19 @@ public class StoreProperties {
 		this.batchLimit = batchLimit;
 	}
 
-	/** Returns the options that these properties describe. */
+	public JdbcStoreProperties getJdbc() {
+		return this.jdbc;
+	}
+
+	/** Returns the options that these properties describe, without a database. */
 	public StoreOptions options() {
-		OptionsMapper<StoreOptions.Builder> mapper = OptionsMapper.of("kv.server.store", StoreOptions.builder())
+		return options(null);
+	}
+
+	/** Returns the options of a store in the given database, if there is one. */
+	public StoreOptions options(@Nullable KvDatabase database) {
+		OptionsMapper<StoreOptions.Builder> mapper = OptionsMapper
+			.of("kv.server.store", StoreOptions.builder().database(database))
 			.set("block-cache-size", this.blockCacheSize, (options, size) -> options.blockCacheBytes(size.toBytes()))
 			.set("discard-history", this.discardHistory, StoreOptions.Builder::discardedBranches)
 			.set("quota", this.quota, (options, size) -> options.quotaBytes(size.toBytes()));
@@ -263,7 +281,13 @@ public class StoreProperties {
 		/** In memory, lost when the application stops. A data directory is ignored. */
 		MEMORY,
 		/** In RocksDB, in the data directory. */
-		ROCKSDB
+		ROCKSDB,
+
+		/**
+		 * In a relational database that all instances share. Requires
+		 * 'kv-spring-boot-starter-jdbc'.
+		 */
+		JDBC
 
 	}
 

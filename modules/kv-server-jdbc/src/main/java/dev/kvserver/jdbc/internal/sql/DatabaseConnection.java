@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.support.metrics.Counter;
 
 import static java.util.Objects.requireNonNull;
@@ -186,6 +187,12 @@ public final class DatabaseConnection implements AutoCloseable {
 		catch (IllegalArgumentException ex) {
 			throw new SQLException("The driver cannot read the parameters of the URL");
 		}
+	}
+
+	/** Returns the failure of a start whose statement has failed. */
+	public StorageException unusable(SQLException cause) {
+		return new StorageException(
+				"The database %s cannot be used: %s".formatted(this.database.location(), cause.getMessage()), cause);
 	}
 
 	private void requireNotAborted() throws SQLException {

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.support.metrics.Counter;
 
 import static java.util.Objects.requireNonNull;
 
@@ -33,6 +35,23 @@ public record StoreTable(DatabaseConnection connection) {
 
 	/** The beginning of the states for a violated constraint. */
 	private static final String CONSTRAINT = "23";
+
+	/**
+	 * Whether a store was created in a database, which this does not change.
+	 * @throws StorageException if the database cannot be used
+	 */
+	public static boolean hasStore(JdbcDatabase database, int timeoutSeconds) {
+		DatabaseConnection connection = new DatabaseConnection(database, timeoutSeconds, new Counter());
+		try (connection) {
+			return connection.number("SELECT COUNT(*) FROM kv_store") > 0;
+		}
+		catch (SQLException ex) {
+			if (NO_TABLE.contains(String.valueOf(ex.getSQLState()))) {
+				return false;
+			}
+			throw connection.unusable(ex);
+		}
+	}
 
 	/**
 	 * Returns the id of the store, if there is one.

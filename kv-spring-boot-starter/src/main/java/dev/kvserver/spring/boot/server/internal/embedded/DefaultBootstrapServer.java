@@ -23,9 +23,10 @@ import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
+import dev.kvserver.spring.boot.server.internal.options.DatabaseLocator;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
-import dev.kvserver.spring.boot.server.internal.options.PodDefaults;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
+import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
@@ -39,9 +40,9 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * The embedded server, opened before the application context exists, to import
- * configuration from its data directory or its cluster. The context uses this server
- * unless its final options differ, for example because of customizers or declared users.
- * Thread-safe.
+ * configuration from its data directory, its cluster or its database. The context uses
+ * this server unless its final options differ, for example because of customizers or
+ * declared users. Thread-safe.
  */
 public final class DefaultBootstrapServer implements BootstrapServer {
 
@@ -61,7 +62,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	/** What the directories contained before a snapshot was restored. */
 	private final Set<File> foreign;
 
-	/** Whether the data directory had no data before. */
+	/** Whether the data directory or the database had no data before. */
 	private final boolean fresh;
 
 	private final Duration startTimeout;
@@ -91,8 +92,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	 * Opens the server, which does not listen yet.
 	 * @param binder binds the properties
 	 * @param bundles the SSL bundles
-	 * @return the server, or {@code null} without a data directory, a cluster and a
-	 * backup to restore, since there is no data then
+	 * @return the server, or {@code null} without a data directory, a database, a cluster
+	 * and a backup to restore, since there is no data then
 	 */
 	public static @Nullable DefaultBootstrapServer open(Binder binder, SslBundles bundles) {
 		// With a misspelled property, the data directory could be created for a single
@@ -107,26 +108,35 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		KvServerOptions options = ServerOptionsMapper.options(properties, cluster,
 				binder.bindOrCreate("kv.backup", KvBackupProperties.class), binder, bundles,
-				PodDefaults.current().store(properties.getStore()), properties.getGrpc().getKeepalive().options(),
-				(builder) -> withoutFormatRise(builder, Build.CURRENT), null);
+				StoreOptionsMapper.options(properties.getStore(), binder, null),
+				properties.getGrpc().getKeepalive().options(), (builder) -> withoutFormatRise(builder, Build.CURRENT),
+				null);
 		PeerSecurity.requireProtection(options, users);
 		KvBackup backup = options.store().backup();
 		KvBackup deferred = (backup != null) ? new DeferredBackup(backup) : null;
 		boolean restores = options.store().restore() != null || (deferred != null && deferred.restoresIfEmpty());
-		Path data = options.store().dataDirectory();
 		boolean alone = options.cluster().peers() == null;
-		if (data == null && alone && !restores) {
+		if (!options.store().isDurable() && alone && !restores) {
 			return null;
 		}
-		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, options.store().walDirectory()) : null;
-		boolean fresh = directory == null || !(directory.isOfSingleServer() || directory.isOfCluster());
+		boolean fresh = !hasData(options.store());
 		// There is nothing to import, and the final options may have a snapshot or a
-		// cluster for the directory. So it is left alone.
+		// cluster for the directory. So it is left alone, and so is a database, whose
+		// migrations have not run yet.
 		boolean empty = alone && fresh && !restores;
 		return new DefaultBootstrapServer(
 				empty ? KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build()
 						: options.toBuilder().backup(deferred).build(),
 				options.toBuilder().backup(backup).build().store(), fresh, cluster.getStartTimeout());
+	}
+
+	private static boolean hasData(StoreOptions store) {
+		if (store.database() != null) {
+			return Objects.requireNonNull(DatabaseLocator.find()).hasStore(store.database());
+		}
+		Path data = store.dataDirectory();
+		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, store.walDirectory()) : null;
+		return directory != null && (directory.isOfSingleServer() || directory.isOfCluster());
 	}
 
 	/**
@@ -172,7 +182,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		synchronized (this) {
 			open = this.server;
 		}
-		if (open == null || open.options().cluster().peers() == null) {
+		if (open == null || !DefaultEmbeddedServer.hasOtherServers(open.options())) {
 			return false;
 		}
 		try (MajorityWait wait = new MajorityWait(open, this.startTimeout.minus(waited()))) {
@@ -241,6 +251,13 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	 * bootstrapped without its backup, or from the wrong one.
 	 */
 	private void requireSameStore(KvServerOptions next) {
+		if (!Objects.equals(location(this.declared), location(next.store()))) {
+			throw new InvalidPropertiesException(
+					"The database has changed after the KV server was opened to import configuration.",
+					"Set 'kv.server.store.type', 'spring.datasource.url' and 'kv.server.store.jdbc.*' to their final "
+							+ "values, beside 'spring.config.import' or in environment variables. The files of profiles, "
+							+ "service connections and a StoreOptions bean come too late.");
+		}
 		if (!Objects.equals(directory(this.declared), directory(next.store()))) {
 			throw new InvalidPropertiesException(
 					"The data directory has changed after the KV server was opened to import configuration.",
@@ -253,6 +270,10 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 					"Set 'kv.backup.*' beside 'spring.config.import' or in environment variables. "
 							+ "The files of profiles and customizers come too late.");
 		}
+	}
+
+	private static @Nullable String location(StoreOptions store) {
+		return (store.database() != null) ? store.database().location() : null;
 	}
 
 	private static @Nullable Path directory(StoreOptions store) {

@@ -68,13 +68,19 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 	 */
 	public static boolean isPrivate(KvServerOptions options) {
 		PeerOptions peers = options.cluster().peers();
-		return peers == null || (peers.autopilot() != null && peers.initialMembers().size() == 1
-				&& peers.initialMembers().values().stream().allMatch(SharedStoreCheck::areLocal));
+		return !hasOtherServers(options)
+				|| (peers != null && peers.autopilot() != null && peers.initialMembers().size() == 1
+						&& peers.initialMembers().values().stream().allMatch(SharedStoreCheck::areLocal));
+	}
+
+	/** Whether other servers can have the same store, in a cluster or in a database. */
+	public static boolean hasOtherServers(KvServerOptions options) {
+		return options.cluster().peers() != null || options.store().database() != null;
 	}
 
 	@Override
 	public @Nullable String defaultSecret() {
-		if (this.server.options().cluster().peers() != null) {
+		if (hasOtherServers(this.server.options())) {
 			return null;
 		}
 		if (this.server.backupStatus() != null) {
@@ -88,7 +94,7 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 	/** After a restore, the values are there without the file of their secret. */
 	@Override
 	public boolean mayHaveEarlierValues() {
-		return this.server.options().cluster().peers() == null && this.server.status().revision() > 1;
+		return !hasOtherServers(this.server.options()) && this.server.status().revision() > 1;
 	}
 
 	/** A member of a cluster has the file if it was a single server before. */

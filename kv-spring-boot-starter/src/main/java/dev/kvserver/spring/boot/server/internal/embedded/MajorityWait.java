@@ -48,7 +48,7 @@ public final class MajorityWait implements AutoCloseable {
 	public MajorityWait(KvServer server, Duration timeout) {
 		this.server = server;
 		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
-		if (server.options().cluster().peers() == null) {
+		if (!DefaultEmbeddedServer.hasOtherServers(server.options())) {
 			this.end.complete(true);
 			return;
 		}

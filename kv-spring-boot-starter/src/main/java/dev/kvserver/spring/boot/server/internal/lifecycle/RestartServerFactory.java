@@ -23,7 +23,7 @@ public final class RestartServerFactory implements KvServerFactory {
 	@Override
 	public KvServer open(KvServerOptions options) {
 		Restarter restarter = restarter();
-		if (restarter == null || options.store().dataDirectory() != null || options.cluster().peers() != null) {
+		if (restarter == null || options.store().isDurable() || options.cluster().peers() != null) {
 			return KvServer.open(options);
 		}
 		RetainedServer kept = (RetainedServer) restarter.getOrAddAttribute(ATTRIBUTE,

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
+import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
@@ -87,6 +88,10 @@ public record StartupReport(KvServerOptions options, List<String> interceptors, 
 	}
 
 	private String store() {
+		KvDatabase database = this.options.store().database();
+		if (database != null) {
+			return database.location();
+		}
 		Path directory = this.options.store().dataDirectory();
 		return (directory != null) ? "rocksdb:" + directory : "memory";
 	}

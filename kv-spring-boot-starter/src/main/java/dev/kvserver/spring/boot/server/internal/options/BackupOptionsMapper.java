@@ -38,6 +38,13 @@ public final class BackupOptionsMapper {
 		String location = properties.getLocation();
 		boolean restores = properties.getRestore() != KvBackupProperties.Restore.NEVER;
 		String restore = properties.getRestore().name().toLowerCase(Locale.ROOT).replace('_', '-');
+		if (options.store().database() != null && (restores || StringUtils.hasText(location))) {
+			throw new InvalidPropertiesException(
+					"'kv.backup' is set, but the backups of a store in a database are the database's own.",
+					"Remove the properties 'kv.backup.*', and include the tables of "
+							+ options.store().database().location()
+							+ " in the backups of the database (see docs/operate/database.md#restoring).");
+		}
 		if (!StringUtils.hasText(location)) {
 			if (restores) {
 				throw new InvalidConfigurationPropertyValueException(RESTORE, restore,

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.options.AutopilotOptions;
@@ -13,12 +14,14 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.internal.options.InitialMembers.Replicas;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties.ClusterState;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.util.StringUtils;
 
 /**
  * Maps the cluster properties to options. A server without other members does not need a
@@ -42,6 +45,28 @@ final class ClusterOptionsMapper {
 		this.name = known.name();
 		this.store = known.store();
 		this.snapshotEntries = known.logEntriesMax();
+	}
+
+	/**
+	 * Creates the options of an instance with a database, which has no peers.
+	 * @param application the name of the application, which owns the tables by default
+	 */
+	static ClusterOptions ofDatabase(KvClusterProperties properties, String application) {
+		Map<String, Boolean> ofMembers = new TreeMap<>(Map.of("members", !properties.getMembers().isEmpty(), "service",
+				StringUtils.hasText(properties.getService()), "discovery-srv",
+				StringUtils.hasText(properties.getDiscoverySrv()), "listen-addresses",
+				!properties.getListenAddresses().isEmpty(), "force-new-cluster",
+				properties.getForceNewCluster() != null));
+		ofMembers.forEach((name, set) -> {
+			if (set) {
+				throw new InvalidPropertiesException(
+						"'kv.cluster." + name + "' is set, but instances with a store in a database form no cluster.",
+						"Remove the property: all instances with the same database share their data. For a cluster with "
+								+ "data directories, set 'kv.server.store.type=rocksdb' and add the dependencies "
+								+ "'dev.kvserver:kv-spring-boot-starter' and 'dev.kvserver:kv-server-raft'.");
+			}
+		});
+		return ClusterOptions.builder().token(properties.hasOwnToken() ? properties.getToken() : application).build();
 	}
 
 	private Map<String, List<String>> self() {

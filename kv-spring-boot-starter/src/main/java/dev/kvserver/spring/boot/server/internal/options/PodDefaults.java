@@ -80,6 +80,14 @@ public record PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier
 			logger.warn("The data in " + data() + " is not used, since 'kv.server.store.data-dir', "
 					+ "'kv.server.store.type' or a StoreOptions bean chooses another place");
 		}
+		if (store.database() != null) {
+			// Names need not differ, but operators look for the pod in the list of
+			// instances.
+			if (this.kubernetes && cluster.getName() == null && server.getName() == null) {
+				cluster.setName(this.host.get().replaceFirst("\\..*", ""));
+			}
+			return;
+		}
 		if (locate(server.getStore(), cluster, store)) {
 			logger.info("The pods of the Service '" + cluster.getService() + "' form a cluster");
 		}

@@ -55,7 +55,8 @@ public final class ServerOptionsMapper {
 
 	/**
 	 * Creates the options without backups.
-	 * @param defaultName the name of the member if the properties have none
+	 * @param defaultName the name of the member, and of the owner of a database's tables,
+	 * if the properties have none
 	 * @param bundles the application's SSL bundles, {@code null} if it has none
 	 * @param store where the data is kept, which also decides the paths of generated
 	 * files
@@ -82,7 +83,8 @@ public final class ServerOptionsMapper {
 		TlsOptions tls = TlsOptionsMapper.ofClients(properties.getTls(), bundles, known.store().dataDirectory(),
 				known.port(), known.advertisedUrls());
 		known = server.port(port.tls(tls).build()).build();
-		return server.cluster(cluster(cluster, known, bundles));
+		return server.cluster((store.database() != null) ? ClusterOptionsMapper.ofDatabase(cluster, defaultName)
+				: cluster(cluster, known, bundles));
 	}
 
 	/**

@@ -1,0 +1,56 @@
+package dev.kvserver.spring.boot.server.internal.options;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.options.KvDatabase;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.properties.StoreProperties;
+import dev.kvserver.spring.boot.server.properties.StoreProperties.StoreType;
+
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.StringUtils;
+
+/** Decides where the data is kept: in a database, in a directory or in memory. */
+public final class StoreOptionsMapper {
+
+	private static final String STARTER = "'dev.kvserver:kv-spring-boot-starter-jdbc'";
+
+	private StoreOptionsMapper() {
+	}
+
+	/**
+	 * Returns the store of the properties.
+	 * @param beans the application's beans, {@code null} during an import of
+	 * configuration
+	 */
+	public static StoreOptions options(StoreProperties properties, Binder binder,
+			@Nullable ConfigurableListableBeanFactory beans) {
+		DatabaseLocator locator = DatabaseLocator.find();
+		StoreType type = properties.getType();
+		if (locator == null
+				&& (type == StoreType.JDBC || (type == null && StringUtils.hasText(properties.getJdbc().getUrl())))) {
+			throw new InvalidPropertiesException(
+					"The KV store is configured for a database, but the starter for that is not on the class path.",
+					"Add the dependency " + STARTER + ", or set 'kv.server.store.type' to 'auto'.");
+		}
+		if (locator == null || (type != null && type != StoreType.JDBC)) {
+			return PodDefaults.current().store(properties);
+		}
+		if (properties.getDataDir() != null || properties.getWalDir() != null) {
+			throw new InvalidPropertiesException(
+					"'kv.server.store.data-dir' or 'wal-dir' is set, but a store of the type 'jdbc' has no directory.",
+					"Remove the property to keep the data in the database. To keep it in the directory, set "
+							+ "'kv.server.store.type=rocksdb' and add the dependency 'dev.kvserver:kv-spring-boot-starter'. "
+							+ "To move it, save a snapshot and set 'kv.server.store.restore-from'.");
+		}
+		KvDatabase database = locator.locate(properties.getJdbc(), binder, beans);
+		if (database == null) {
+			// Neither a volume nor a snapshot that is meant for the database applies.
+			properties.setType(StoreType.MEMORY);
+		}
+		return properties.options(database);
+	}
+
+}

@@ -1,0 +1,34 @@
+package dev.kvserver.spring.boot.jdbc.internal;
+
+import java.util.Set;
+
+import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
+import dev.kvserver.spring.boot.server.properties.StoreProperties.StoreType;
+
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializationDetector;
+import org.springframework.core.env.Environment;
+
+/**
+ * Opens the server after Flyway, Liquibase and the application's scripts have run. They
+ * may create its tables, and Flyway refuses a schema that has tables before its first
+ * run.
+ *
+ * @param environment provides the properties
+ */
+record MigrationsFirst(Environment environment) implements DependsOnDatabaseInitializationDetector {
+
+	@Override
+	public Set<String> detect(ConfigurableListableBeanFactory beans) {
+		Binder binder = Binder.get(this.environment);
+		// Deferred scripts wait for JPA, which waits for the cache manager and its
+		// server.
+		boolean deferred = binder.bind("spring.jpa.defer-datasource-initialization", Boolean.class)
+			.orElseGet(() -> false);
+		boolean used = binder.bind("kv.server.store.type", StoreType.class)
+			.orElseGet(() -> StoreType.JDBC) == StoreType.JDBC;
+		return (used && !deferred) ? Set.of(beans.getBeanNamesForType(ManagedServer.class, true, false)) : Set.of();
+	}
+
+}

@@ -1,0 +1,8 @@
+/**
+ * Internal: finds the application's database for the store. Start reading at
+ * {@code ApplicationDatabaseLocator}.
+ */
+@NullMarked
+package dev.kvserver.spring.boot.jdbc.internal;
+
+import org.jspecify.annotations.NullMarked;
