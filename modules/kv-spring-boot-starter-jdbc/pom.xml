@@ -46,6 +46,11 @@
 			<scope>test</scope>
 			<exclusions>
 				<exclusion>
+					<!-- No test has mocks, and Spring would take seconds to attach Mockito's agent. -->
+					<groupId>org.mockito</groupId>
+					<artifactId>*</artifactId>
+				</exclusion>
+				<exclusion>
 					<groupId>org.rocksdb</groupId>
 					<artifactId>rocksdbjni</artifactId>
 				</exclusion>
@@ -112,4 +117,27 @@
 			<scope>test</scope>
 		</dependency>
 	</dependencies>
+
+	<build>
+		<plugins>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-dependency-plugin</artifactId>
+				<executions>
+					<execution>
+						<!-- StarterSizeTests adds up these jars. -->
+						<id>libraries</id>
+						<phase>process-test-classes</phase>
+						<goals>
+							<goal>build-classpath</goal>
+						</goals>
+						<configuration>
+							<includeScope>runtime</includeScope>
+							<outputFile>${project.build.directory}/libraries.txt</outputFile>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
+		</plugins>
+	</build>
 </project>

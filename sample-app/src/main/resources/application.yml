@@ -52,7 +52,7 @@ kv:
       # advertise: http://kv.example.com:2379   # address that is reported to clients
       # metrics-addresses: '*:2381'   # a port for metrics and health only
     store:
-      type: auto                      # no database. The profile 'jdbc' uses one, see application-jdbc.yml
+      type: auto                      # no database. The profile 'jdbc' at the end of this file uses one
       # With a data directory, the data survives a restart, and writes are synced to disk before they are acknowledged.
       # On the command line: --kv.server.store.data-dir=data
       # data-dir: data
@@ -118,3 +118,20 @@ kv:
     # endpoints: http://kv-1.example.com:2379   # an external server or etcd, with kv.server.mode=external
     # namespace: sample/              # prefix of all keys
     request-timeout: 5s               # maximum time to wait for a response
+
+---
+# With --spring.profiles.active=jdbc, all instances share one store in PostgreSQL, see docs/operate/database.md. They
+# need the same secret for their sessions in KV_ENCRYPTION_SECRET. Generate it with 'openssl rand -base64 32'.
+# The profile is in this file, since the import above is read before application-jdbc.yml would be.
+spring:
+  config:
+    activate:
+      on-profile: jdbc
+  datasource:
+    url: jdbc:postgresql://localhost/sample   # or SPRING_DATASOURCE_URL
+    username: sample                  # or SPRING_DATASOURCE_USERNAME, with SPRING_DATASOURCE_PASSWORD
+
+kv:
+  server:
+    store:
+      type: jdbc                      # the default with kv-spring-boot-starter-jdbc, which this file has turned off

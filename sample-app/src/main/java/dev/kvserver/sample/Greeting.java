@@ -3,8 +3,10 @@ package dev.kvserver.sample;
 import java.nio.file.Path;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.StoreOptions;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.event.EventListener;
@@ -45,7 +47,11 @@ class Greeting {
 	}
 
 	private String store() {
-		Path directory = this.server.getObject().options().store().dataDirectory();
+		StoreOptions store = this.server.getObject().options().store();
+		if (store.database() != null) {
+			return "The store is in " + store.database().location();
+		}
+		Path directory = store.dataDirectory();
 		return (directory != null) ? "The store is in " + directory.toAbsolutePath()
 				: "The store is in memory, so its data ends with this process.";
 	}

@@ -173,8 +173,9 @@ class ClientReplicaTests {
 		Path data = this.directory.resolve("data");
 		this.running.add(new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.profiles("prod")
-			.run("--spring.config.location=file:" + this.directory + "/", "--kv.server.store.data-dir=" + data,
-					"--kv.server.store.restore-from=" + snapshot, "--kv.server.listen.addresses=127.0.0.1:0"));
+			.run("--spring.config.location=file:" + this.directory + "/", "--kv.server.store.type=auto",
+					"--kv.server.store.data-dir=" + data, "--kv.server.store.restore-from=" + snapshot,
+					"--kv.server.listen.addresses=127.0.0.1:0"));
 		assertThat(this.running.get(0).getEnvironment().getProperty("greeting")).isEqualTo("hello");
 		assertThat(this.running.get(0).getBean(KvServer.class).status().members()).hasSize(2);
 	}
@@ -211,10 +212,10 @@ class ClientReplicaTests {
 	}
 
 	private ConfigurableApplicationContext start(String name, String... more) {
-		List<String> arguments = new ArrayList<>(List.of("--spring.config.name=none", "--kv.cluster.name=" + name,
-				"--kv.cluster.members=a=http://" + this.address + ":2380", "--kv.cluster.size=1",
-				"--kv.server.listen.addresses=127.0.0.1:0", "--management.endpoints.web.exposure.include=*",
-				"--management.endpoint.kvsnapshot.access=read-only"));
+		List<String> arguments = new ArrayList<>(List.of("--spring.config.name=none", "--kv.server.store.type=auto",
+				"--kv.cluster.name=" + name, "--kv.cluster.members=a=http://" + this.address + ":2380",
+				"--kv.cluster.size=1", "--kv.server.listen.addresses=127.0.0.1:0",
+				"--management.endpoints.web.exposure.include=*", "--management.endpoint.kvsnapshot.access=read-only"));
 		arguments.addAll(List.of(more));
 		ConfigurableApplicationContext started = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.NONE)

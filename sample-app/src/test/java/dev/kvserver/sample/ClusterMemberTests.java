@@ -49,7 +49,7 @@ class ClusterMemberTests {
 
 	@Test
 	void memberWithoutMajorityIsDown(@TempDir Path directory) {
-		new ApplicationContextRunner()
+		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
 					KvServerHealthContributorAutoConfiguration.class, KvServerEndpointAutoConfiguration.class))
 			.withPropertyValues("kv.cluster.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
@@ -68,7 +68,7 @@ class ClusterMemberTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "a", "c" })
 	void replicaGeneratesNoSecret(String name, @TempDir Path directory) {
-		new ApplicationContextRunner()
+		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class))
 			.withPropertyValues("kv.cluster.name=" + name, "kv.cluster.size=2", MEMBERS, PORT,
 					"kv.server.store.data-dir=" + directory)
@@ -79,7 +79,7 @@ class ClusterMemberTests {
 
 	@Test
 	void readinessFollowsTheClusterIfConfigured(@TempDir Path directory) {
-		new ApplicationContextRunner()
+		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
 					KvServerHealthContributorAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class,
 					AvailabilityHealthContributorAutoConfiguration.class, AvailabilityProbesAutoConfiguration.class,

@@ -68,10 +68,11 @@ class ClusterMistakesTests {
 
 	/** Starts a member on one of several machines, which are numbered from 1. */
 	private ConfigurableApplicationContext startAt(int machine, String name, String... more) {
-		List<String> arguments = new ArrayList<>(List.of("--spring.config.name=none", "--kv.cluster.name=" + name,
-				"--kv.cluster.members=a=http://%1$s1:2380,b=http://%1$s2:2380".formatted(this.network),
-				"--kv.cluster.listen-addresses=" + this.network + machine + ":2380",
-				"--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.store.data-dir=" + data(machine)));
+		List<String> arguments = new ArrayList<>(
+				List.of("--spring.config.name=none", "--kv.server.store.type=auto", "--kv.cluster.name=" + name,
+						"--kv.cluster.members=a=http://%1$s1:2380,b=http://%1$s2:2380".formatted(this.network),
+						"--kv.cluster.listen-addresses=" + this.network + machine + ":2380",
+						"--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.store.data-dir=" + data(machine)));
 		arguments.addAll(List.of(more));
 		ConfigurableApplicationContext started = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.NONE)

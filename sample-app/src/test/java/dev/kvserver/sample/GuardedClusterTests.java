@@ -56,7 +56,7 @@ class GuardedClusterTests {
 	}
 
 	private ApplicationContextRunner member(String name, Path directory) {
-		return new ApplicationContextRunner()
+		return new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
 					KvServerTransportAutoConfiguration.class, KvClientAutoConfiguration.class))
 			.withBean(RefusingAll.class, () -> this.interceptor)

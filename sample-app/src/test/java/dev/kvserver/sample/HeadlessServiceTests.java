@@ -123,9 +123,9 @@ class HeadlessServiceTests {
 			FileSystemUtils.deleteRecursively(directory.resolve("app-2"));
 			use(start(2, directory, arguments[1]));
 			new SpringApplicationBuilder(Application.class, Waiter.class).web(WebApplicationType.NONE)
-				.run("--spring.config.name=none", "--kv.cluster.members=a=http://" + arguments[1] + "9:2380",
-						"--kv.cluster.size=1", "--kv.server.listen.addresses=127.0.0.1:0",
-						"--kv.client.request-timeout=100ms");
+				.run("--spring.config.name=none", "--kv.server.store.type=auto",
+						"--kv.cluster.members=a=http://" + arguments[1] + "9:2380", "--kv.cluster.size=1",
+						"--kv.server.listen.addresses=127.0.0.1:0", "--kv.client.request-timeout=100ms");
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.error("The pods have failed", ex);
@@ -150,6 +150,7 @@ class HeadlessServiceTests {
 				"kv.server.store.restore-from", directory.resolve("backup.db").toString(), "spring.config.name", "none",
 				"spring.config.import", "kv:", "kv.server.auth.enabled", true, "kv.server.auth.users.root.password",
 				"correct horse", "kv.server.auth.bcrypt-cost", 4));
+		properties.put("kv.server.store.type", "auto");
 		if (pod > 0) {
 			properties.putAll(Map.of("kv.cluster.name", "app-" + pod, "kv.cluster.service", SERVICE));
 		}

@@ -42,7 +42,7 @@ class OtlpTests {
 	@ValueSource(strings = { "cumulative", "delta" })
 	void bucketsAndStatesArrive(String temporality, @TempDir Path directory) {
 		OtlpMeterRegistry registry = registry(temporality);
-		new ApplicationContextRunner()
+		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, MetricsAutoConfiguration.class,
 					KvServerMetricsAutoConfiguration.class, KvClientMetricsAutoConfiguration.class))
 			.withBean(OtlpMeterRegistry.class, () -> registry)

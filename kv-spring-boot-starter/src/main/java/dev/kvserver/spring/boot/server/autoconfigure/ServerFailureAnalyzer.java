@@ -97,8 +97,8 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 
 	private static String actionWhenInUse() {
 		return "If another instance of this application uses the port, " + SECOND_INSTANCE
-				+ "With another port, each instance would have its own data, locks and leader. "
-				+ "If another program uses the port, stop it, or set " + ADDRESSES
+				+ "With another port, each instance would have its own data, locks and leader, "
+				+ "unless the store is in a database. If another program uses the port, stop it, or set " + ADDRESSES
 				+ " to another port. Port 0 selects a free one. "
 				+ "Tests with 'kv-spring-boot-starter-test' on their class path have a separate server.";
 	}
@@ -120,14 +120,18 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 		return new FailureAnalysis("The KV server cannot restore its data: " + cause.getMessage() + ".",
 				"Set 'kv.server.store.restore-from' to a snapshot made by 'etcdctl snapshot save', or to the file "
 						+ "'member/snap/db' of a stopped etcd, and 'kv.server.store.data-dir' (and "
-						+ "'kv.server.store.wal-dir', if it is set) to an empty directory. Remove "
-						+ "'kv.server.store.restore-from' after the data was restored.",
+						+ "'kv.server.store.wal-dir', if it is set) to an empty directory, unless the store "
+						+ "is in a database. Remove 'kv.server.store.restore-from' after the data was restored.",
 				cause);
 	}
 
 	private static FailureAnalysis storage(StorageException cause) {
+		String message = String.valueOf(cause.getMessage());
+		if (message.contains("jdbc:") || message.contains("store in the database")) {
+			return database(message, cause);
+		}
 		// A second instance meets the lock of the directory before the busy port.
-		String shared = String.valueOf(cause.getMessage()).contains("in use by another server")
+		String shared = message.contains("in use by another server")
 				? "If another instance of this application uses the directory, " + SECOND_INSTANCE : "";
 		return new FailureAnalysis("The KV server cannot use its data: " + cause.getMessage(),
 				shared + "Fix the directory, or set 'kv.server.store.data-dir' (and 'kv.server.store.wal-dir', if it "
@@ -136,6 +140,17 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 						+ "'kv.server.store.restore-from' to import the data of an etcd. No directory is needed "
 						+ "with 'kv.server.store.type=memory'.",
 				cause);
+	}
+
+	/** The message has its own remedy, unless it only passes on that of the driver. */
+	private static FailureAnalysis database(String message, StorageException cause) {
+		String action = !message.contains("cannot be used")
+				? "Correct this as described above, and start again (see docs/operate/database.md)." : """
+						Check that the database runs, that its driver is on the class path, and the 'url', 'username' \
+						and 'password' in 'spring.datasource' or 'kv.server.store.jdbc'. With \
+						'spring.config.import=kv:', set them beside the import or in environment variables, since the \
+						files of profiles come too late.""";
+		return new FailureAnalysis("The KV server cannot use its database: " + message, action, cause);
 	}
 
 	private static FailureAnalysis tls(TlsException cause) {

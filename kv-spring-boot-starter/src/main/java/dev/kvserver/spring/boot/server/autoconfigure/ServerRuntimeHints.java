@@ -19,7 +19,7 @@ final class ServerRuntimeHints implements RuntimeHintsRegistrar {
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("librocksdbjni*").registerPattern("*pb/*.proto");
-		hints.resources().registerPattern("dev/kvserver/console/web/**");
+		hints.resources().registerPattern("dev/kvserver/console/web/**").registerPattern("dev/kvserver/jdbc/*.sql");
 		hints.reflection().registerTypeIfPresent(classLoader, ConsoleSetup.CONSOLE_CLASS);
 		hints.reflection().registerTypeIfPresent(classLoader, V2Setup.API_CLASS);
 		hints.reflection().registerTypeIfPresent(classLoader, BackupOptionsMapper.BACKUP_CLASS);

@@ -128,6 +128,11 @@ public class StoreProperties {
 		return this.type == StoreType.MEMORY || this.dataDirEmpty;
 	}
 
+	/** Whether the type is another one than that of a database. */
+	public boolean excludesDatabase() {
+		return this.type != null && this.type != StoreType.JDBC;
+	}
+
 	public @Nullable String getWalDir() {
 		return this.walDir;
 	}

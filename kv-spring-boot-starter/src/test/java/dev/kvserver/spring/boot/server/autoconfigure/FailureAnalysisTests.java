@@ -64,6 +64,14 @@ class FailureAnalysisTests {
 	}
 
 	@Test
+	void databaseWithoutItsStarterIsReported(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.store.type=jdbc");
+		assertThatItDoesNotStart("kv.server.store.jdbc.url=jdbc:postgresql://db/shop");
+		assertThat(output).contains("Add the dependency 'dev.kvserver:kv-spring-boot-starter-jdbc'")
+			.doesNotContain("\tat ");
+	}
+
+	@Test
 	void invalidValueIsReportedWithItsProperty(CapturedOutput output) {
 		assertThatItDoesNotStart("kv.server.grpc.max-txn-ops=0");
 		assertThat(output).contains("Invalid value '0' for configuration property 'kv.server.grpc.max-txn-ops'")

@@ -40,7 +40,7 @@ class PrivateStoreAdviceTests {
 	void clusterFormsAfterTheFailedStart(@TempDir Path data, CapturedOutput output) throws IOException {
 		String directory = "kv.server.store.data-dir=" + data;
 		assertThatException().isThrownBy(() -> deploy(directory + "/a", "spring.config.import=optional:kv:"));
-		assertThat(output).contains("APPLICATION FAILED TO START", "1. A cluster", "2. An external", "3. Only one");
+		assertThat(output).contains("APPLICATION FAILED TO START", "2. A cluster", "3. An external", "4. Only one");
 		assertThat(data).isEmptyDirectory();
 		int logged = output.length();
 		String members = "kv.cluster.members=a=https://127.0.0.1:%d,b=https://127.0.0.1:%d"
@@ -57,7 +57,7 @@ class PrivateStoreAdviceTests {
 	@Test
 	void moduleThatIsPresentIsNotAdvised(CapturedOutput output) {
 		assertThatException().isThrownBy(() -> deploy());
-		assertThat(output).contains("1. A cluster: set 'kv.cluster.secret'");
+		assertThat(output).contains("2. A cluster: set 'kv.cluster.secret'");
 	}
 
 	@Test

@@ -96,13 +96,18 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	 * Where the data is kept.
 	 *
 	 * @param type {@code memory} or {@code rocksdb}
-	 * @param dataDirectory the absolute path, {@code null} for data in memory
+	 * @param dataDirectory the absolute path, {@code null} without a directory
+	 * @param database its address and tables, {@code null} without a database
 	 */
-	public record Store(String type, @Nullable String dataDirectory) {
+	public record Store(String type, @Nullable String dataDirectory, @Nullable String database) {
 
 		static Store of(StoreOptions options) {
+			if (options.database() != null) {
+				return new Store("jdbc", null, options.database().location());
+			}
 			Path data = options.dataDirectory();
-			return (data != null) ? new Store("rocksdb", data.toAbsolutePath().toString()) : new Store("memory", null);
+			return (data != null) ? new Store("rocksdb", data.toAbsolutePath().toString(), null)
+					: new Store("memory", null, null);
 		}
 
 	}

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
@@ -19,8 +20,9 @@ import org.springframework.boot.health.contributor.Status;
 
 /**
  * Health of the embedded server: down if the server has failed, if its cluster has no
- * leader, if it should vote and does not yet, or if there is an alarm, for example for
- * lack of space. It is also down while the {@link SecretCheck} fails.
+ * leader or its database is away, if it should vote and does not yet, or if there is an
+ * alarm, for example for lack of space. It is also down while the {@link SecretCheck}
+ * fails.
  */
 public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 
@@ -45,13 +47,21 @@ public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 		if (cluster != null && health.readable()) {
 			describe(builder, cluster, health);
 		}
+		KvDatabase database = this.server.options().store().database();
+		if (database != null) {
+			builder.withDetail("database", database.location());
+		}
 		KvBackupStatus backup = this.server.backupStatus();
 		if (backup != null && !backup.problems().isEmpty()) {
 			builder.withDetail("backupProblems", backup.problems());
 		}
 		try {
 			if (health.readable()) {
-				describe(builder, this.server.status());
+				KvServerStatus status = this.server.status();
+				describe(builder, status);
+				if (database != null) {
+					builder.withDetail("instances", status.members().size());
+				}
 			}
 		}
 		catch (IllegalStateException ex) {

@@ -132,7 +132,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 
 	private static boolean hasData(StoreOptions store) {
 		if (store.database() != null) {
-			return Objects.requireNonNull(DatabaseLocator.find()).hasStore(store.database());
+			return Objects.requireNonNull(DatabaseLocator.load()).hasStore(store.database());
 		}
 		Path data = store.dataDirectory();
 		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, store.walDirectory()) : null;
@@ -255,8 +255,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 			throw new InvalidPropertiesException(
 					"The database has changed after the KV server was opened to import configuration.",
 					"Set 'kv.server.store.type', 'spring.datasource.url' and 'kv.server.store.jdbc.*' to their final "
-							+ "values, beside 'spring.config.import' or in environment variables. The files of profiles, "
-							+ "service connections and a StoreOptions bean come too late.");
+							+ "values, beside 'spring.config.import' or in environment variables. The files of "
+							+ "profiles, service connections and a StoreOptions bean come too late.");
 		}
 		if (!Objects.equals(directory(this.declared), directory(next.store()))) {
 			throw new InvalidPropertiesException(

@@ -15,6 +15,7 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,11 @@ public record StartupReport(KvServerOptions options, List<String> interceptors, 
 		if (!exposed.isEmpty()) {
 			logger.warn("The KV server accepts connections from other machines on " + String.join(", ", exposed)
 					+ " without encryption");
+		}
+		if (this.options.store().database() != null
+				&& this.options.cluster().token().equals(ServerOptionsMapper.UNNAMED)) {
+			logger.warn("Set 'spring.application.name': every application without a name that uses this database "
+					+ "shares the KV store of this one");
 		}
 		if (this.options.store().dataDirectory() != null && this.options.sync() instanceof SyncPolicy.Never) {
 			logger.warn("Writes are acknowledged before they are synced to disk (kv.server.store.fsync=never): "

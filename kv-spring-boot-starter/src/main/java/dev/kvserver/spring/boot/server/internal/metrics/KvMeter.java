@@ -189,6 +189,25 @@ enum KvMeter {
 	BACKUP_FAILURES(COUNTER, "kv.backup.failures", "kvserver_backup_failures_total",
 			"Failed attempts to read, write or verify backups."),
 
+	// Only with a database.
+	DATABASE_UP(STATE, "kv.database.up", "kvserver_database_up",
+			"Whether this instance follows the log in the database (0 or 1)."),
+
+	DATABASE_INSTANCES(GAUGE, "kv.database.instances", "kvserver_database_instances",
+			"Instances that share the database."),
+
+	DATABASE_STATEMENTS(TOTAL, "kv.database.statements", "kvserver_database_statements_total",
+			"Round trips to the database."),
+
+	DATABASE_FAILURES(TOTAL, "kv.database.failures", "kvserver_database_failures_total",
+			"Failed attempts to read the log or to append to it."),
+
+	DATABASE_SNAPSHOT_FAILURES(TOTAL, "kv.database.snapshot.failures", "kvserver_database_snapshot_failures_total",
+			"Failed attempts to write a snapshot to the database, or to delete the log before it."),
+
+	DATABASE_LOSSES(TOTAL, "kv.database.losses", "kvserver_database_losses_total",
+			"Times that this instance has found the database without rows that it had committed."),
+
 	// The client port.
 	CALLS_STARTED(COUNTER, "kv.grpc.calls.started", "grpc_server_started_total",
 			"Started gRPC calls, including those of the JSON gateway."),

@@ -61,8 +61,8 @@ final class ClusterOptionsMapper {
 			if (set) {
 				throw new InvalidPropertiesException(
 						"'kv.cluster." + name + "' is set, but instances with a store in a database form no cluster.",
-						"Remove the property: all instances with the same database share their data. For a cluster with "
-								+ "data directories, set 'kv.server.store.type=rocksdb' and add the dependencies "
+						"Remove the property: all instances with the same database share their data. For a cluster "
+								+ "with data directories, set 'kv.server.store.type=rocksdb' and add the dependencies "
 								+ "'dev.kvserver:kv-spring-boot-starter' and 'dev.kvserver:kv-server-raft'.");
 			}
 		});

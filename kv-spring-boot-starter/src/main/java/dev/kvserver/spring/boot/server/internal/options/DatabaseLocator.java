@@ -17,7 +17,7 @@ import org.springframework.core.io.support.SpringFactoriesLoader;
 public interface DatabaseLocator {
 
 	/** Returns the locator, or {@code null} without that starter. */
-	static @Nullable DatabaseLocator find() {
+	static @Nullable DatabaseLocator load() {
 		return SpringFactoriesLoader.loadFactories(DatabaseLocator.class, DatabaseLocator.class.getClassLoader())
 			.stream()
 			.findFirst()
@@ -31,7 +31,7 @@ public interface DatabaseLocator {
 	 * @return {@code null} if the database is embedded, or if only beans can still name
 	 * it
 	 */
-	@Nullable KvDatabase locate(JdbcStoreProperties properties, Binder binder, @Nullable ConfigurableListableBeanFactory beans);
+	@Nullable KvDatabase find(JdbcStoreProperties own, Binder binder, @Nullable ConfigurableListableBeanFactory beans);
 
 	/** Whether a server has already created a store in the database. Blocks. */
 	boolean hasStore(KvDatabase database);

@@ -33,6 +33,9 @@ import org.springframework.util.unit.DataSize;
  */
 public final class ServerOptionsMapper {
 
+	/** Takes the place of the name of an application that has none. */
+	public static final String UNNAMED = "default";
+
 	private ServerOptionsMapper() {
 	}
 
@@ -45,8 +48,8 @@ public final class ServerOptionsMapper {
 			KvBackupProperties backup, Binder binder, @Nullable SslBundles bundles, StoreOptions store,
 			KeepaliveOptions keepalive, KvServerOptionsCustomizer customizer, @Nullable ClassLoader loader) {
 		String name = binder.bind("spring.application.name", String.class).orElseGet(() -> "");
-		KvServerOptions.Builder builder = builder(properties, cluster, name.isEmpty() ? "default" : name, bundles,
-				store, keepalive);
+		KvServerOptions.Builder builder = builder(properties, cluster, name.isEmpty() ? UNNAMED : name, bundles, store,
+				keepalive);
 		customizer.customize(builder);
 		KvServerOptions options = builder.build();
 		PeerSecurity.requireProtection(options, options.auth().requiresAuth());

@@ -27,7 +27,7 @@ public final class StoreOptionsMapper {
 	 */
 	public static StoreOptions options(StoreProperties properties, Binder binder,
 			@Nullable ConfigurableListableBeanFactory beans) {
-		DatabaseLocator locator = DatabaseLocator.find();
+		DatabaseLocator locator = DatabaseLocator.load();
 		StoreType type = properties.getType();
 		if (locator == null
 				&& (type == StoreType.JDBC || (type == null && StringUtils.hasText(properties.getJdbc().getUrl())))) {
@@ -35,17 +35,18 @@ public final class StoreOptionsMapper {
 					"The KV store is configured for a database, but the starter for that is not on the class path.",
 					"Add the dependency " + STARTER + ", or set 'kv.server.store.type' to 'auto'.");
 		}
-		if (locator == null || (type != null && type != StoreType.JDBC)) {
+		if (locator == null || properties.excludesDatabase()) {
 			return PodDefaults.current().store(properties);
 		}
 		if (properties.getDataDir() != null || properties.getWalDir() != null) {
 			throw new InvalidPropertiesException(
 					"'kv.server.store.data-dir' or 'wal-dir' is set, but a store of the type 'jdbc' has no directory.",
 					"Remove the property to keep the data in the database. To keep it in the directory, set "
-							+ "'kv.server.store.type=rocksdb' and add the dependency 'dev.kvserver:kv-spring-boot-starter'. "
-							+ "To move it, save a snapshot and set 'kv.server.store.restore-from'.");
+							+ "'kv.server.store.type=rocksdb' and add the dependency "
+							+ "'dev.kvserver:kv-spring-boot-starter'. To move it into the database, save a snapshot "
+							+ "and set 'kv.server.store.restore-from'.");
 		}
-		KvDatabase database = locator.locate(properties.getJdbc(), binder, beans);
+		KvDatabase database = locator.find(properties.getJdbc(), binder, beans);
 		if (database == null) {
 			// Neither a volume nor a snapshot that is meant for the database applies.
 			properties.setType(StoreType.MEMORY);

@@ -21,9 +21,11 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.internal.context.Recoverable.Progress;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
@@ -101,7 +103,7 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 				this.clients
 					.forEach((client) -> renewals.addAll(client.renewLeases((id) -> isMissing(id, server, checked))));
 				// Only a single server can always finish its work.
-				if (server.options().cluster().peers() == null && parts().findAny().isPresent()) {
+				if (!DefaultEmbeddedServer.hasOtherServers(server.options()) && parts().findAny().isPresent()) {
 					server.controls().settle(PENDING_TIMEOUT);
 				}
 			}

@@ -19,7 +19,7 @@ final class ImportIsolation implements EnvironmentPostProcessor, Ordered {
 		// The compiler inlines the constant, so this also runs without spring-test.
 		if (environment.getPropertySources()
 			.contains(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME)) {
-			IsolationDefaults.add(environment);
+			IsolationDefaults.add(environment, false);
 		}
 	}
 

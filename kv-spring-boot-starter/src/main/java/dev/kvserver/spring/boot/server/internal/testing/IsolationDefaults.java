@@ -36,9 +36,11 @@ public final class IsolationDefaults {
 
 	private static final String IN_PROCESS_NAME = "kv.server.in-process.name";
 
+	private static final String TYPE = "kv.server.store.type";
+
 	/** The data is in memory, and has no backups. */
-	private static final Map<String, Object> STORE = Map.of("kv.server.store.type", "auto", "kv.server.store.data-dir",
-			"", "kv.server.store.wal-dir", "", "kv.server.store.restore-from", "", "kv.backup.location", "",
+	private static final Map<String, Object> STORE = Map.of(TYPE, "auto", "kv.server.store.data-dir", "",
+			"kv.server.store.wal-dir", "", "kv.server.store.restore-from", "", "kv.backup.location", "",
 			"kv.backup.restore", "never");
 
 	/** The server listens on a free port of the loopback interface. */
@@ -87,8 +89,10 @@ public final class IsolationDefaults {
 	 * Adds the defaults, with a lower precedence than test properties. Called before and
 	 * after the configuration files are read.
 	 * @param environment the environment of a test
+	 * @param keepsDatabase whether a store in a database stays there. Like Spring's other
+	 * users of a database, it then follows the data source of the test
 	 */
-	static void add(ConfigurableEnvironment environment) {
+	static void add(ConfigurableEnvironment environment, boolean keepsDatabase) {
 		MutablePropertySources sources = environment.getPropertySources();
 		PropertySource<?> earlier = sources.get(NAME);
 		remove(sources);
@@ -98,6 +102,12 @@ public final class IsolationDefaults {
 			return;
 		}
 		Map<String, Object> properties = new HashMap<>(PROPERTIES);
+		Map<String, Object> isolation = new HashMap<>(STORE);
+		isolation.putAll(CLUSTER);
+		if (keepsDatabase && "jdbc".equalsIgnoreCase(environment.getProperty(TYPE, "jdbc"))) {
+			properties.remove(TYPE);
+			isolation.remove(TYPE);
+		}
 		keepLogin(environment, properties);
 		replaceMissingSecrets(environment, properties);
 		// Must be unique in the JVM, which can have contexts of several tests.
@@ -105,8 +115,6 @@ public final class IsolationDefaults {
 		properties.put(IN_PROCESS_NAME, (name != null) ? name : "kv-" + UUID.randomUUID());
 		sources.addAfter(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
 				new MapPropertySource(NAME, properties));
-		Map<String, Object> isolation = new HashMap<>(STORE);
-		isolation.putAll(CLUSTER);
 		sources.addBefore(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
 				new MapPropertySource(ISOLATION, isolation));
 		if (hasNoServer(Binder.get(environment))) {
@@ -121,7 +129,8 @@ public final class IsolationDefaults {
 		if (!environment.getPropertySources().contains(ISOLATION)) {
 			return bean;
 		}
-		StoreOptions test = Binder.get(environment).bindOrCreate("kv.server.store", StoreProperties.class).options();
+		StoreProperties properties = Binder.get(environment).bindOrCreate("kv.server.store", StoreProperties.class);
+		StoreOptions test = properties.options(properties.excludesDatabase() ? null : bean.database());
 		return test.toBuilder().quotaBytes(bean.quotaBytes()).blockCacheBytes(bean.blockCacheBytes()).build();
 	}
 

@@ -24,7 +24,7 @@ final class KvContextCustomizerFactory implements ContextCustomizerFactory {
 
 		@Override
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-			IsolationDefaults.add(context.getEnvironment());
+			IsolationDefaults.add(context.getEnvironment(), true);
 
 			context.getBeanFactory().registerSingleton(ApplicationRecovery.BEAN_NAME, new ApplicationRecovery());
 			context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {

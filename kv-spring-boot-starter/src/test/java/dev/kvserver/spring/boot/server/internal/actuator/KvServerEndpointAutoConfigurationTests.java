@@ -76,7 +76,7 @@ class KvServerEndpointAutoConfigurationTests {
 			.withBean(KeepaliveOptions.class, () -> KeepaliveOptions.builder().interval(Duration.ofMinutes(7)).build())
 			.run((context) -> {
 				KvReport report = context.getBean(KvServerEndpoint.class).kv();
-				assertThat(report.store()).isEqualTo(new KvReport.Store("rocksdb", directory.toString()));
+				assertThat(report.store()).isEqualTo(new KvReport.Store("rocksdb", directory.toString(), null));
 				assertThat(report.keepalive()).isEqualTo(new KvReport.Keepalive(Duration.ofSeconds(5), true,
 						Duration.ofMinutes(7), Duration.ofSeconds(20)));
 			});

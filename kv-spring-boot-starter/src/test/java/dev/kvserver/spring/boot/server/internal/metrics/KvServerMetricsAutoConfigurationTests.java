@@ -60,7 +60,9 @@ class KvServerMetricsAutoConfigurationTests {
 
 	private static final Set<KvMeter> OF_SINGLE_SERVER = EnumSet
 		.complementOf(EnumSet.of(KvMeter.FAILURES_TOLERATED, KvMeter.DECISION_NEEDED, KvMeter.BACKUP_UNARCHIVED,
-				KvMeter.BACKUP_VERIFIED, KvMeter.BACKUP_SNAPSHOT, KvMeter.BACKUP_PROBLEMS, KvMeter.BACKUP_FAILURES));
+				KvMeter.BACKUP_VERIFIED, KvMeter.BACKUP_SNAPSHOT, KvMeter.BACKUP_PROBLEMS, KvMeter.BACKUP_FAILURES,
+				KvMeter.DATABASE_UP, KvMeter.DATABASE_INSTANCES, KvMeter.DATABASE_STATEMENTS, KvMeter.DATABASE_FAILURES,
+				KvMeter.DATABASE_SNAPSHOT_FAILURES, KvMeter.DATABASE_LOSSES));
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner().withConfiguration(
 			AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerMetricsAutoConfiguration.class,

@@ -61,8 +61,8 @@ class MetersPageTests {
 		// A single server has no autopilot.
 		listed.remove(KvMeter.FAILURES_TOLERATED.family());
 		listed.remove(KvMeter.DECISION_NEEDED.family());
-		// Nor does this one make backups.
-		listed.removeIf((family) -> family.startsWith("kvserver_backup_"));
+		// Nor does this one make backups, or have a database.
+		listed.removeIf((family) -> family.matches("kvserver_(backup|database)_.*"));
 		this.contextRunner
 			.run((context) -> assertThat(context.getBean(KvServer.class).metrics()).extracting(MetricFamily::name)
 				.as("add a new metric to KvMeter")

@@ -271,6 +271,8 @@ class ServerOptionsMapperTests {
 		Set<String> ofTheServer = new TreeSet<>(MetadataJson.properties().keySet());
 		ofTheServer.removeIf((name) -> name.startsWith("kv.") && !name.matches("kv\\.(server|cluster)\\..*"));
 		ofTheServer.removeIf((name) -> name.startsWith("kv.server.interceptors."));
+		// Their tests are in kv-spring-boot-starter-jdbc.
+		ofTheServer.removeIf((name) -> name.startsWith("kv.server.store.jdbc."));
 		TESTED_ELSEWHERE.stream()
 			.filter((name) -> name.startsWith(TLS))
 			.forEach((name) -> tested.add(name.replace(TLS, "kv.cluster.tls.")));

@@ -44,7 +44,7 @@ class ExistingTestsTests {
 	void sliceDoesNotNeedTheVariablesOfTheServer() {
 		StandardEnvironment environment = new StandardEnvironment();
 		TestPropertyValues.of("kv.server.auth.enabled=${USERS_ENABLED}").applyTo(environment);
-		IsolationDefaults.add(environment);
+		IsolationDefaults.add(environment, true);
 		assertThat(environment.getProperty("kv.server.mode")).isEqualTo("standalone");
 	}
 

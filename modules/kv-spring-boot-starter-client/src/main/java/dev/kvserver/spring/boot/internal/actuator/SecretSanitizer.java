@@ -26,7 +26,8 @@ public final class SecretSanitizer implements SanitizingFunction {
 	 */
 	private static final Pattern KEYS = Pattern
 		.compile("kvcluster(previous)?secret|kvclientpassword|kvserverauthusers.+(?<!roles)"
-				+ "|kvencryption.*|kvratelimitsecret|kvbackup(encryptionkeys|s(access|secret)key)");
+				+ "|kvserverstorejdbc(url|password)|kvencryption.*|kvratelimitsecret"
+				+ "|kvbackup(encryptionkeys|s(access|secret)key)");
 
 	private final List<String> secrets;
 
@@ -34,7 +35,7 @@ public final class SecretSanitizer implements SanitizingFunction {
 		Binder binder = Binder.get(environment);
 		Stream<String> named = Stream
 			.of("kv.cluster.secret", "kv.cluster.previous-secret", "kv.client.password", "kv.backup.s3.secret-key",
-					"kv.encryption.secret", "kv.rate-limit.secret")
+					"kv.encryption.secret", "kv.rate-limit.secret", "kv.server.store.jdbc.password")
 			.map((name) -> binder.bind(name, String.class).orElseGet(() -> ""));
 		Stream<String> ofUsers = binder.bind("kv.server.auth.users", Bindable.mapOf(String.class, String.class))
 			.orElseGet(Map::of)

@@ -422,7 +422,8 @@ public final class ImportedConfig implements AutoCloseable {
 			throw new MissingConfigException(
 					"The embedded KV server keeps its data in memory, so there is nothing to import when it starts.",
 					"Set 'kv.server.store.data-dir' to keep the data, also if a StoreOptions bean names the directory, "
-							+ "or 'kv.client.endpoints' to import from another server" + UNLESS_OPTIONAL,
+							+ "or the URL of the store's database beside the import, also if a profile or a bean "
+							+ "names it, or 'kv.client.endpoints' to import from another server" + UNLESS_OPTIONAL,
 					null);
 		}
 		try {

@@ -38,6 +38,9 @@ record ApplicationDataSource(Binder binder, @Nullable ConfigurableListableBeanFa
 	 */
 	private static final String OF_PROPERTIES = "PropertiesJdbcConnectionDetails";
 
+	/** Defines the embedded database of a test, whose type is not known before. */
+	private static final String OF_TESTS = "TestDatabaseAutoConfiguration";
+
 	/** With these, something other than the URL decides which database is used. */
 	private static final List<String> INDIRECT = List.of("jndi-name", "hikari.data-source-j-n-d-i",
 			"hikari.data-source-class-name", "xa.data-source-class-name");
@@ -50,9 +53,6 @@ record ApplicationDataSource(Binder binder, @Nullable ConfigurableListableBeanFa
 	 * @throws InvalidPropertiesException if the database is not known
 	 */
 	@Nullable String url() {
-		if (this.beans != null && isEmbedded(this.beans)) {
-			return null;
-		}
 		JdbcConnectionDetails details = details();
 		if (details != null) {
 			return details.getJdbcUrl();
@@ -66,7 +66,10 @@ record ApplicationDataSource(Binder binder, @Nullable ConfigurableListableBeanFa
 		if (url != null || this.beans == null) {
 			return url;
 		}
-		if (names(this.beans, DataSource.class).size() > names(this.beans, JdbcConnectionDetails.class).size()) {
+		// Spring Boot only defines details for a pool that it has configured itself.
+		int described = names(this.beans, JdbcConnectionDetails.class).size()
+				+ names(this.beans, EmbeddedDatabase.class).size();
+		if (names(this.beans, DataSource.class).size() > described) {
 			throw unknown("a DataSource bean does not tell it");
 		}
 		EmbeddedDatabaseConnection embedded = this.binder
@@ -80,12 +83,14 @@ record ApplicationDataSource(Binder binder, @Nullable ConfigurableListableBeanFa
 		return null;
 	}
 
-	/** Such a data source replaces the configured one in tests, whatever the URL is. */
-	private static boolean isEmbedded(ConfigurableListableBeanFactory beans) {
-		boolean single = names(beans, DataSource.class).size() == 1;
-		return names(beans, EmbeddedDatabase.class).stream()
-			.anyMatch((name) -> single
-					|| (beans.containsBeanDefinition(name) && beans.getBeanDefinition(name).isPrimary()));
+	/**
+	 * Whether {@code @AutoConfigureTestDatabase} keeps the test away from real databases.
+	 */
+	boolean isReplacedByTest() {
+		ConfigurableListableBeanFactory factory = this.beans;
+		return factory != null && names(factory, DataSource.class).stream()
+			.filter(factory::containsBeanDefinition)
+			.anyMatch((name) -> String.valueOf(factory.getBeanDefinition(name).getBeanClassName()).contains(OF_TESTS));
 	}
 
 	private static List<String> names(ConfigurableListableBeanFactory beans, Class<?> type) {
@@ -126,8 +131,8 @@ record ApplicationDataSource(Binder binder, @Nullable ConfigurableListableBeanFa
 		String schema = property(url.contains(":postgresql:") ? "hikari.schema" : "hikari.catalog");
 		String sql = property("hikari.connection-init-sql");
 		if (sql != null && CHOOSES_SCHEMA.matcher(sql).find()) {
-			throw new InvalidPropertiesException("'" + PREFIX
-					+ "hikari.connection-init-sql' chooses a schema, but the connections of the KV store do not run it.",
+			throw new InvalidPropertiesException(
+					"'" + PREFIX + "hikari.connection-init-sql' chooses a schema, but the KV store does not run it.",
 					"Name the schema in 'kv.server.store.jdbc.table-prefix', as in 'myschema." + prefix + "'.");
 		}
 		return (schema != null) ? schema + "." + prefix : prefix;

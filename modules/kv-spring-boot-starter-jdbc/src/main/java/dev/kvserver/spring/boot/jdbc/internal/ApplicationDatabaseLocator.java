@@ -38,11 +38,11 @@ final class ApplicationDatabaseLocator implements DatabaseLocator {
 	private static final Log logger = LogFactory.getLog(ApplicationDatabaseLocator.class);
 
 	@Override
-	public @Nullable KvDatabase locate(JdbcStoreProperties properties, Binder binder,
+	public @Nullable KvDatabase find(JdbcStoreProperties properties, Binder binder,
 			@Nullable ConfigurableListableBeanFactory beans) {
 		ApplicationDataSource source = new ApplicationDataSource(binder, beans);
 		boolean own = StringUtils.hasText(properties.getUrl());
-		String url = own ? properties.getUrl() : source.url();
+		String url = source.isReplacedByTest() ? null : own ? properties.getUrl() : source.url();
 		if (url == null || EMBEDDED.matcher(url).matches()) {
 			if (beans != null) {
 				logger.info("The KV store is in memory, since the database is embedded");
