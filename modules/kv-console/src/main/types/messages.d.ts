@@ -61,6 +61,7 @@ interface Overview {
 	application?: { namespace?: string, features?: Feature[], budgets?: Budget[] };
 	member_id: string;
 	leader_id?: string;
+	database?: string;
 	now_millis: number;
 	revision: number;
 	members?: MemberState[];

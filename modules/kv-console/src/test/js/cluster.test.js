@@ -14,6 +14,7 @@ test('the worst finding is the state of the cluster', () => {
 	assert.equal(label({ warnings: ['slow'] }), 'Degraded');
 	assert.equal(label({ warnings: ['slow'], alarms: [{}] }), 'Alarm');
 	assert.equal(label({ leader_id: undefined, alarms: [{}] }), 'No leader');
+	assert.equal(label({ leader_id: undefined, database: 'jdbc:postgresql:shop' }), 'No database');
 });
 
 test('members are sorted by the numbers in their names', () => {

@@ -33,6 +33,7 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.metrics.OperationMetrics;
 import dev.kvserver.server.internal.support.metrics.SlowRequests;
+import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -90,18 +91,23 @@ abstract class MemberInspection extends BackUpService {
 	private OverviewResponse overview(CallerRanges caller) {
 		KvServerStatus status = StatusReader.read(this.engine, this.options, this.clientUrls.get());
 		KvClusterStatus hasAutopilot = this.cluster.get();
+		KvDatabase database = this.options.store().database();
 		OverviewResponse.Builder response = OverviewResponse.newBuilder()
 			.setViewer(viewer(caller))
 			.setMemberId(status.memberId())
 			.setName(status.name())
 			.setRelease(status.version())
 			.setNowMillis(this.engine.clock().now().toEpochMilli())
-			.setDurable(this.engine.data().freeSpace() != null)
+			.setDurable(database != null || this.engine.data().freeSpace() != null)
 			.addAllWarnings(warnings(hasAutopilot))
 			.addAllAlarms(status.alarms())
 			.setMaxTxnOps(this.options.maxTxnOps())
 			.setMaxRequestBytes(this.options.port().maxRequestBytes());
 		MemberStates.describe(status, hasAutopilot, StatusReader.formats(this.engine), response);
+		if (database != null) {
+			// Instances do not vote, so any number of them can fail.
+			response.setDatabase(database.location()).clearFailuresTolerated();
+		}
 		describeKeys(caller, response);
 		if (caller.root()) {
 			DeclarationMetadata declared = new DeclarationMetadata(this.engine.auth().store().state(),
@@ -133,9 +139,10 @@ abstract class MemberInspection extends BackUpService {
 	}
 
 	private List<String> warnings(@Nullable KvClusterStatus hasAutopilot) {
+		boolean twoVoters = this.options.store().database() == null
+				&& StatusReader.hasTwoVoters(this.engine.membership().members());
 		List<String> ofCluster = (hasAutopilot != null) ? hasAutopilot.warnings()
-				: StatusReader.hasTwoVoters(this.engine.membership().members()) ? List.of(StatusReader.TWO_VOTERS)
-						: List.of();
+				: twoVoters ? List.of(StatusReader.TWO_VOTERS) : List.of();
 		return Stream.concat(Stream.of(healthReason()), ofCluster.stream())
 			.filter((warning) -> !warning.isEmpty())
 			.toList();

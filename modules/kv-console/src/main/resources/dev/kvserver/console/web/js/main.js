@@ -12,7 +12,7 @@ import { printableName } from './core/bytes.js';
 import { count, integer } from './core/format.js';
 import { currentRoute, link, TOO_LONG } from './core/route.js';
 import { session } from './core/session.js';
-import { clusterState } from './data/cluster.js';
+import { clusterState, serverTitle } from './data/cluster.js';
 import './screens/login.js';
 import { Component } from './ui/component.js';
 import { confirm } from './ui/dialog.js';
@@ -104,7 +104,7 @@ class Console extends Component {
 		return html`<div class="page">
 			<header class="top">
 				<a class="state ${state.tone}" href=${link('overview')}><i></i>${state.label}</a>
-				<span class="muted">Member <b>${printableName(overview.name)}</b></span>
+				<span class="muted">${serverTitle(overview)} <b>${printableName(overview.name)}</b></span>
 				<span class="muted revision">Revision <b>${integer(overview.revision)}</b></span>
 				<span class="spacer"></span>
 				${session.readOnly ? badge('', 'read-only') : nothing}
@@ -122,8 +122,10 @@ class Console extends Component {
 			return notice('bad', html`<strong>The connection is lost.</strong>
 				<span>${session.error.message} What you see is not current. The page tries again each second.</span>`);
 		}
-		return session.overview.leader_id ? nothing : notice('bad', html`<strong>The cluster has no leader.</strong>
-			<span>Writes fail, and what this member shows can be outdated.</span>`);
+		const { leader_id: leader, database } = session.overview;
+		const cause = database ? 'This instance cannot use the database.' : 'The cluster has no leader.';
+		return leader ? nothing : notice('bad', html`<strong>${cause}</strong>
+			<span>Writes fail, and what you see can be outdated.</span>`);
 	}
 
 	#content() {

@@ -2,8 +2,8 @@
 import { printableName } from '../core/bytes.js';
 import { hex } from '../core/format.js';
 
-/** What each alarm means, and what to do. */
-export const ALARMS = {
+/** @type {Record<string, string>} */
+const ALARMS = {
 	NOSPACE: 'The quota or the disk is full, so only reads and deletions are accepted. Delete keys, compact, '
 		+ 'defragment each member, and then disarm the alarm. With the autopilot, writes go on while a majority has '
 		+ 'space, and the alarm ends by itself.',
@@ -11,13 +11,41 @@ export const ALARMS = {
 		+ 'member or restore a backup, and then disarm the alarm.',
 };
 
+/** @type {Record<string, string>} */
+const ALARMS_WITH_DATABASE = {
+	NOSPACE: 'The quota or the heap of an instance is full, so only reads and deletions are accepted. Delete keys and '
+		+ 'compact, or raise the limit in all instances. The alarm then ends by itself.',
+	CORRUPT: 'An instance was reported to have other data, so reads and writes are refused. Restart it, which loads '
+		+ 'the data from the database, and then disarm the alarm.',
+};
+
+/**
+ * What an alarm means, and what to do.
+ * @param {Overview} overview
+ * @param {string} type
+ */
+export function alarmRemedy({ database }, type) {
+	return (database ? ALARMS_WITH_DATABASE : ALARMS)[type];
+}
+
+/**
+ * What one server is called: those that share a database have no votes.
+ * @param {Overview} overview
+ */
+export function serverTitle({ database }) {
+	return database ? 'Instance' : 'Member';
+}
+
 /**
  * Returns a tone and a label for the whole cluster.
  * @param {Overview} overview
  */
-export function clusterState({ leader_id: leader, alarms, warnings, members = [] }) {
-	if (!leader || alarms) {
-		return { tone: 'bad', label: leader ? 'Alarm' : 'No leader' };
+export function clusterState({ leader_id: leader, database, alarms, warnings, members = [] }) {
+	if (!leader) {
+		return { tone: 'bad', label: database ? 'No database' : 'No leader' };
+	}
+	if (alarms) {
+		return { tone: 'bad', label: 'Alarm' };
 	}
 	const degraded = warnings || members.some(({ healthy }) => healthy === false);
 	return degraded ? { tone: 'warn', label: 'Degraded' } : { tone: 'good', label: 'Healthy' };

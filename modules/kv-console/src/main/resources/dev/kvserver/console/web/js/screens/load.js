@@ -35,7 +35,7 @@ class Load extends Screen {
 		const { root } = session.viewer;
 		const ofRoot = (template) => (root ? this.#load.render(template) : needsRoot('The requests of others'));
 		const change = (name) => (value) => go('load', { ...this.parameters, [name]: value });
-		const summary = `Requests and watchers of the member ${printableName(session.overview.name)}. `
+		const summary = `Requests and watchers of ${printableName(session.overview.name)}. `
 			+ 'Rates are estimated from samples of ten seconds.';
 		const watcherCount = html`<span class="muted">${integer(this.#load.value?.watcher_count)}</span>`;
 		return html`
@@ -62,7 +62,7 @@ class Load extends Screen {
 
 	#hot(busy) {
 		if (!busy) {
-			return empty('No requests', 'The member only takes samples while this page is open.');
+			return empty('No requests', 'The server only takes samples while this page is open.');
 		}
 		const rate = (child) => (child.read_rate ?? 0) + (child.write_rate ?? 0);
 		const columns = ['Prefix', 'Share', numeric('Reads/s'), numeric('Writes/s'), numeric('Bytes/s')];

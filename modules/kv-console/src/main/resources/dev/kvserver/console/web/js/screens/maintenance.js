@@ -3,7 +3,7 @@ import { html, nothing } from 'lit';
 import { printableName } from '../core/bytes.js';
 import { count, hex, size } from '../core/format.js';
 import { session } from '../core/session.js';
-import { ALARMS, alarmOwner, membersByName } from '../data/cluster.js';
+import { alarmOwner, alarmRemedy, membersByName, serverTitle } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
 import { Screen } from '../ui/component.js';
 import { ACTIONS, badge, card, empty, heading, notice, table } from '../ui/parts.js';
@@ -18,16 +18,16 @@ class Maintenance extends Screen {
 			return html`${title}<section class="card">${refusal}</section>`;
 		}
 		const alarms = overview.alarms
-			? table(['Alarm', 'Member', 'Remedy', ACTIONS], overview.alarms.map(alarmRow))
+			? table(['Alarm', serverTitle(overview), 'Remedy', ACTIONS], overview.alarms.map(alarmRow))
 			: html`<p class="more">No alarm is raised.</p>`;
 		const members = table(['Name', 'Role', 'Peers', 'Id', ACTIONS], membersByName(overview).map(memberRow));
 		return html`${title}
 			${session.readOnly ? readOnlyNotice() : nothing}
 			${backupProblems(overview)}
-			<div class="columns three">${tasks(overview)}</div>
+			<div class="columns ${overview.database ? '' : 'three'}">${tasks(overview)}</div>
 			${backupCard(overview)}
 			${card('Alarms', alarms)}
-			${card('Members', members)}`;
+			${overview.database ? nothing : card('Members', members)}`;
 	}
 }
 
@@ -36,7 +36,7 @@ function readOnlyNotice() {
 		<code>--console-read-only=false</code> allows changes.</span>`);
 }
 
-function tasks({ resources, revision, oldest_revision: oldest, name }) {
+function tasks({ resources, revision, oldest_revision: oldest, name, database }) {
 	const free = Math.max(0, (resources.database_bytes ?? 0) - (resources.in_use_bytes ?? 0));
 	return [
 		task('Snapshot', size(resources.in_use_bytes),
@@ -45,7 +45,7 @@ function tasks({ resources, revision, oldest_revision: oldest, name }) {
 		task('Compaction', `${size(resources.history_bytes)} of history`,
 			`Discards earlier versions of keys. The history has ${count(revision - oldest, 'revision')}.`,
 			button('Compact', dialogs.compact, revision > oldest)),
-		task('Defragmentation', `${size(free)} to release`,
+		database ? nothing : task('Defragmentation', `${size(free)} to release`,
 			`Returns the space of compacted history on the member ${printableName(name)}.`,
 			button('Defragment', () => dialogs.defragment(free))),
 	];
@@ -64,7 +64,8 @@ function button(label, action, enabled = true, kind = '') {
 }
 
 function alarmRow(alarm) {
-	return [badge('bad', alarm.alarm), alarmOwner(session.overview, alarm.memberID), ALARMS[alarm.alarm],
+	const { overview } = session;
+	return [badge('bad', alarm.alarm), alarmOwner(overview, alarm.memberID), alarmRemedy(overview, alarm.alarm),
 		button('Disarm', () => dialogs.disarm(alarm))];
 }
 

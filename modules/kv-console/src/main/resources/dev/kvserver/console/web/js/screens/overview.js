@@ -4,11 +4,11 @@ import { count, hex, integer, latency, period, short, size } from '../core/forma
 import { link } from '../core/route.js';
 import { session } from '../core/session.js';
 import { describeBudget } from '../data/budgets.js';
-import { ALARMS, alarmOwner, memberName, membersByName } from '../data/cluster.js';
+import { alarmOwner, alarmRemedy, memberName, membersByName, serverTitle } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
 import '../ui/chart.js';
 import { Screen } from '../ui/component.js';
-import { badge, bar, card, heading, keyText, notice, numeric, table } from '../ui/parts.js';
+import { badge, bar, card, facts, heading, keyText, notice, numeric, table } from '../ui/parts.js';
 
 const RATES = [
 	{ label: 'Reads', color: '--series-1', of: (sample) => sample.reads },
@@ -25,49 +25,71 @@ const LATENCIES = [
 
 const MEMBER_COLUMNS = ['Name', 'Role', 'State', numeric('Revision'), numeric('Lag'), 'Release', 'Clients', 'Id'];
 
+const INSTANCE_COLUMNS = ['Name', 'Role', 'Release', 'Clients', 'Id'];
+
 class Overview extends Screen {
 	render() {
 		const { overview } = session;
 		return html`
 			${heading('Overview', `Cluster ${hex(overview.cluster_id)}, etcd ${overview.release}, `
-				+ `format level ${overview.format_level}, data ${overview.durable ? 'on disk' : 'in memory'}`)}
+				+ `format level ${overview.format_level}, data ${place(overview)}`)}
 			${(overview.alarms ?? []).map(alarm)}
 			${overview.warnings ? warnings(overview) : nothing}
 			${backupProblems(overview)}
 			<div class="tiles">${tiles(overview)}</div>
+			${overview.database ? card('Database', databaseFacts(overview)) : nothing}
 			${overview.activity ? html`<div class="columns">
 				${card('Operations per second', html`<kv-chart .series=${RATES} .format=${short}></kv-chart>`)}
 				${card('Latency', html`<kv-chart .series=${LATENCIES} .format=${latency}></kv-chart>`)}
 			</div>` : nothing}
-			${card('Members', table(MEMBER_COLUMNS, positions(overview)))}
+			${overview.database ? card('Instances', table(INSTANCE_COLUMNS, membersByName(overview).map(instanceRow)))
+				: card('Members', table(MEMBER_COLUMNS, positions(overview)))}
 			${overview.resources ? card('Space', space(overview.resources)) : nothing}
 			${overview.application?.budgets ? card('Budgets', budgets(overview.application.budgets)) : nothing}
 			${overview.backup ? backupCard(overview) : nothing}`;
 	}
 }
 
-function alarm({ alarm: type, memberID }) {
-	return notice('bad', html`<strong>Alarm ${type} on ${alarmOwner(session.overview, memberID)}.</strong>
-		<span>${ALARMS[type]} <a href=${link('maintenance')}>Open Maintenance</a></span>`);
+function place({ database, durable }) {
+	if (database) {
+		return 'in a database';
+	}
+	return durable ? 'on disk' : 'in memory';
 }
 
-/** Without a leader, the frame already says what matters most. */
-function warnings({ warnings: texts, leader_id: leader }) {
+function databaseFacts({ database, leader_id: leader, revision }) {
+	const [tone, state] = leader ? ['good', 'answers'] : ['bad', 'unavailable'];
+	return facts({
+		'State': html`<span class="state ${tone}"><i></i>${state}</span>`,
+		'Location': html`<span class="key">${database}</span>`,
+		'Read up to revision': integer(revision),
+	});
+}
+
+function alarm({ alarm: type, memberID }) {
+	return notice('bad', html`<strong>Alarm ${type} on ${alarmOwner(session.overview, memberID)}.</strong>
+		<span>${alarmRemedy(session.overview, type)} <a href=${link('maintenance')}>Open Maintenance</a></span>`);
+}
+
+/** Without a leader, the frame already says what matters most, but not why a database fails. */
+function warnings({ warnings: texts, leader_id: leader, database }) {
 	const lines = texts.map((text) => html`<p>${text}</p>`);
-	return notice('warn', leader ? html`<div>${lines}</div>`
+	return notice('warn', leader || database ? html`<div>${lines}</div>`
 		: html`<details><summary>What this member reports</summary>${lines}</details>`);
 }
 
 function tiles(overview) {
-	const { leader_id: leader, resources } = overview;
+	const { leader_id: leader, database, members = [], resources } = overview;
+	const here = `on this ${serverTitle(overview).toLowerCase()}`;
 	return [
-		toleranceTile(overview),
-		tile('Leader', leader ? memberName(overview, leader) : 'none', `term ${integer(overview.term)}`),
+		database ? tile('Instances', integer(members.length), 'on this database') : toleranceTile(overview),
+		tile('Leader', leader ? memberName(overview, leader) : 'none',
+			database ? 'expires leases' : `term ${integer(overview.term)}`),
 		keysTile(overview),
 		tile('Revisions of history', integer(overview.revision - overview.oldest_revision),
 			overview.oldest_revision > 1 ? `since ${period(overview.oldest)}` : 'never compacted', 'history'),
-		resources ? tile('Leases', integer(resources.lease_count), 'in the cluster', 'leases') : nothing,
-		resources ? tile('Watchers', integer(resources.watcher_count), 'on this member', 'load') : nothing,
+		resources ? tile('Leases', integer(resources.lease_count), 'in the store', 'leases') : nothing,
+		resources ? tile('Watchers', integer(resources.watcher_count), here, 'load') : nothing,
 	];
 }
 
@@ -103,17 +125,27 @@ function backupRow({ archived_revision: revision, problems }) {
 	return [html`<b>Backup</b>`, '', problems ? state : '', revision ? integer(revision) : '–', '', '', '', ''];
 }
 
-function memberRow({ member, revision, lag, healthy, ...rest }) {
+function memberRow({ revision, lag, healthy, ...rest }) {
+	const [name, role, ...details] = instanceRow(rest);
+	const state = html`<span class="state ${healthy ? 'good' : 'bad'}"><i></i>${healthy ? 'up' : 'down'}</span>`;
+	return [
+		name,
+		role,
+		healthy === undefined ? '–' : state,
+		revision ? integer(revision) : '–',
+		lag === undefined ? '–' : integer(lag),
+		...details,
+	];
+}
+
+/** Instances of a database know nothing about the progress of the others, and one that is silent leaves the list. */
+function instanceRow({ member, ...rest }) {
 	const { leader_id: leader, member_id: self } = session.overview;
 	const role = member.isLearner ? 'learner' : 'follower';
-	const state = html`<span class="state ${healthy ? 'good' : 'bad'}"><i></i>${healthy ? 'up' : 'down'}</span>`;
 	return [
 		html`<b>${printableName(member.name) || 'not started'}</b>
 			${member.ID === self ? html`<small>this one</small>` : nothing}`,
 		member.ID === leader ? badge('info', 'leader') : badge('', role),
-		healthy === undefined ? '–' : state,
-		revision ? integer(revision) : '–',
-		lag === undefined ? '–' : integer(lag),
 		release(rest),
 		html`<span class="key">${printableName(member.clientURLs?.join(', '))}</span>`,
 		html`<code class="muted">${hex(member.ID)}</code>`,
@@ -128,7 +160,7 @@ function release({ build, min_level: min, target_level: target, max_level: max }
 function space(resources) {
 	const history = `${size(resources.history_bytes)} of history`;
 	return html`<div class="gauges">
-		${gauge('Database', resources.database_bytes, resources.quota_bytes, history)}
+		${gauge('Data', resources.database_bytes, resources.quota_bytes, history)}
 		${gauge('Heap of the store', resources.store_heap_bytes, resources.store_heap_max_bytes)}
 		${gauge('Heap of the JVM', resources.heap_bytes, resources.heap_max_bytes)}
 	</div>`;

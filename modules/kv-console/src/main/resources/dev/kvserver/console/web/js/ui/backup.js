@@ -11,7 +11,10 @@ export function backupProblems({ backup }) {
 	return lines ? notice('warn', html`<div><strong>The backups need attention.</strong>${lines}</div>`) : nothing;
 }
 
-export function backupCard({ backup, now_millis: now }) {
+export function backupCard({ backup, database, now_millis: now }) {
+	if (database) {
+		return card('Backups', html`<p class="more">The backups of the database include the store.</p>`);
+	}
 	if (!backup) {
 		return card('Backups', html`<p class="more">This member makes no backups. <code>kv.backup.location</code> or
 			<code>--backup-location</code> turns them on.</p>`);

@@ -39,7 +39,7 @@ export function compact() {
 		action: 'Compact',
 		danger: true,
 		body: () => html`
-			<p>This discards the history before a revision, on all members. Changes before it can no longer be seen or
+			<p>This discards the history before a revision, everywhere. Changes before it can no longer be seen or
 				undone, and watchers that are behind it are canceled. Current values stay.</p>
 			<label class="field">Oldest revision to keep, from ${integer(oldest + 1)} to ${integer(revision)}
 				<input name="revision" type="number" required min=${oldest + 1} max=${revision} value=${revision}>

@@ -1,0 +1,99 @@
+package dev.kvserver.browser;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.Postgres;
+
+import static dev.kvserver.browser.Tab.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The console of instances that share a PostgreSQL. */
+class SharedDatabaseTests {
+
+	/** What only applies to a cluster with Raft, or to a server without a database. */
+	private static final Pattern MISLEADING = Pattern.compile(
+			"in memory|on disk|no backups|voter|voting|majority|tolerated|member|peer|defragment|make leader|autopilot",
+			Pattern.CASE_INSENSITIVE);
+
+	@AutoClose
+	private static final Postgres POSTGRES = Postgres.create("fsync=off");
+
+	private final String database = POSTGRES.createDatabase();
+
+	@Test
+	void thePagesShowTheDatabaseAndItsInstances() {
+		try (ConsoleServer first = start("first", POSTGRES.port());
+				ConsoleServer second = start("second", POSTGRES.port())) {
+			for (ConsoleServer each : List.of(first, second)) {
+				try (Tab tab = new Tab(each.url())) {
+					expect(tab.show("overview").find(".tile").first()).containsText("Instances2");
+					expect(tab.find(".facts")).containsText(POSTGRES.url(this.database) + " (kv_*)");
+					expect(tab.find(".facts")).containsText("answers");
+					expect(tab.find("tbody b")).hasText(new String[] { "first", "second" });
+					expect(tab.find(".top")).containsText("Healthy");
+					expect(tab.find(".notice")).hasCount(0);
+					expectNothingMisleading(tab, "overview", "load", "maintenance");
+					expect(tab.find("main button")).hasText(new String[] { "Download", "Compact" });
+				}
+			}
+		}
+	}
+
+	@Test
+	void theOverviewExplainsAnOutageAndRecovers() {
+		try (DatabaseProxy proxy = new DatabaseProxy(POSTGRES.port());
+				ConsoleServer kv = start("first", proxy.port());
+				Tab tab = new Tab(kv.url())) {
+			expect(tab.show("overview").find(".top")).containsText("Healthy");
+			proxy.freeze();
+			expect(tab.find(".top")).containsText("No database");
+			expect(tab.find(".facts")).containsText("unavailable");
+			expect(tab.find(".notice.warn p"))
+				.containsText("The database " + POSTGRES.url(this.database, proxy.port()));
+			expectNothingMisleading(tab, "overview");
+			proxy.thaw();
+			expect(tab.find(".facts")).containsText("answers");
+			expect(tab.find(".notice")).hasCount(0);
+		}
+	}
+
+	@Test
+	void anAlarmHasARemedyForThisStore() {
+		try (ConsoleServer kv = start("first", POSTGRES.port()); Tab tab = new Tab(kv.url())) {
+			kv.server.controls().alarm(AlarmType.CORRUPT, true, Duration.ofSeconds(30));
+			expect(tab.show("overview").main()).containsText("loads the data from the database");
+			expectNothingMisleading(tab, "overview", "maintenance");
+			tab.press("Disarm");
+			tab.agree("Disarm");
+			expect(tab.find(".top")).containsText("Healthy");
+		}
+	}
+
+	private static void expectNothingMisleading(Tab tab, String... screens) {
+		for (String screen : screens) {
+			assertThat(tab.show(screen).loaded(screen).find("body").innerText()).doesNotContainPattern(MISLEADING)
+				.doesNotContain(DatabaseServer.PASSWORD);
+		}
+	}
+
+	private ConsoleServer start(String name, int port) {
+		JdbcDatabase location = JdbcDatabase
+			.builder(POSTGRES.url(this.database, port) + "?password=" + DatabaseServer.PASSWORD)
+			.username(DatabaseServer.USER)
+			.build();
+		return new ConsoleServer(
+				KvServerOptions.builder().name(name).store(StoreOptions.builder().database(location).build()), false);
+	}
+
+}
