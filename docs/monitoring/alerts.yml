@@ -1,10 +1,12 @@
 # Prometheus alerts for the meters of Spring Boot's Actuator. See ../operate/monitoring.md.
 # All members of a cluster must have the same label 'job', and each one a label 'instance' of its own.
+# So must all instances that share a database. They have no votes and no connections to each other, so the rules about
+# those leave them out.
 groups:
   - name: kv-server-cluster
     rules:
       - alert: KvNoLeader
-        expr: kv_leader == 0
+        expr: kv_leader == 0 unless on (job, instance) kv_database_up
         for: 1m
         labels:
           severity: critical
@@ -16,6 +18,7 @@ groups:
         expr: |
           count by (job) (kv_member_id == 1) <= count by (job) (min by (job, peer) (kv_peers_known) == 1) / 2
           unless on (job) kv_leader == 1
+          unless on (job) kv_database_up
         for: 3m
         labels:
           severity: critical
@@ -37,6 +40,7 @@ groups:
           min by (job, peer) (kv_peers_known) == 1
           unless on (job, peer) label_replace(kv_member_id == 1, "peer", "$1", "member", "(.+)")
           unless on (job, peer) kv_peers_active > 0
+          unless on (job) kv_database_up
         for: 10m
         labels:
           severity: warning
@@ -70,6 +74,7 @@ groups:
           and on (job, peer) label_replace(kv_member_id == 1, "peer", "$1", "member", "(.+)")
           unless on (job, instance, peer) label_replace(kv_member_id, "peer", "$1", "member", "(.+)")
           unless on (job, instance, peer) kv_peers_active > 0
+          unless on (job) kv_database_up
         for: 5m
         labels:
           severity: warning
@@ -78,7 +83,9 @@ groups:
           description: Check the network, the peer URL and the certificates. The log has the reason.
 
       - alert: KvFrequentLeaderChanges
-        expr: max by (job) (increase(kv_leader_changes_total[15m])) >= 4
+        expr: |
+          max by (job) (increase(kv_leader_changes_total[15m])) >= 4
+          unless on (job) last_over_time(kv_database_up[15m])
         for: 5m
         labels:
           severity: warning
@@ -102,7 +109,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $value | humanize }} writes per second fail or time out on {{ $labels.instance }}.'
-          description: The cluster is overloaded, or often has no leader.
+          description: The cluster or its database is overloaded, or often unavailable.
 
   - name: kv-server-calls
     rules:
@@ -159,6 +166,7 @@ groups:
           description: >-
             The cluster refuses writes. Remove the cause, and then run 'etcdctl alarm disarm'. With the autopilot, a
             lack of space only stops writes if the member is 0, which means the cluster, and its alarm ends by itself.
+            So does the alarm NOSPACE of instances that share a database.
 
       - alert: KvSlowSyncs
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_log_syncs_buckets_total[5m]))) > 0.5
@@ -166,7 +174,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The disk of {{ $labels.instance }} is slow.
+          summary: The disk or the database of {{ $labels.instance }} is slow.
           description: One sync of the log in a hundred takes {{ $value | humanizeDuration }} or longer.
 
       - alert: KvVerySlowSyncs
@@ -175,7 +183,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The disk of {{ $labels.instance }} is too slow.
+          summary: The disk or the database of {{ $labels.instance }} is too slow.
           description: One sync of the log in a hundred takes {{ $value | humanizeDuration }} or longer.
 
       - alert: KvSlowCommits
@@ -194,7 +202,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota.'
-          description: Writes are refused above it. Compact and defragment, or raise kv.server.store.quota.
+          description: Writes are refused above it. Compact, defragment data on a disk, or raise kv.server.store.quota.
 
       - alert: KvFastGrowth
         expr: predict_linear(kv_store_size_bytes[4h], 4 * 3600) > (kv_store_quota_bytes > 0)
@@ -222,6 +230,49 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           description: Without them, it cannot accept connections or open the files of its store.
+
+  # See ../operate/database.md. The names with 'kvserver' are those of the command.
+  - name: kv-server-database
+    rules:
+      - alert: KvDatabaseUnavailable
+        expr: (kv_database_up or kvserver_database_up) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} cannot use its database, or its server has failed.'
+          description: Its calls fail until the cause is removed. The log and /actuator/health have the reason.
+
+      - alert: KvDatabaseUnreliable
+        expr: increase(kv_database_failures_total[5m]) > 0 or increase(kvserver_database_failures_total[5m]) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Statements of {{ $labels.instance }} fail again and again.
+          description: Check the database, its limit of connections, and the network. The log has the errors.
+
+      - alert: KvDatabaseSnapshotsFail
+        expr: |
+          sum by (job) (increase(kv_database_snapshot_failures_total[5m])
+            or increase(kvserver_database_snapshot_failures_total[5m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} cannot write a snapshot to its database, or cannot delete the log before it.'
+          description: The table of the log grows, and so does the time of a start. The leader logs the reason.
+
+      - alert: KvDatabaseLostWrites
+        expr: |
+          sum by (job) (increase(kv_database_losses_total[1h]) or increase(kvserver_database_losses_total[1h])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: The database of {{ $labels.job }} has gone back, and has lost writes that it had committed.
+          description: >-
+            The instances have continued with its data. Look for a restore, or a failover to a standby that lagged.
+            This alert ends after an hour.
 
   # The limits assume the defaults of kv.backup.interval and kv.backup.verify-interval. See ../operate/backup.md.
   # The names with 'kvserver' are those of the command, which can lead as a third voter.

@@ -427,3 +427,82 @@ tests:
         eval_time: 30m
         exp_samples:
           - { labels: '{alertname="KvBackupFailing", job="bad"}', value: 2 }
+
+  - name: instances share a database, one is not scraped, and a rollout moves the leader often
+    interval: 1m
+    input_series:
+      - { series: 'kv_database_up{job="good", instance="a"}', values: '1x30' }
+      - { series: 'kv_leader{job="good", instance="a"}', values: '1x30' }
+      - { series: 'kv_member_id{job="good", instance="a", member="a"}', values: '1x30' }
+      - { series: 'kv_peers_known{job="good", instance="a", peer="a"}', values: '1x30' }
+      - { series: 'kv_peers_known{job="good", instance="a", peer="b"}', values: '1x30' }
+      - { series: 'kv_peers_known{job="good", instance="a", peer="c"}', values: '1x30' }
+      - { series: 'kv_database_up{job="good", instance="b"}', values: '1x30' }
+      - { series: 'kv_leader{job="good", instance="b"}', values: '1x30' }
+      - { series: 'kv_member_id{job="good", instance="b", member="b"}', values: '1x30' }
+      - { series: 'kv_peers_known{job="good", instance="b", peer="a"}', values: '1x30' }
+      - { series: 'kv_peers_known{job="good", instance="b", peer="b"}', values: '1x30' }
+      - { series: 'kv_peers_known{job="good", instance="b", peer="c"}', values: '1x30' }
+      - { series: 'kv_leader_changes_total{job="good", instance="a"}', values: '0x9 1+1x8 9x11' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+
+  - name: the database is away, and the list of instances is out of date, not during a failover
+    interval: 1m
+    input_series:
+      - { series: 'kv_database_up{job="bad", instance="a"}', values: '0x30' }
+      - { series: 'kv_leader{job="bad", instance="a"}', values: '0x30' }
+      - { series: 'kv_member_id{job="bad", instance="a", member="a"}', values: '1x30' }
+      - { series: 'kv_peers_known{job="bad", instance="a", peer="a"}', values: '1x30' }
+      - { series: 'kv_peers_known{job="bad", instance="a", peer="b"}', values: '1x30' }
+      - { series: 'kv_peers_known{job="bad", instance="a", peer="c"}', values: '1x30' }
+      - { series: 'kvserver_database_up{job="command"}', values: '0x30' }
+      - { series: 'kv_database_up{job="failover"}', values: '1x19 0 1x9' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvDatabaseUnavailable", job="bad"}', value: 1 }
+          - { labels: '{alertname="KvDatabaseUnavailable", job="command"}', value: 1 }
+
+  - name: statements keep failing, not in one outage
+    interval: 1m
+    input_series:
+      - { series: 'kv_database_failures_total{job="bad"}', values: '0+1x30' }
+      - { series: 'kvserver_database_failures_total{job="command"}', values: '0+1x30' }
+      - { series: 'kv_database_failures_total{job="once"}', values: '0x16 2 4x12' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvDatabaseUnreliable", job="bad"}', value: 1 }
+          - { labels: '{alertname="KvDatabaseUnreliable", job="command"}', value: 1 }
+
+  - name: snapshots keep failing, not in one outage
+    interval: 1m
+    input_series:
+      - { series: 'kv_database_snapshot_failures_total{job="bad"}', values: '0+1x30' }
+      - { series: 'kvserver_database_snapshot_failures_total{job="command"}', values: '0+1x30' }
+      - { series: 'kv_database_snapshot_failures_total{job="once"}', values: '0x16 2 4x12' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvDatabaseSnapshotsFail", job="bad"}', value: 1 }
+          - { labels: '{alertname="KvDatabaseSnapshotsFail", job="command"}', value: 1 }
+
+  - name: the database has lost writes, not long ago
+    interval: 1m
+    input_series:
+      - { series: 'kv_database_losses_total{job="bad", instance="a"}', values: '0x60 1x20' }
+      - { series: 'kv_database_losses_total{job="bad", instance="b"}', values: '0x60 1x20' }
+      - { series: 'kvserver_database_losses_total{job="command"}', values: '0x60 1x20' }
+      - { series: 'kv_database_losses_total{job="earlier"}', values: '0 1x80' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{alertname="KvDatabaseLostWrites", job="bad"}', value: 1 }
+          - { labels: '{alertname="KvDatabaseLostWrites", job="command"}', value: 1 }

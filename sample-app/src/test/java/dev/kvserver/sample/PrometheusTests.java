@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.Postgres;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +49,10 @@ class PrometheusTests {
 
 	/** The alerts about members. Others depend on the speed of this machine. */
 	private static final List<String> STATES = List.of("KvNoLeader", "KvNoMajority", "KvClusterSilent", "KvMemberDown",
-			"KvPeerUnreachable", "KvAlarm");
+			"KvPeerUnreachable", "KvAlarm", "KvDatabaseUnavailable");
+
+	/** The part of a name that only instances with a database have. */
+	private static final String DATABASE = "_database_";
 
 	private final HttpClient http = HttpClient.newHttpClient();
 
@@ -75,10 +80,10 @@ class PrometheusTests {
 		startMembers();
 		startPrometheus();
 		awaitAlerts();
-		eachQueryOfTheDashboardHasValues();
+		eachQueryOfTheDashboardHasValues(false);
 		await().ignoreExceptions().untilAsserted(() -> alarm(true));
 		awaitAlerts("KvAlarm");
-		eachNameIsExported();
+		eachNameIsExported(false);
 		await().ignoreExceptions().untilAsserted(() -> alarm(false));
 		// A member that is cut off keeps the alarms that it knows.
 		await().until(() -> !server(2).controls().hasAlarm(AlarmType.NOSPACE));
@@ -94,22 +99,54 @@ class PrometheusTests {
 		awaitAlerts("KvClusterSilent");
 	}
 
-	private void eachQueryOfTheDashboardHasValues() {
-		assertThat(MonitoringFiles.queries()).isNotEmpty();
-		for (String query : MonitoringFiles.queries()) {
+	@Test
+	void dashboardAndAlertsShowTheDatabase() throws Exception {
+		assumeTrue(MonitoringFiles.isInstalled("prometheus"), "Prometheus is not installed");
+		try (Postgres postgres = Postgres.create("fsync=off")) {
+			String url = postgres.url(postgres.createDatabase());
+			for (int i = 0; i < 3; i++) {
+				start("--spring.profiles.active=jdbc", "--spring.datasource.url=" + url,
+						"--spring.datasource.username=" + DatabaseServer.USER,
+						"--spring.datasource.password=" + DatabaseServer.PASSWORD);
+			}
+			startPrometheus();
+			await().until(() -> query("kv_peers_known == 1").size() == 9);
+			awaitAlerts();
+			eachQueryOfTheDashboardHasValues(true);
+			eachNameIsExported(true);
+			postgres.crash();
+			// They cannot leave, so the first one still lists them.
+			this.members.get(2).close();
+			this.members.get(1).close();
+			await().until(() -> query("kv_member_id").size() == 1);
+			awaitAlerts("KvDatabaseUnavailable");
+			postgres.start();
+			awaitAlerts();
+		}
+	}
+
+	private void eachQueryOfTheDashboardHasValues(boolean ofDatabase) {
+		List<String> queries = MonitoringFiles.queries()
+			.stream()
+			.filter((query) -> query.contains(DATABASE) == ofDatabase)
+			.toList();
+		assertThat(queries).isNotEmpty();
+		for (String query : queries) {
 			awaitResults(query.replace("$job", "sample").replace("$__rate_interval", "5m"), 1);
 		}
 	}
 
 	/** A query can have values although one of its names is wrong. */
-	private void eachNameIsExported() throws IOException {
+	private void eachNameIsExported(boolean ofDatabase) throws IOException {
 		Set<String> names = Stream
 			.concat(MonitoringFiles.alerts().values().stream(), MonitoringFiles.queries().stream())
 			.flatMap((query) -> METRIC.matcher(query).results().map(MatchResult::group))
 			// The metrics of the command only have another prefix.
-			.map((name) -> name.replace("kvserver_backup", "kv_backup"))
+			.map((name) -> name.replace("kvserver_", "kv_"))
 			.collect(Collectors.toCollection(TreeSet::new));
-		assertThat(names).contains("kv_leader", "kv_log_syncs_buckets_total", "process_files_max_files");
+		assertThat(names).contains("kv_leader", "kv_log_syncs_buckets_total", "process_files_max_files",
+				"kv_database_losses_total");
+		names.removeIf((name) -> name.contains(DATABASE) != ofDatabase);
 		for (String name : names) {
 			awaitResults("count by (instance) (" + name + ")", 3);
 		}
@@ -176,13 +213,18 @@ class PrometheusTests {
 	private void startMembers() throws IOException {
 		String peers = "a=http://%s,b=http://%s,c=http://%s".formatted(freeAddress(), freeAddress(), freeAddress());
 		for (String name : List.of("a", "b", "c")) {
-			this.members.add(SpringApplication.run(SampleApplication.class, "--server.address=127.0.0.1",
-					"--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0", "--kv.config.enabled=false",
-					"--sample.coordination.enabled=false", "--kv.cluster.name=" + name, "--kv.cluster.members=" + peers,
-					"--kv.encryption.secret=0123456789abcdef0123456789abcdef",
+			start("--kv.cluster.name=" + name, "--kv.cluster.members=" + peers,
 					"--kv.backup.location=file:" + this.directory.resolve("backups"),
-					"--kv.server.store.data-dir=" + this.directory.resolve(name)));
+					"--kv.server.store.data-dir=" + this.directory.resolve(name));
 		}
+	}
+
+	private void start(String... store) {
+		Stream<String> common = Stream.of("--server.address=127.0.0.1", "--server.port=0",
+				"--kv.server.listen.addresses=127.0.0.1:0", "--kv.config.enabled=false",
+				"--sample.coordination.enabled=false", "--kv.encryption.secret=0123456789abcdef0123456789abcdef");
+		this.members.add(SpringApplication.run(SampleApplication.class,
+				Stream.concat(common, Stream.of(store)).toArray(String[]::new)));
 	}
 
 	private void startPrometheus() throws Exception {

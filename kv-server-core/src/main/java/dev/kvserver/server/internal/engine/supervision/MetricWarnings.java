@@ -89,7 +89,7 @@ final class MetricWarnings implements Agent {
 		}
 		Check check = new Check(families);
 		check.latency("etcd_disk_wal_fsync_duration_seconds", "", 0.5, "syncs of the log");
-		check.latency("etcd_disk_backend_commit_duration_seconds", "", 0.25, "writes to the database");
+		check.latency("etcd_disk_backend_commit_duration_seconds", "", 0.25, "writes to the store");
 		check.latency("etcd_network_peer_round_trip_time_seconds", "To", 0.15, "round trips to member ");
 		check.latency("etcd_server_request_duration_seconds", "type", 0.15, "requests of the type ");
 		check.calls();
@@ -190,13 +190,13 @@ final class MetricWarnings implements Agent {
 				before.removeFirst();
 			}
 			if (quota > 0 && size > quota - quota / 20) {
-				this.warnings.add("The database uses %d%% of its quota".formatted(100 * size / quota));
+				this.warnings.add("The store uses %d%% of its quota".formatted(100 * size / quota));
 			}
 			else if (quota > 0 && size + growth > quota) {
-				this.warnings.add("At its current growth, the database reaches its quota within four hours");
+				this.warnings.add("At its current growth, the store reaches its quota within four hours");
 			}
 			if (2 * used < size && (used >> 20) >= 100) {
-				this.warnings.add("Only %d%% of the database is live data. 'etcdctl defrag' frees the rest"
+				this.warnings.add("Only %d%% of the store is live data. 'etcdctl defrag' frees the rest"
 					.formatted(100 * used / size));
 			}
 		}

@@ -36,7 +36,7 @@ class MetricWarningsTests {
 	@ParameterizedTest
 	@CsvSource(textBlock = """
 			etcd_disk_wal_fsync_duration_seconds, syncs of the log
-			etcd_disk_backend_commit_duration_seconds, writes to the database
+			etcd_disk_backend_commit_duration_seconds, writes to the store
 			etcd_network_peer_round_trip_time_seconds, round trips to member a1
 			etcd_server_request_duration_seconds, requests of the type Put
 			""")
@@ -75,8 +75,8 @@ class MetricWarningsTests {
 		set("process_open_fds", 81);
 		set("process_max_fds", 100);
 		assertThat(this.warnings.check()).containsExactly("The alarm NOSPACE is active",
-				"The database uses 96% of its quota",
-				"Only 25% of the database is live data. 'etcdctl defrag' frees the rest",
+				"The store uses 96% of its quota",
+				"Only 25% of the store is live data. 'etcdctl defrag' frees the rest",
 				"The process uses 81 of its 100 file descriptors");
 	}
 
