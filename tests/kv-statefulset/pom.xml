@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-statefulset</artifactId>
 	<name>KV Server in a simulated StatefulSet</name>
-	<description>Tests of the autopilot with applications that run as the pods of a simulated StatefulSet</description>
+	<description>Tests with applications that run as the pods of a simulated StatefulSet or Deployment</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -26,6 +26,11 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter-jdbc</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -67,6 +72,11 @@
 		<dependency>
 			<groupId>org.junit.jupiter</groupId>
 			<artifactId>junit-jupiter</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -19,7 +19,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * when the application has started, ready or not, and ends before it is stopped.
  * Thread-safe.
  */
-final class Container {
+final class Container implements WebService.Endpoint {
 
 	private static final Duration INTERVAL = Duration.ofMillis(300);
 
@@ -161,11 +161,13 @@ final class Container {
 		return this.ready && !this.stopped;
 	}
 
-	boolean hasBeenReady() {
+	@Override
+	public boolean hasBeenReady() {
 		return this.wasReady && !this.stopped;
 	}
 
-	InetAddress address() {
+	@Override
+	public InetAddress address() {
 		return this.address;
 	}
 
@@ -182,7 +184,8 @@ final class Container {
 	}
 
 	/** Whether it was told to end. */
-	boolean isStopped() {
+	@Override
+	public boolean isStopped() {
 		return this.stopped;
 	}
 

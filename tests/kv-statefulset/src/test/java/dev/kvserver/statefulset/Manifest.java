@@ -21,12 +21,9 @@ final class Manifest {
 
 	private final List<Object> documents = new ArrayList<>();
 
-	private final Node node;
-
-	Manifest(String name, Node node) throws IOException {
+	Manifest(String name) throws IOException {
 		new Yaml().loadAll(Files.readString(Path.of("../../docs/deploy/kubernetes", name + ".yaml")))
 			.forEach(this.documents::add);
-		this.node = node;
 	}
 
 	int replicas() {
@@ -34,24 +31,35 @@ final class Manifest {
 	}
 
 	/** Returns the template of the application, with a directory instead of a bucket. */
-	Template application() throws IOException {
+	Template application(Node node) throws IOException {
 		Object set = statefulSet("app");
 		assertThat(find(set, CONTAINER + "lifecycle.preStop")).as("the hook in which requests end").isNotNull();
 		Map<String, String> variables = variables(set);
-		variables.replace("KV_BACKUP_LOCATION", "file:" + Files.createDirectories(this.node.volume("backups")));
+		variables.replace("KV_BACKUP_LOCATION", "file:" + Files.createDirectories(node.volume("backups")));
 		return new Template(spec(set, WebApplication.class, List.of()), variables);
 	}
 
 	/** Returns the template of the command, with the paths that a {@link Pod} has. */
-	Template voter() throws IOException {
+	Template voter(Node node) throws IOException {
 		Object set = statefulSet("app-voter");
-		Path secret = Files.writeString(this.node.directory().resolve("secret"), Template.SECRET);
+		Path secret = Files.writeString(node.directory().resolve("secret"), Template.SECRET);
 		Map<String, String> variables = variables(set);
 		List<String> arguments = list(set, CONTAINER + "args").stream()
 			.map((each) -> expand(each.toString(), variables).replace("/var/lib/etcd", "/var/lib/kv")
 				.replace("/etc/etcd/peers/secret", secret.toString()))
 			.toList();
 		return new Template(spec(set, Main.class, arguments), variables);
+	}
+
+	/**
+	 * Returns the variables of a Deployment whose pods are ready when their port is open.
+	 */
+	Map<String, String> deployment() {
+		Object deployment = workload("Deployment", "app");
+		assertThat(find(deployment, CONTAINER + "lifecycle.preStop")).as("the hook in which requests end").isNotNull();
+		assertThat(text(deployment, CONTAINER + "readinessProbe.tcpSocket.port")).isEqualTo("" + WebApplication.PORT);
+		assertThat(text(deployment, "spec.strategy.rollingUpdate.maxUnavailable")).isEqualTo("0");
+		return variables(deployment);
 	}
 
 	private static PodSpec spec(Object set, Class<?> main, List<String> arguments) {
@@ -84,8 +92,12 @@ final class Manifest {
 	}
 
 	private Object statefulSet(String name) {
+		return workload("StatefulSet", name);
+	}
+
+	private Object workload(String kind, String name) {
 		return this.documents.stream()
-			.filter((each) -> text(each, "kind").equals("StatefulSet") && text(each, "metadata.name").equals(name))
+			.filter((each) -> text(each, "kind").equals(kind) && text(each, "metadata.name").equals(name))
 			.findFirst()
 			.orElseThrow();
 	}

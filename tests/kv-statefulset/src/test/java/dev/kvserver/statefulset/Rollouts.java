@@ -38,14 +38,14 @@ final class Rollouts {
 		this.node = node;
 		this.set = set;
 		this.patient = patient;
-		this.visitor = new Visitor(node);
+		this.visitor = new Visitor(node.service(), node.history());
 		this.job = node.directory().resolve("job.log");
 	}
 
 	void withoutVolumes(int updates) throws IOException {
-		Manifest manifest = new Manifest("no-volumes", this.node);
-		assertThat(manifest.application().spec().emptyDir()).isTrue();
-		start(manifest.application().withShortLog(), manifest.replicas());
+		Manifest manifest = new Manifest("no-volumes");
+		assertThat(manifest.application(this.node).spec().emptyDir()).isTrue();
+		start(manifest.application(this.node).withShortLog(), manifest.replicas());
 		for (int update = 1; update <= updates; update++) {
 			roll(update);
 		}
@@ -68,9 +68,9 @@ final class Rollouts {
 	 * The command leads during every second update, and before each of its own.
 	 */
 	void withTwoReplicas(int updates) throws IOException {
-		Manifest manifest = new Manifest("two-replicas", this.node);
-		this.set.addVoter(withTimeouts(manifest.voter()));
-		start(manifest.application().withShortLog(), manifest.replicas());
+		Manifest manifest = new Manifest("two-replicas");
+		this.set.addVoter(withTimeouts(manifest.voter(this.node)));
+		start(manifest.application(this.node).withShortLog(), manifest.replicas());
 		for (int update = 1; update <= updates; update++) {
 			this.set.ask("app-0", "lead " + ((update % 2 == 1) ? "app-1" : StatefulSet.VOTER));
 			roll(update);

@@ -75,7 +75,7 @@ final class Scenarios {
 	/** Runs a pod until it has loaded most classes, which its JVM saves at the end. */
 	private void archive() throws IOException {
 		new Rollouts(this.node, this.set, false)
-			.start(new Manifest("no-volumes", this.node).application().withShortLog().with(Template.SIZE, 2), 2);
+			.start(new Manifest("no-volumes").application(this.node).withShortLog().with(Template.SIZE, 2), 2);
 		this.set.ask("app-0", "list");
 		this.set.setPending(StatefulSet.names(2));
 		this.set.pod("app-0").delete();

@@ -65,6 +65,10 @@ final class Simulation {
 	private static String jars(Path directory) {
 		List<String> jars = new ArrayList<>();
 		for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+			if (entry.contains("kv-spring-boot-starter-jdbc")) {
+				// It would make a database the store of each pod.
+				continue;
+			}
 			if (entry.endsWith(".jar")) {
 				jars.add(entry);
 			}

@@ -22,7 +22,9 @@ final class Visitor {
 
 	private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-	private final Node node;
+	private final WebService service;
+
+	private final History history;
 
 	private final List<String> violations = new CopyOnWriteArrayList<>();
 
@@ -34,23 +36,30 @@ final class Visitor {
 	/** Read without the lock, which a request can hold for long. */
 	private volatile Counts last = new Counts(0, 0);
 
-	Visitor(Node node) {
-		this.node = node;
+	private volatile boolean stopped;
+
+	Visitor(WebService service, History history) {
+		this.service = service;
+		this.history = history;
 	}
 
-	/** Sends requests until the JVM ends. */
+	/** Sends requests until {@link #stop()}, or until the JVM ends. */
 	void start() {
 		new Thread(() -> {
-			while (true) {
+			while (!this.stopped) {
 				visit();
 				Waiting.pause(Duration.ofMillis(200));
 			}
 		}, "visitor").start();
 	}
 
+	void stop() {
+		this.stopped = true;
+	}
+
 	private synchronized void visit() {
 		try {
-			HttpResponse<String> response = this.node.service().route((pod) -> {
+			HttpResponse<String> response = this.service.route((pod) -> {
 				this.requests++;
 				return send(pod);
 			});
@@ -69,7 +78,7 @@ final class Visitor {
 			this.last = counts;
 		}
 		catch (RuntimeException ex) {
-			this.node.history().fail("The visitor at " + Instant.now() + ": " + ex);
+			this.history.fail("The visitor at " + Instant.now() + ": " + ex);
 		}
 	}
 

@@ -12,13 +12,15 @@ import java.util.function.Function;
  */
 final class WebService {
 
-	private final List<Container> containers = new CopyOnWriteArrayList<>();
+	static final String NO_ENDPOINTS = "The Service has no endpoints";
+
+	private final List<Endpoint> containers = new CopyOnWriteArrayList<>();
 
 	/** Guarded by this. */
 	private int turn;
 
-	void add(Container container) {
-		this.containers.removeIf(Container::isStopped);
+	void add(Endpoint container) {
+		this.containers.removeIf(Endpoint::isStopped);
 		this.containers.add(container);
 	}
 
@@ -26,17 +28,28 @@ final class WebService {
 	 * Removes an endpoint when its request has ended, for which a pod has its preStop
 	 * hook.
 	 */
-	synchronized void drain(Container container) {
+	synchronized void drain(Endpoint container) {
 		this.containers.remove(container);
 	}
 
 	/** Sends a request to the next endpoint. */
 	synchronized <T> T route(Function<InetAddress, T> request) {
-		List<Container> endpoints = this.containers.stream().filter(Container::hasBeenReady).toList();
+		List<Endpoint> endpoints = this.containers.stream().filter(Endpoint::hasBeenReady).toList();
 		if (endpoints.isEmpty()) {
-			throw new IllegalStateException("The Service has no endpoints");
+			throw new IllegalStateException(NO_ENDPOINTS);
 		}
 		return request.apply(endpoints.get(this.turn++ % endpoints.size()).address());
+	}
+
+	/** A container of the application. */
+	interface Endpoint {
+
+		InetAddress address();
+
+		boolean hasBeenReady();
+
+		boolean isStopped();
+
 	}
 
 }
