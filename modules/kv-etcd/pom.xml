@@ -40,6 +40,11 @@
 				<scope>provided</scope>
 			</dependency>
 			<dependency>
+				<groupId>org.checkerframework</groupId>
+				<artifactId>checker-qual</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<dependency>
 				<groupId>org.codehaus.mojo</groupId>
 				<artifactId>animal-sniffer-annotations</artifactId>
 				<scope>provided</scope>
@@ -98,6 +103,10 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-server-jdbc</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-server-raft</artifactId>
 		</dependency>
 		<dependency>
@@ -121,6 +130,11 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-backup-s3</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
 			<scope>runtime</scope>
 		</dependency>
 		<dependency>
@@ -158,6 +172,8 @@
 							<mainClass>dev.kvserver.etcd.internal.Main</mainClass>
 						</manifest>
 						<manifestEntries>
+							<!-- Users can add this file for MySQL or MariaDB. -->
+							<Class-Path>jdbc-driver.jar</Class-Path>
 							<!-- RocksDB and Netty load native libraries; newer JDKs warn without this. -->
 							<Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
 						</manifestEntries>

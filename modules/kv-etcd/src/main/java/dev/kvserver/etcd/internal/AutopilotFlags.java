@@ -33,7 +33,10 @@ final class AutopilotFlags {
 	static void check(FlagValues values) throws FlagException {
 		requireWith(values, EtcdFlag.CLUSTER_SIZE, EtcdFlag.AUTOPILOT);
 		requireWith(values, EtcdFlag.VOTER, EtcdFlag.AUTOPILOT);
-		requireWith(values, EtcdFlag.RESTORE_FROM, EtcdFlag.AUTOPILOT);
+		if (!values.isDefault(EtcdFlag.RESTORE_FROM) && !values.bool(EtcdFlag.AUTOPILOT)
+				&& !DatabaseFlags.isUsed(values)) {
+			throw new FlagException("--restore-from requires --autopilot or --database-url");
+		}
 		requireWith(values, EtcdFlag.RESTORE_BUMP_REVISION, EtcdFlag.RESTORE_FROM);
 		if (values.bool(EtcdFlag.AUTOPILOT)) {
 			checkReplicas(values);

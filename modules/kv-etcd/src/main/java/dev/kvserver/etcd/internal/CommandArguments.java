@@ -70,7 +70,7 @@ final class CommandArguments {
 	private void readFlag(String argument) throws UsageException {
 		String text = argument.substring(argument.startsWith("--") ? 2 : 1);
 		if (text.isEmpty() || text.startsWith("-") || text.startsWith("=")) {
-			throw new UsageException("bad flag syntax: " + argument);
+			throw new UsageException("bad flag syntax: " + LoggedSettings.hide(argument));
 		}
 		int equals = text.indexOf('=');
 		String name = (equals < 0) ? text : text.substring(0, equals);

@@ -1,5 +1,6 @@
 package dev.kvserver.etcd.internal;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -50,7 +51,8 @@ final class EnvironmentVariables {
 				log("cannot set special environment variable", "key", variable.getKey());
 			}
 			else if (flag == null || variable.getValue().isEmpty()) {
-				log("unrecognized environment variable", NAME, variable.getKey() + "=" + variable.getValue());
+				log("unrecognized environment variable", NAME,
+						LoggedSettings.hide(variable.getKey() + "=" + variable.getValue()));
 			}
 			else {
 				set(flag, variable.getValue(), values);
@@ -77,7 +79,7 @@ final class EnvironmentVariables {
 		}
 		logger.atInfo()
 			.addKeyValue("variable-name", flag.variable())
-			.addKeyValue("variable-value", value)
+			.addKeyValue("variable-value", LoggedSettings.hide(List.of("--" + flag.flagName(), value)).get(1))
 			.log("recognized and used environment variable");
 	}
 

@@ -127,13 +127,13 @@ record EtcdCommand(List<String> arguments, Map<String, String> environment, Outp
 
 	private void logArguments() {
 		List<String> all = new ArrayList<>(List.of(System.getProperty(COMMAND_NAME, "etcd")));
-		all.addAll(this.arguments);
+		all.addAll(LoggedSettings.hide(this.arguments));
 		logger.atInfo().addKeyValue("args", all).log("Running: ");
 	}
 
 	private FlagValues values(CommandArguments line) throws FlagException, FatalException {
 		if (line.rest() != null) {
-			throw new FlagException(GoText.quote(line.rest()) + " is not a valid flag");
+			throw new FlagException(GoText.quote(LoggedSettings.hide(line.rest())) + " is not a valid flag");
 		}
 		String file = line.values().text(EtcdFlag.CONFIG_FILE);
 		if (file.isEmpty()) {

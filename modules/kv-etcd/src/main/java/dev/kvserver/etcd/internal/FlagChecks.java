@@ -50,6 +50,7 @@ record FlagChecks(FlagValues values) {
 		checks.compaction();
 		checks.features();
 		checks.tls();
+		DatabaseFlags.check(values);
 		AutopilotFlags.check(values);
 		BackupFlags.options(values);
 		if (!values.text(EtcdFlag.V2_PREFIX).endsWith("/")) {

@@ -42,7 +42,7 @@ import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.tls.TlsOptions;
 
 /** Converts etcd's flags to the options of the server, and lists those that set none. */
-record ServerOptions(FlagValues values, EtcdDirectories directories) {
+record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 
 	/**
 	 * The release of etcd that this command replaces.
@@ -62,12 +62,12 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 	/**
 	 * Creates the options.
 	 * @param values the flags, checked
-	 * @param directories the location of the data
+	 * @param directories the location of the data, {@code null} with --database-url
 	 * @param database the database of etcd to import, {@code null} for none
 	 * @return the options
 	 * @throws FlagException if a value is invalid that etcd only rejects at its start
 	 */
-	static KvServerOptions of(FlagValues values, EtcdDirectories directories, @Nullable Path database)
+	static KvServerOptions of(FlagValues values, @Nullable EtcdDirectories directories, @Nullable Path database)
 			throws FlagException {
 		return new ServerOptions(values, directories)
 			.options((database != null) ? RestoreOptions.of(database) : AutopilotFlags.restore(values));
@@ -102,10 +102,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 				.port(port())
 				.advertisedUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.ADVERTISE_CLIENT_URLS)))
 				.cluster(cluster(restore))
-				.store(StoreOptions.builder()
-					.dataDirectory(this.directories.member())
-					.walDirectory(this.directories.log())
-					.restore(restore)
+				.store(location().restore(restore)
 					.discardedBranches(discardedBranches())
 					.backup(BackupFlags.options(this.values))
 					.quotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES))
@@ -138,23 +135,32 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 		}
 	}
 
+	private StoreOptions.Builder location() throws FlagException {
+		return (this.directories != null)
+				? StoreOptions.builder().dataDirectory(this.directories.member()).walDirectory(this.directories.log())
+				: StoreOptions.builder().database(DatabaseFlags.database(this.values));
+	}
+
 	private ClusterOptions cluster(@Nullable RestoreOptions restore) throws FlagException {
-		PeerOptions peers = peers(restore);
+		ClusterOptions.Builder cluster = ClusterOptions.builder()
+			.token(this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN));
+		if (this.directories == null) {
+			return cluster.build();
+		}
+		PeerOptions peers = peers(this.directories, restore);
 		boolean restores = BackupFlags.restore(this.values) != BackupOptions.Restore.NEVER;
 		if (peers != null && peers.autopilot() == null && restores) {
 			throw new FlagException("--backup-restore=if-empty requires --autopilot for a member of a cluster, since "
 					+ "another member may have data; add --autopilot, or remove --backup-restore");
 		}
-		PortOptions port = peerPort();
+		PortOptions port = peerPort(this.directories.directory());
 		if (isVoter() && port.acceptsClientsWithoutCertificate()) {
 			throw new FlagException("--voter requires --peer-secret-file with the application's 'kv.cluster.secret', "
 					+ "or https with --peer-trusted-ca-file, since the peer port gives access to all data");
 		}
 		// Without autopilot, the command behaves like etcd, and only warns.
 		boolean authAllowed = peers == null || peers.autopilot() == null || !port.acceptsClientsWithoutCertificate();
-		return ClusterOptions.builder()
-			.peerUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)))
-			.token(this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN))
+		return cluster.peerUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)))
 			.port(port)
 			.peers(peers)
 			.authAllowed(authAllowed)
@@ -174,12 +180,13 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 	}
 
 	/** Imported data has no other members, unless etcdutl has restored it for them. */
-	private @Nullable PeerOptions peers(@Nullable RestoreOptions restore) throws FlagException {
+	private @Nullable PeerOptions peers(EtcdDirectories directories, @Nullable RestoreOptions restore)
+			throws FlagException {
 		if (this.values.bool(EtcdFlag.AUTOPILOT)) {
 			return AutopilotFlags.peers(this.values);
 		}
 		if (restore == null) {
-			return ClusterFlags.peers(this.values, this.directories.data().isOfCluster());
+			return ClusterFlags.peers(this.values, directories.data().isOfCluster());
 		}
 		return (!this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER) && KvDataDirectory.isOfRestoredCluster(restore.from()))
 				? ClusterFlags.peers(this.values, true) : null;
@@ -302,11 +309,11 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 				.timeout(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT))
 				.build())
 			.httpAccess(HttpAccess.of(origins, this.values.texts(EtcdFlag.HOST_WHITELIST)))
-			.tls(TlsFlags.ofClients(this.values, this.directories.directory()))
+			.tls(TlsFlags.ofClients(this.values, (this.directories != null) ? this.directories.directory() : null))
 			.build();
 	}
 
-	private PortOptions peerPort() throws FlagException {
+	private PortOptions peerPort(Path directory) throws FlagException {
 		List<PortAddress> addresses = PortAddress.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL);
 		TlsOptions secret = SecretFlags.tls(this.values);
 		if (secret != null) {
@@ -317,7 +324,7 @@ record ServerOptions(FlagValues values, EtcdDirectories directories) {
 		return PortOptions.builder()
 			.listenAddresses(addresses)
 			.reusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT))
-			.tls((secret != null) ? secret : TlsFlags.ofPeers(this.values, this.directories.directory()))
+			.tls((secret != null) ? secret : TlsFlags.ofPeers(this.values, directory))
 			.build();
 	}
 

@@ -16,6 +16,7 @@ import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
@@ -37,6 +38,8 @@ import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.v2.KvV2Api;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * Runs a server as a process: when either of them stops, so does the other.
  */
@@ -45,6 +48,8 @@ final class ServerProcess {
 	private static final Logger logger = LoggerFactory.getLogger(ServerProcess.class);
 
 	private static final String FAILED = "discovery failed";
+
+	private static final String DATABASE_FAILED = "failed to open the database";
 
 	private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
@@ -67,11 +72,7 @@ final class ServerProcess {
 	 * @throws FatalException if it cannot start
 	 */
 	KvServer start() throws FatalException {
-		EtcdDirectories directories = EtcdDirectories.of(this.values);
-		KvServer server = openOrGiveBack(directories);
-		if (!this.values.bool(EtcdFlag.AUTOPILOT)) {
-			directories.noteMember();
-		}
+		KvServer server = DatabaseFlags.isUsed(this.values) ? openOnDatabase() : openInDirectory();
 		Thread stop = new Thread(() -> stop(server), "kv-stop");
 		Runtime.getRuntime().addShutdownHook(stop);
 		listen(server);
@@ -81,9 +82,25 @@ final class ServerProcess {
 		return server;
 	}
 
-	private KvServer openOrGiveBack(EtcdDirectories directories) throws FatalException {
+	private KvServer openOnDatabase() throws FatalException {
 		try {
-			return open(directories, directories.isInitialized());
+			KvServerOptions options = ServerOptions.of(this.values, null, null);
+			return open(options,
+					logger.atInfo().addKeyValue("database", requireNonNull(options.store().database()).location()));
+		}
+		catch (FlagException | RuntimeException ex) {
+			throw failure(ex, DATABASE_FAILED, DATABASE_FAILED);
+		}
+	}
+
+	private KvServer openInDirectory() throws FatalException {
+		EtcdDirectories directories = EtcdDirectories.of(this.values);
+		try {
+			KvServer server = open(directories, directories.isInitialized());
+			if (!this.values.bool(EtcdFlag.AUTOPILOT)) {
+				directories.noteMember();
+			}
+			return server;
 		}
 		catch (FatalException ex) {
 			if (this.etcdImport != null) {
@@ -121,7 +138,7 @@ final class ServerProcess {
 			server.requireMember();
 		}
 		catch (UnsupportedFormatException ex) {
-			throw failure(ex, FAILED);
+			throw failure(ex, FAILED, FAILED);
 		}
 		catch (MembershipException ex) {
 			// The server ends the process, with an exit code that depends on the reason.
@@ -135,33 +152,36 @@ final class ServerProcess {
 			if (database != null) {
 				this.etcdImport = EtcdImport.begin(directories);
 			}
-			KvServerOptions options = ServerOptions.of(this.values, directories, database);
-			logger.atInfo()
-				.addKeyValue("etcd-version", options.version())
-				.addKeyValue("java-version", Runtime.version())
-				.addKeyValue("member-initialized", initialized)
-				.addKeyValue("name", options.name())
-				.addKeyValue("data-dir", directories.directory())
-				.addKeyValue("member-dir", directories.member())
-				.addKeyValue("listen-peer-urls", EtcdUrl.texts(this.values.urls(EtcdFlag.LISTEN_PEER_URLS)))
-				.addKeyValue("advertise-client-urls", options.advertisedUrls())
-				.addKeyValue("listen-client-urls", EtcdUrl.texts(this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS)))
-				.addKeyValue("quota-backend-bytes", options.store().quotaBytes())
-				.addKeyValue("snapshot-count", this.values.number(EtcdFlag.SNAPSHOT_COUNT))
-				.addKeyValue("snapshot-catchup-entries", this.values.number(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES))
-				.addKeyValue("v2-deprecation", "write-only")
-				.log("starting an etcd server");
-			if (Boolean.getBoolean("kv.etcd.unprepared")) {
-				logger.info("There is no class archive for this JDK and directory. Run 'etcd prepare' to start faster");
-			}
-			if (this.values.number(EtcdFlag.BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES) > 0) {
-				logger.info("Skipping defragmentation");
-			}
-			return KvServer.open(options);
+			return open(ServerOptions.of(this.values, directories, database),
+					logger.atInfo()
+						.addKeyValue("member-initialized", initialized)
+						.addKeyValue("data-dir", directories.directory())
+						.addKeyValue("member-dir", directories.member()));
 		}
 		catch (FlagException | RuntimeException ex) {
-			throw failure(ex, FAILED);
+			throw failure(ex, FAILED, FAILED);
 		}
+	}
+
+	private KvServer open(KvServerOptions options, LoggingEventBuilder location) {
+		location.addKeyValue("etcd-version", options.version())
+			.addKeyValue("java-version", Runtime.version())
+			.addKeyValue("name", options.name())
+			.addKeyValue("listen-peer-urls", EtcdUrl.texts(this.values.urls(EtcdFlag.LISTEN_PEER_URLS)))
+			.addKeyValue("advertise-client-urls", options.advertisedUrls())
+			.addKeyValue("listen-client-urls", EtcdUrl.texts(this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS)))
+			.addKeyValue("quota-backend-bytes", options.store().quotaBytes())
+			.addKeyValue("snapshot-count", this.values.number(EtcdFlag.SNAPSHOT_COUNT))
+			.addKeyValue("snapshot-catchup-entries", this.values.number(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES))
+			.addKeyValue("v2-deprecation", "write-only")
+			.log("starting an etcd server");
+		if (Boolean.getBoolean("kv.etcd.unprepared")) {
+			logger.info("There is no class archive for this JDK and directory. Run 'etcd prepare' to start faster");
+		}
+		if (this.values.number(EtcdFlag.BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES) > 0) {
+			logger.info("Skipping defragmentation");
+		}
+		return KvServer.open(options);
 	}
 
 	private void checkCluster(EtcdDirectories directories, boolean initialized) throws FlagException, FatalException {
@@ -184,7 +204,7 @@ final class ServerProcess {
 	 * Creates an exception with the message that etcd logs for all reasons. A restore has
 	 * its own, since etcd makes none at its start.
 	 */
-	private static FatalException failure(Exception reason, String withoutFile) {
+	private static FatalException failure(Exception reason, String withoutFile, String otherwise) {
 		for (Throwable cause : Throwables.getCausalChain(reason)) {
 			if (cause instanceof HistoryConflictException) {
 				return new FatalException("conflict with the backups", "error", String.valueOf(reason.getMessage()));
@@ -197,7 +217,7 @@ final class ServerProcess {
 			}
 		}
 		String message = String.valueOf(reason.getMessage());
-		return new FatalException(FAILED, "error",
+		return new FatalException(otherwise, "error",
 				message.startsWith("auth.token") ? "auth: invalid auth options" : message);
 	}
 
@@ -217,7 +237,7 @@ final class ServerProcess {
 				server.close();
 				this.etcdImport.giveBack();
 			}
-			throw failure(ex, "listener failed");
+			throw failure(ex, "listener failed", FAILED);
 		}
 		if (console != null) {
 			logger.info(console.announcement(server));

@@ -28,14 +28,15 @@ import org.slf4j.LoggerFactory;
  *
  * @param values the flags, checked
  * @param side the set of flags to read
- * @param directory the data directory, for certificates that the server creates
+ * @param directory the data directory, for certificates that the server creates;
+ * {@code null} to keep them in memory
  * @param ciphers the cipher suites, checked
  */
-record TlsFlags(FlagValues values, Side side, Path directory, List<String> ciphers) {
+record TlsFlags(FlagValues values, Side side, @Nullable Path directory, List<String> ciphers) {
 
 	private static final Logger logger = LoggerFactory.getLogger(TlsFlags.class);
 
-	private static TlsFlags of(FlagValues values, Side side, Path directory) throws FlagException {
+	private static TlsFlags of(FlagValues values, Side side, @Nullable Path directory) throws FlagException {
 		List<String> ciphers = values.isSet(EtcdFlag.CIPHER_SUITES) ? values.texts(EtcdFlag.CIPHER_SUITES) : List.of();
 		for (String cipher : ciphers) {
 			requireCipher(cipher);
@@ -56,11 +57,12 @@ record TlsFlags(FlagValues values, Side side, Path directory, List<String> ciphe
 	/**
 	 * The TLS options for clients.
 	 * @param values the flags, checked
-	 * @param directory the data directory, for certificates that the server creates
+	 * @param directory the data directory, for certificates that the server creates;
+	 * {@code null} to keep them in memory
 	 * @return the options, {@code null} if no URL uses TLS
 	 * @throws FlagException if the flags contradict each other
 	 */
-	static @Nullable TlsOptions ofClients(FlagValues values, Path directory) throws FlagException {
+	static @Nullable TlsOptions ofClients(FlagValues values, @Nullable Path directory) throws FlagException {
 		TlsFlags flags = of(values, Side.CLIENT, directory);
 		List<EtcdUrl> urls = new ArrayList<>(values.urls(EtcdFlag.LISTEN_CLIENT_URLS));
 		urls.addAll(values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS));
@@ -134,11 +136,12 @@ record TlsFlags(FlagValues values, Side side, Path directory, List<String> ciphe
 					"KeyFile and CertFile must both be present[key: " + key + ", cert: " + certificate + "]");
 		}
 		String authorities = this.values.text(this.side.authorities);
+		Path fixtures = (this.directory != null) ? this.directory.resolve("fixtures").resolve(this.side.directoryName)
+				: null;
 		TlsSource source = isGiven()
 				? files(new PemFiles(Path.of(certificate), Path.of(key),
 						authorities.isEmpty() ? null : Path.of(authorities)))
-				: new SelfSigned(this.directory.resolve("fixtures").resolve(this.side.directoryName), hosts(urls),
-						validity());
+				: new SelfSigned(fixtures, hosts(urls), validity());
 		return options(source, isGiven() && !authorities.isEmpty());
 	}
 

@@ -41,7 +41,7 @@ class DistributionIT {
 	private static final Pattern CLASS_NAME = Pattern.compile("(at|com|dev|io|javax|net|org|software)/[\\w/$]+");
 
 	/** The packages of annotations, and of the types of their values. */
-	private static final Pattern ANNOTATION = Pattern.compile("\\.(annotations?|animal_sniffer)\\.");
+	private static final Pattern ANNOTATION = Pattern.compile("\\.(annotations?|animal_sniffer|checkerframework)\\.");
 
 	/** Thousands of generated classes, which take long and lead to no further jar. */
 	private static final Pattern AWS_MESSAGE = Pattern.compile("awssdk\\.services\\.\\w+\\.(model|transform)\\.");
@@ -94,7 +94,7 @@ class DistributionIT {
 		Set<String> jars = new TreeSet<>();
 		Set<String> seen = new HashSet<>();
 		Deque<String> names = new ArrayDeque<>(
-				List.of(Main.class.getName(), CdsTrainingRun.class.getName(), WEB_IDENTITY));
+				List.of(Main.class.getName(), CdsTrainingRun.class.getName(), WEB_IDENTITY, "org.postgresql.Driver"));
 		while (!names.isEmpty()) {
 			String name = names.pop().replace('/', '.');
 			URL file = (seen.add(name) && !AWS_MESSAGE.matcher(name).find())

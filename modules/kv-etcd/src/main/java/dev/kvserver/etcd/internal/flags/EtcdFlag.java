@@ -192,7 +192,21 @@ public enum EtcdFlag {
 	VOTER(OWN, BOOLEAN, "false",
 			"With --autopilot, whether this member votes for an application: with its defaults, and no client port."),
 
-	RESTORE_FROM(OWN, TEXT, "", "With --autopilot, a snapshot to restore if no replica has data."),
+	DATABASE_URL(OWN, TEXT, "",
+			"JDBC URL of a database with the data, which any number of instances share without a directory or peers."),
+
+	DATABASE_USER(OWN, TEXT, "", "User of that database."),
+
+	DATABASE_PASSWORD(OWN, TEXT, "", "Password of that user. Prefer the variable, since others can see arguments."),
+
+	DATABASE_TABLE_PREFIX(OWN, TEXT, "kv_", "Beginning of the names of the tables, possibly with a schema."),
+
+	DATABASE_INITIALIZE_SCHEMA(OWN, BOOLEAN, "true", "Whether to create missing tables."),
+
+	DATABASE_MIN_REVISION(OWN, UINT64, "0",
+			"Revision to which a lower one is raised, after the database was restored while no instance ran."),
+
+	RESTORE_FROM(OWN, TEXT, "", "With --autopilot or --database-url, a snapshot to restore if there is no data."),
 
 	RESTORE_BUMP_REVISION(OWN, UINT64, "0",
 			"How much to increase the revision of that snapshot. Unless it is 0, the history is compacted."),

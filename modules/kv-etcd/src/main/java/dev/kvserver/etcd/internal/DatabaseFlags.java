@@ -1,0 +1,85 @@
+package dev.kvserver.etcd.internal;
+
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+
+import com.google.common.base.Strings;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.etcd.internal.flags.EtcdFlag;
+import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.server.flags.FlagException;
+
+/** The flags of an instance whose data is in a database, which it shares with others. */
+final class DatabaseFlags {
+
+	private DatabaseFlags() {
+	}
+
+	static boolean isUsed(FlagValues values) {
+		return !values.isDefault(EtcdFlag.DATABASE_URL);
+	}
+
+	/**
+	 * Checks the flags. With a database, there are no peer URLs to listen on afterwards.
+	 * @throws FlagException if they contradict each other
+	 */
+	static void check(FlagValues values) throws FlagException {
+		for (EtcdFlag flag : values.given()) {
+			String name = flag.flagName();
+			if (!isUsed(values) && name.startsWith("database-") && !values.isDefault(flag)) {
+				throw new FlagException("--" + name + " requires --database-url");
+			}
+			String reason = contradiction(name);
+			if (isUsed(values) && reason != null && !List.of("", false, List.of()).contains(values.value(flag))) {
+				throw new FlagException("--database-url cannot be combined with --" + name + ", since " + reason);
+			}
+		}
+		if (isUsed(values)) {
+			values.put(EtcdFlag.LISTEN_PEER_URLS, List.of());
+		}
+	}
+
+	private static @Nullable String contradiction(String name) {
+		if (name.matches("(data|wal)-dir")) {
+			return "all data is in the database";
+		}
+		if (name.matches("backup-.*|discard-history")) {
+			return "the backups of the database contain the data";
+		}
+		return name.matches(".*peer-.*|discovery-.*|initial-cluster|autopilot|voter|cluster-size|force-new-cluster")
+				? "instances only connect to the database, and form no cluster" : null;
+	}
+
+	/**
+	 * Reads the flags, without connecting.
+	 * @throws FlagException if a value is invalid, or if the driver is missing
+	 */
+	static JdbcDatabase database(FlagValues values) throws FlagException {
+		try {
+			JdbcDatabase database = JdbcDatabase.builder(values.text(EtcdFlag.DATABASE_URL))
+				.username(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_USER)))
+				.password(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_PASSWORD)))
+				.tablePrefix(values.text(EtcdFlag.DATABASE_TABLE_PREFIX))
+				.initializeSchema(values.bool(EtcdFlag.DATABASE_INITIALIZE_SCHEMA))
+				.minRevision(values.number(EtcdFlag.DATABASE_MIN_REVISION))
+				.build();
+			if (!database.address().startsWith("jdbc:postgresql:")) {
+				DriverManager.getDriver(database.address());
+			}
+			return database;
+		}
+		catch (IllegalArgumentException ex) {
+			// The message begins with the name of the option.
+			throw new FlagException(
+					"--database-" + String.valueOf(ex.getMessage()).replaceFirst("^tablePrefix", "table-prefix"));
+		}
+		catch (SQLException ex) {
+			throw new FlagException("no driver accepts --database-url. The command only has that of PostgreSQL; "
+					+ "copy the jar of another one to lib/jdbc-driver.jar in the directory of the distribution");
+		}
+	}
+
+}

@@ -1,0 +1,100 @@
+package dev.kvserver.etcd.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.etcd.internal.flags.EtcdFlag;
+import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.etcd.internal.log.LogOutputs;
+import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvServerOptions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+/** The flags of an instance on a database, as far as they need none. */
+class DatabaseFlagsTests {
+
+	/** Nothing listens on this port. */
+	private static final String URL = "jdbc:postgresql://127.0.0.1:1/shop";
+
+	@TempDir
+	private Path directory;
+
+	@Test
+	void eachFlagReachesItsOption() throws Exception {
+		FlagValues values = new FlagValues();
+		values.set(EtcdFlag.DATABASE_URL, URL);
+		assertThat(DatabaseFlags.database(values)).isEqualTo(JdbcDatabase.builder(URL).build());
+		EnvironmentVariables.read(Map.of("ETCD_DATABASE_USER", "u", "ETCD_DATABASE_PASSWORD", "p",
+				"ETCD_DATABASE_TABLE_PREFIX", "a.b_", "ETCD_DATABASE_INITIALIZE_SCHEMA", "false",
+				"ETCD_DATABASE_MIN_REVISION", "7", "ETCD_INITIAL_CLUSTER_TOKEN", "shop", "ETCD_AUTOPILOT", "false"),
+				values);
+		DatabaseFlags.check(values);
+		KvServerOptions options = ServerOptions.of(values, null, null);
+		assertThat(options.store().database()).isEqualTo(JdbcDatabase.builder(URL)
+			.username("u")
+			.password("p")
+			.tablePrefix("a.b_")
+			.initializeSchema(false)
+			.minRevision(7)
+			.build());
+		assertThat(options.cluster()).isEqualTo(ClusterOptions.builder().token("shop").build());
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			--database-user=a | --database-user requires --database-url
+			+ --data-dir=a | cannot be combined with --data-dir, since all data is in the database
+			+ --initial-cluster=a=http://a:1,b=http://b:1 | cannot be combined with --initial-cluster, since
+			+ --autopilot | cannot be combined with --autopilot, since
+			+ --listen-peer-urls=http://localhost:2380 | cannot be combined with --listen-peer-urls, since
+			+ --backup-location=file:a | cannot be combined with --backup-location, since the backups of the database
+			+ --database-table-prefix=a-b | --database-table-prefix: a-b (expected:
+			--database-url=jdbc:h2:mem:a | --database-url: jdbc:h2 (expected: a JDBC URL of PostgreSQL
+			--database-url=jdbc:mysql://a/b | copy the jar of another one to lib/jdbc-driver.jar
+			""")
+	void aMistakeFailsTheStart(String arguments, String message) throws IOException {
+		Call call = Call.of(this.directory, arguments.replace("+", "--database-url=" + URL).split(" "));
+		assertThat(call.code()).isOne();
+		assertThat(call.end()).contains(message);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "--database-url=+ --database-password=s3cret", "-database-url + -database-password s3cret",
+			"--database-url=+?password=s3cret", "--database-url +?password=s3cret%zz", "+?password=s3cret",
+			"--database-url=postgres://u:s3cret@a/b", "--database-url=jdbc:postgresql://u:s3cret@a/b",
+			"--database-url=+/a?password=s3cret", "---database-password=s3cret", "ETCD_DATABASE_PASSWORD=s3cret",
+			"ETCD_DATABASE_URL=+?password=s3cret", "ETCD_DATABASE_PASSWD=s3cret --database-url=+" })
+	void aPasswordIsNeverShown(String line) throws IOException {
+		Map<String, String> variables = new HashMap<>(Map.of("ETCD_LOG_LEVEL", "debug"));
+		List<String> arguments = new ArrayList<>();
+		for (String word : line.replace("+", URL).split(" ", -1)) {
+			if (word.startsWith("ETCD_")) {
+				variables.put(word.substring(0, word.indexOf('=')), word.substring(word.indexOf('=') + 1));
+			}
+			else {
+				arguments.add(word);
+			}
+		}
+		// Variables and arguments can be logged before the flags for the log are read.
+		FlagValues early = new FlagValues();
+		early.put(EtcdFlag.LOG_OUTPUTS, List.of(this.directory.resolve("call.log").toString()));
+		assertThatNoException().isThrownBy(() -> LogOutputs.configure(early));
+		Call call = Call.of(this.directory, variables, arguments.toArray(String[]::new));
+		assertThat(call.code()).isPositive();
+		assertThat(call.toString()).contains("******").doesNotContain("s3cret");
+	}
+
+}
