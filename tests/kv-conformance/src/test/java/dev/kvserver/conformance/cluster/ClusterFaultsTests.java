@@ -2,15 +2,18 @@ package dev.kvserver.conformance.cluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.conformance.process.MemberProcess;
+import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +47,8 @@ class ClusterFaultsTests {
 	private static final long SEED = Long.getLong("kv.seed", System.nanoTime());
 
 	private static final int CLOCK_JUMPS = 8;
+
+	private static final int SECOND_FAULT_DELAY_MILLIS = 500;
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
@@ -85,19 +90,38 @@ class ClusterFaultsTests {
 
 	private void verify(int members, Dice dice, List<Fault> faults) throws IOException {
 		LOGGER.info("{} members with -Dkv.seed={} suffer {}", members, SEED, faults);
-		try (FaultRounds cluster = new FaultRounds(members, dice, faults)) {
-			try {
-				RecordedHistory history = cluster.run();
-				history.verify();
-				EtcdChecker.verifyIfBuilt(this.directory, history);
-				LOGGER.info("{} operations are linearizable{}", history.operations().size(),
-						EtcdChecker.isBuilt() ? ", as etcd's checker confirms" : "");
+		try (ProcessCluster cluster = new ProcessCluster(members)) {
+			if (faults.contains(Fault.CLOCK_JUMP)) {
+				cluster.all().forEach((member) -> cluster.member(member).moveClock(Duration.ofHours(member)));
 			}
-			catch (AssertionError | RuntimeException ex) {
-				throw new AssertionError("With %d members and seed %d, after the start of %s: %s%s".formatted(members,
-						SEED, cluster.begun(), ex.getMessage(), cluster.output()), ex);
+			if (faults.contains(Fault.HUNG_DISK)) {
+				cluster.all().forEach((member) -> cluster.member(member).allowHungDisk());
+			}
+			FaultRounds rounds = new FaultRounds(cluster, dice);
+			rounds.verify(faults, (fault) -> inject(fault, cluster, dice, rounds), this.directory);
+			if (faults.contains(Fault.CLOCK_JUMP)) {
+				// The library only deletes its shared memory then.
+				cluster.all().forEach((member) -> cluster.member(member).terminate());
 			}
 		}
+	}
+
+	private static void inject(Fault fault, ProcessCluster cluster, Dice dice, FaultRounds rounds) {
+		CompletableFuture<Void> second = CompletableFuture.completedFuture(null);
+		if (!Fault.OF_NETWORK.contains(fault) && dice.chance(50)) {
+			Dice choices = new Dice(dice.below(1 << 30));
+			second = ServerGroup.inBackground(() -> disturbNetwork(cluster, choices));
+		}
+		// The second fault may leave no majority, but it ends by itself.
+		fault.run(cluster, dice, rounds::meanwhile);
+		second.join();
+	}
+
+	private static void disturbNetwork(ProcessCluster cluster, Dice choices) {
+		Waiting.pause(Duration.ofMillis(choices.below(SECOND_FAULT_DELAY_MILLIS)));
+		Fault fault = choices.pick(Fault.OF_NETWORK);
+		LOGGER.info("{} meanwhile", fault);
+		fault.run(cluster, choices, () -> FaultRounds.pause(choices));
 	}
 
 }

@@ -114,7 +114,7 @@ enum Fault {
 
 		@Override
 		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			List<Integer> killed = cluster.group(mostlyLeader(cluster, dice), 1 + dice.pick(cluster.all()), dice);
+			List<Integer> killed = cluster.group(cluster.mostlyLeader(dice), 1 + dice.pick(cluster.all()), dice);
 			killed.forEach((member) -> cluster.member(member).kill());
 			int late = Math.min(killed.size(), cluster.majority() - 1);
 			cluster.start(killed.subList(late, killed.size()));
@@ -142,7 +142,7 @@ enum Fault {
 
 		@Override
 		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			int member = mostlyLeader(cluster, dice);
+			int member = cluster.mostlyLeader(dice);
 			cluster.member(member).suspend();
 			meanwhile.run();
 			cluster.member(member).resume();
@@ -180,7 +180,7 @@ enum Fault {
 
 		@Override
 		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			int member = mostlyLeader(cluster, dice);
+			int member = cluster.mostlyLeader(dice);
 			try (HungDisk disk = cluster.member(member).hangDisk()) {
 				disk.awaitSync();
 				for (int i = 0; i < MEGABYTES_DURING_HUNG_DISK; i++) {
@@ -227,11 +227,11 @@ enum Fault {
 
 		@Override
 		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			int killed = mostlyLeader(cluster, dice);
+			int killed = cluster.mostlyLeader(dice);
 			Step disturbed = dice.pick(List.of(Step.values()));
 			boolean learner = disturbed == Step.PROMOTION || dice.chance(50);
 			new Replacement(cluster, dice, dice.pick(cluster.others(killed))).run(learner, (step, change) -> {
-				CompletableFuture<Void> changed = ProcessCluster.inBackground(change);
+				CompletableFuture<Void> changed = ServerGroup.inBackground(change);
 				if (step == disturbed) {
 					if (dice.chance(50)) {
 						changed.join();
@@ -288,14 +288,9 @@ enum Fault {
 	 */
 	abstract void run(ProcessCluster cluster, Dice dice, Runnable meanwhile);
 
-	private static int mostlyLeader(ProcessCluster cluster, Dice dice) {
-		int leader = cluster.leader();
-		return dice.chance(60) ? leader : dice.pick(cluster.others(leader));
-	}
-
 	/** Disturbs all paths from a member, or all paths to it. */
 	private static void inOneDirection(ProcessCluster cluster, Dice dice, BiConsumer<Integer, Integer> path) {
-		int member = mostlyLeader(cluster, dice);
+		int member = cluster.mostlyLeader(dice);
 		boolean outgoing = dice.chance(50);
 		cluster.others(member).forEach((other) -> path.accept(outgoing ? member : other, outgoing ? other : member));
 	}

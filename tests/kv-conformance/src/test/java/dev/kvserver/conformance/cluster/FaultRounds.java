@@ -1,5 +1,6 @@
 package dev.kvserver.conformance.cluster;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -35,7 +37,7 @@ import static dev.kvserver.testing.Waiting.await;
  * during each fault, that no member's revision goes back, and that all members have the
  * same data afterwards. It also checks the {@link PrimitiveHistory}.
  */
-final class FaultRounds implements AutoCloseable {
+final class FaultRounds {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(FaultRounds.class);
 
@@ -45,17 +47,13 @@ final class FaultRounds implements AutoCloseable {
 
 	private static final long FAULT_MILLIS_MAX = 1_500;
 
-	private static final int SECOND_FAULT_DELAY_MILLIS = 500;
-
 	private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-	private final ProcessCluster cluster;
+	private final ServerGroup cluster;
 
 	private final Dice dice;
 
-	private final List<Fault> faults;
-
-	private final List<Fault> begun = new ArrayList<>();
+	private final List<Object> begun = new ArrayList<>();
 
 	private final List<Operation> operations = Collections.synchronizedList(new ArrayList<>());
 
@@ -68,30 +66,39 @@ final class FaultRounds implements AutoCloseable {
 	private volatile boolean over;
 
 	/**
-	 * Creates a cluster that is not started.
-	 * @param members the number of members
+	 * Creates the rounds.
+	 * @param cluster the cluster, which is not started
 	 * @param dice the random choices
-	 * @param faults the faults, in their order
 	 */
-	FaultRounds(int members, Dice dice, List<Fault> faults) {
-		this.cluster = new ProcessCluster(members);
+	FaultRounds(ServerGroup cluster, Dice dice) {
+		this.cluster = cluster;
 		this.dice = dice;
-		this.faults = faults;
 		this.primitives = new PrimitiveLoad(this.cluster, new Dice(dice.below(1 << 30)), () -> this.over);
 	}
 
 	/**
-	 * Runs a round for each fault, and verifies everything but the linearizability of the
-	 * keys.
-	 * @return the history
+	 * Runs a round for each fault, and verifies the history.
+	 * @param <F> the type of the faults
+	 * @param faults the faults, in their order
+	 * @param injection runs one of them from the beginning to the end
+	 * @param directory an empty directory for the report to etcd's checker
 	 */
-	RecordedHistory run() {
-		if (this.faults.contains(Fault.CLOCK_JUMP)) {
-			this.cluster.all().forEach((member) -> this.cluster.member(member).moveClock(Duration.ofHours(member)));
+	<F> void verify(List<F> faults, Consumer<F> injection, Path directory) {
+		try {
+			RecordedHistory history = run(faults, injection);
+			history.verify();
+			EtcdChecker.verifyIfBuilt(directory, history);
+			LOGGER.info("{} operations are linearizable{}", history.operations().size(),
+					EtcdChecker.isBuilt() ? ", as etcd's checker confirms" : "");
 		}
-		if (this.faults.contains(Fault.HUNG_DISK)) {
-			this.cluster.all().forEach((member) -> this.cluster.member(member).allowHungDisk());
+		catch (AssertionError | RuntimeException ex) {
+			throw new AssertionError(
+					"After the start of %s: %s%s".formatted(this.begun, ex.getMessage(), this.cluster.output()), ex);
 		}
+	}
+
+	/** Verifies everything but the linearizability of the keys. */
+	private <F> RecordedHistory run(List<F> faults, Consumer<F> injection) {
 		this.cluster.start(this.cluster.all());
 		this.cluster.awaitReads();
 		LoadClient first = client();
@@ -103,8 +110,8 @@ final class FaultRounds implements AutoCloseable {
 		ExecutorService threads = Executors.newCachedThreadPool();
 		try {
 			List<CompletableFuture<Void>> load = load(threads);
-			for (Fault fault : this.faults) {
-				disturb(fault, threads);
+			for (F fault : faults) {
+				disturb(fault, injection);
 				load.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
 			}
 			this.over = true;
@@ -123,10 +130,6 @@ final class FaultRounds implements AutoCloseable {
 		shared.verify(events);
 		LOGGER.info("{} operations of the counter and {} permits are valid", shared.counts().size(),
 				shared.permits().size());
-		if (this.faults.contains(Fault.CLOCK_JUMP)) {
-			// The library only deletes its shared memory then.
-			this.cluster.all().forEach((member) -> this.cluster.member(member).terminate());
-		}
 		return new RecordedHistory(List.copyOf(this.operations), events);
 	}
 
@@ -163,7 +166,7 @@ final class FaultRounds implements AutoCloseable {
 		while (!this.over) {
 			try {
 				this.cluster.revisions()
-					.check(() -> ProcessCluster.kv(this.cluster.connection(member).channel()).range(read),
+					.check(() -> ServerGroup.kv(this.cluster.connection(member).channel()).range(read),
 							RangeResponse::getHeader);
 			}
 			catch (StatusRuntimeException ex) {
@@ -173,20 +176,10 @@ final class FaultRounds implements AutoCloseable {
 		}
 	}
 
-	private void disturb(Fault fault, ExecutorService threads) {
+	private <F> void disturb(F fault, Consumer<F> injection) {
 		this.begun.add(fault);
 		long start = System.nanoTime();
-		CompletableFuture<Void> second = CompletableFuture.completedFuture(null);
-		if (!Fault.OF_NETWORK.contains(fault) && this.dice.chance(50)) {
-			Dice choices = new Dice(this.dice.below(1 << 30));
-			second = CompletableFuture.runAsync(() -> disturbNetwork(choices), threads);
-		}
-		// The second fault may leave no majority, but it ends by itself.
-		fault.run(this.cluster, this.dice, () -> {
-			pause(this.dice);
-			this.cluster.awaitService();
-		});
-		second.join();
+		injection.accept(fault);
 		long end = System.nanoTime();
 		this.cluster.awaitReads();
 		LOGGER.info("{} for {}, recovered after {}", fault, Duration.ofNanos(end - start),
@@ -197,14 +190,13 @@ final class FaultRounds implements AutoCloseable {
 		}
 	}
 
-	private void disturbNetwork(Dice choices) {
-		Waiting.pause(Duration.ofMillis(choices.below(SECOND_FAULT_DELAY_MILLIS)));
-		Fault fault = choices.pick(Fault.OF_NETWORK);
-		LOGGER.info("{} meanwhile", fault);
-		fault.run(this.cluster, choices, () -> pause(choices));
+	/** Lets a fault last for a while, and then requires a majority to serve. */
+	void meanwhile() {
+		pause(this.dice);
+		this.cluster.awaitService();
 	}
 
-	private static void pause(Dice choices) {
+	static void pause(Dice choices) {
 		Waiting.pause(Duration.ofMillis(choices.between(FAULT_MILLIS_MAX / 10, FAULT_MILLIS_MAX)));
 	}
 
@@ -264,22 +256,6 @@ final class FaultRounds implements AutoCloseable {
 	private static List<Event> eventsOf(Follower follower, long revision) {
 		follower.awaitRevision(revision);
 		return follower.takeEvents().stream().filter((event) -> event.getKv().getModRevision() <= revision).toList();
-	}
-
-	/** Returns the faults that have begun, in their order. */
-	List<Fault> begun() {
-		return List.copyOf(this.begun);
-	}
-
-	/** Returns the newest output of the members. */
-	String output() {
-		return this.cluster.output();
-	}
-
-	@Override
-	public void close() {
-		this.over = true;
-		this.cluster.close();
 	}
 
 }

@@ -50,7 +50,7 @@ final class PrimitiveLoad implements AutoCloseable {
 
 	private static final Duration PAUSE = Duration.ofMillis(100);
 
-	private final ProcessCluster cluster;
+	private final ServerGroup cluster;
 
 	private final Dice dice;
 
@@ -72,7 +72,7 @@ final class PrimitiveLoad implements AutoCloseable {
 
 	private volatile boolean closed;
 
-	PrimitiveLoad(ProcessCluster cluster, Dice dice, BooleanSupplier over) {
+	PrimitiveLoad(ServerGroup cluster, Dice dice, BooleanSupplier over) {
 		this.cluster = cluster;
 		this.dice = dice;
 		this.over = over;

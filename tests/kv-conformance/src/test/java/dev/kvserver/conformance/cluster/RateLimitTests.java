@@ -157,7 +157,7 @@ class RateLimitTests {
 		for (int instance = 0; instance < 3; instance++) {
 			Bucket bucket = buckets(connect(endpoints, timeout)).getProxy("shared", () -> DAILY);
 			for (int thread = 0; thread < 4; thread++) {
-				workers.add(ProcessCluster.inBackground(() -> work.accept(bucket)));
+				workers.add(ServerGroup.inBackground(() -> work.accept(bucket)));
 			}
 		}
 		workers.forEach(CompletableFuture::join);

@@ -100,7 +100,7 @@ class TransfersTests {
 			await("the accounts").ignoreExceptionsInstanceOf(KvException.class).untilAsserted(() -> open(bank));
 			AtomicBoolean running = new AtomicBoolean(true);
 			List<CompletableFuture<Void>> workers = IntStream.range(0, 3)
-				.mapToObj((i) -> ProcessCluster.inBackground(() -> work(client, bank, running)))
+				.mapToObj((i) -> ServerGroup.inBackground(() -> work(client, bank, running)))
 				.toList();
 			try (CommandLine.Running go = CommandLine
 				.start(List.of(GO.toString(), String.join(",", endpoints), Integer.toString(ACCOUNTS)))) {

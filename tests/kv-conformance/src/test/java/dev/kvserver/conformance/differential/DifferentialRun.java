@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
+import com.google.protobuf.Message;
 import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.grpc.Outcome;
@@ -16,12 +18,17 @@ import dev.kvserver.conformance.history.Step;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.HashKVRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseLeasesRequest;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import io.grpc.Status;
 
 /**
- * Runs a history on two empty servers, step by step, and fails at the first difference.
+ * Runs a history on two empty stores, step by step, and fails at the first difference.
+ * The candidate can have several instances, which receive the calls in turn.
  */
 final class DifferentialRun {
 
@@ -30,28 +37,31 @@ final class DifferentialRun {
 
 	private final Connection left;
 
-	private final Connection right;
-
 	private final History history;
 
 	private final Transcript transcript = new Transcript();
 
 	private final Map<Integer, WatchPair> streams = new TreeMap<>();
 
+	private List<Connection> right = List.of();
+
+	private int turns;
+
 	private int stepsSinceSettle;
 
-	DifferentialRun(Connection left, Connection right, long seed, Set<Feature> features) {
+	DifferentialRun(Connection left, long seed, Set<Feature> features) {
 		this.left = left;
-		this.right = right;
 		this.history = new History(seed, features);
 	}
 
 	/**
-	 * Runs the history.
+	 * Continues the history, and closes its streams.
+	 * @param candidates the instances of the candidate
 	 * @param steps the number of steps
 	 * @return the called methods with their status codes and numbers
 	 */
-	Map<String, Integer> run(int steps) {
+	Map<String, Integer> run(List<Connection> candidates, int steps) {
+		this.right = candidates;
 		for (int i = 0; i < steps; i++) {
 			// This increases the revision, so it has to be done before the next step is
 			// chosen. Otherwise, a watcher that should start in the future could start
@@ -66,6 +76,8 @@ final class DifferentialRun {
 		settle();
 		compareHashes();
 		this.streams.values().forEach(WatchPair::close);
+		this.streams.clear();
+		this.history.forgetStreams();
 		return this.transcript.counts();
 	}
 
@@ -75,12 +87,14 @@ final class DifferentialRun {
 				// The responses to a watcher that is behind depend on its progress.
 				settle();
 			}
-			ask(ask.call());
+			if (!(ask.call().request() instanceof HashKVRequest hash) || isCertain(hash.getRevision())) {
+				ask(ask.call());
+			}
 		}
 		else if (step instanceof Step.Open open) {
 			OpenWatches watches = this.history.watches(open.slot());
 			this.streams.put(open.slot(),
-					new WatchPair(watches, this.left.channel(), this.right.channel(), this.transcript));
+					new WatchPair(watches, this.left.channel(), watching(open.slot()).channel(), this.transcript));
 		}
 		else {
 			takeOnStream(step);
@@ -89,6 +103,7 @@ final class DifferentialRun {
 
 	private void takeOnStream(Step step) {
 		if (step instanceof Step.Create create) {
+			catchUp(watching(create.slot()));
 			stream(create.slot()).create(create.request(), this.history.state().revision(),
 					this.history.state().compactRevision());
 			this.transcript.count("Watch create", Status.Code.OK);
@@ -122,9 +137,35 @@ final class DifferentialRun {
 		return stream;
 	}
 
+	private Connection watching(int slot) {
+		return this.right.get(slot % this.right.size());
+	}
+
+	/** Lets an instance apply what the others have written, by a linearizable read. */
+	private void catchUp(Connection instance) {
+		if (this.right.size() > 1) {
+			instance
+				.run(Call.of(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(OpenWatches.PING_KEY).build()));
+		}
+	}
+
+	/** Whether the response of a member of etcd can have an earlier revision. */
+	private static boolean isLocal(Message request) {
+		if (request instanceof TxnRequest txn) {
+			return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+				.allMatch((operation) -> operation.getRequestRange().getSerializable());
+		}
+		return (request instanceof RangeRequest range) ? range.getSerializable() : request instanceof HashKVRequest
+				|| request instanceof LeaseLeasesRequest || request instanceof LeaseKeepAliveRequest;
+	}
+
 	private Outcome ask(Call call) {
+		Connection instance = this.right.get(this.turns++ % this.right.size());
+		if (isLocal(call.request())) {
+			catchUp(instance);
+		}
 		CompletableFuture<Outcome> leftOutcome = this.left.start(call);
-		Outcome right = this.right.run(call);
+		Outcome right = instance.run(call);
 		Outcome left = Connection.join(leftOutcome);
 		List<String> differences = Differences.between(call, left, right);
 		if (!differences.isEmpty()) {
@@ -145,6 +186,9 @@ final class DifferentialRun {
 			return;
 		}
 		ping(1);
+		// Otherwise the headers of responses to cancellations could have an earlier
+		// revision.
+		this.right.forEach(this::catchUp);
 		this.streams.values().forEach((stream) -> stream.settle(this.history.state().revision()));
 	}
 
@@ -173,8 +217,16 @@ final class DifferentialRun {
 				CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()));
 	}
 
+	/**
+	 * As in etcd, the hash of a compaction is only known to an instance that has finished
+	 * it since its start, and a request only waits for the one that receives it.
+	 */
+	private boolean isCertain(long hashed) {
+		return this.right.size() == 1 || hashed <= 0 || hashed > this.history.state().compactRevision();
+	}
+
 	private void hash(long revision) {
-		if (!this.history.state().isHashCertain(revision)) {
+		if (!this.history.state().isHashCertain(revision) || !isCertain(revision)) {
 			return;
 		}
 		HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();

@@ -1,10 +1,16 @@
 package dev.kvserver.conformance.differential;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
+import dev.kvserver.conformance.cluster.DatabaseCluster;
+import dev.kvserver.conformance.cluster.DatabaseFault;
 import dev.kvserver.conformance.grpc.Connection;
+import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.conformance.history.History.Feature;
 import dev.kvserver.conformance.process.Candidates;
 import dev.kvserver.conformance.process.EtcdBinary;
@@ -12,6 +18,7 @@ import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.ServerUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +30,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  * run, {@code -Dkv.steps} for longer ones, and {@code -Dkv.candidate=etcd} to compare two
  * real etcds.
  */
-@Tag("real-etcd")
 class DifferentialTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(DifferentialTests.class);
 
 	private static final int STEPS = Integer.getInteger("kv.steps", 10_000);
+
+	private static final int STEPS_PER_FAULT = STEPS / 50;
 
 	private static final int HISTORIES_MAX = 3;
 
@@ -38,42 +46,81 @@ class DifferentialTests {
 	 * If a history crashes the reference, it cannot be compared, and another one is used.
 	 * The log contains its seed, since this is a bug of etcd.
 	 */
+	@Tag("real-etcd")
 	@ParameterizedTest(name = "durable: {0}")
 	@ValueSource(booleans = { true, false })
 	void candidateAnswersAsEtcdDoes(boolean durable) {
+		compare((run) -> {
+			try (ServerUnderTest candidate = Candidates.start(durable);
+					Connection right = new Connection(candidate.port())) {
+				return withOutput(() -> run.run(List.of(right), STEPS), () -> String.join("\n", candidate.output()));
+			}
+		});
+	}
+
+	/**
+	 * The history goes on during each fault, on the instances that it leaves, and none of
+	 * them may be noticed. See {@link DatabaseFault} for longer runs.
+	 */
+	@Tag("database")
+	@ParameterizedTest(name = "{0} instances behind PgBouncer")
+	@MethodSource("dev.kvserver.conformance.cluster.DatabaseFault#pooledInstances")
+	void instancesOnADatabaseAnswerAsEtcdDoes(int pooled) {
+		compare((run) -> {
+			try (DatabaseCluster cluster = new DatabaseCluster(3, pooled)) {
+				return withOutput(() -> runDuringFaults(run, cluster), cluster::output);
+			}
+		});
+	}
+
+	private Map<String, Integer> runDuringFaults(DifferentialRun run, DatabaseCluster cluster) {
+		Dice dice = new Dice(this.seed);
+		cluster.start(cluster.all());
+		for (DatabaseFault fault : DatabaseFault.shuffled(dice)) {
+			LOGGER.info("{}", fault);
+			fault.run(cluster, dice,
+					(serving) -> run.run(serving.stream().map(cluster::connection).toList(), STEPS_PER_FAULT));
+			cluster.awaitReads();
+		}
+		return run.run(cluster.all().stream().map(cluster::connection).toList(), STEPS_PER_FAULT);
+	}
+
+	private void compare(Function<DifferentialRun, Map<String, Integer>> candidate) {
 		int histories = 1;
-		while (!areEqual(durable)) {
+		while (!areEqual(candidate)) {
 			assertThat(histories++).as("histories that ended the reference").isLessThan(HISTORIES_MAX);
 			this.seed++;
 		}
 	}
 
-	private boolean areEqual(boolean durable) {
+	private boolean areEqual(Function<DifferentialRun, Map<String, Integer>> candidate) {
 		LOGGER.info("Seed {} (-Dkv.seed={})", this.seed, this.seed);
 		try (EtcdProcess reference = EtcdProcess.startFast(EtcdBinary.reference());
-				ServerUnderTest candidate = Candidates.start(durable)) {
-			Map<String, Integer> counts = run(reference, candidate);
-			LOGGER.info("{} and {} are equal: {}", reference.name(), candidate.name(), counts);
-			assertThat(counts).isNotEmpty();
-			return true;
-		}
-		catch (ReferenceEndedException ex) {
-			LOGGER.warn("The reference has ended by itself", ex);
-			return false;
+				Connection left = new Connection(reference.port())) {
+			try {
+				Map<String, Integer> counts = candidate.apply(new DifferentialRun(left, this.seed, features()));
+				LOGGER.info("{} and the candidate are equal: {}", reference.name(), counts);
+				assertThat(counts).isNotEmpty();
+				return true;
+			}
+			catch (AssertionError ex) {
+				String output = String.join("\n", reference.output());
+				if (!output.contains("\"level\":\"fatal\"") && !output.contains("\npanic: ")) {
+					throw ex;
+				}
+				LOGGER.warn("The reference has ended by itself. The end of its output:\n{}", output, ex);
+				return false;
+			}
 		}
 	}
 
-	private Map<String, Integer> run(ServerUnderTest reference, ServerUnderTest candidate) {
-		try (Connection left = new Connection(reference.port()); Connection right = new Connection(candidate.port())) {
-			return new DifferentialRun(left, right, this.seed, features()).run(STEPS);
+	private <T> T withOutput(Supplier<T> run, Supplier<String> output) {
+		try {
+			return run.get();
 		}
-		catch (AssertionError ex) {
-			String output = String.join("\n", reference.output());
-			if (output.contains("\"level\":\"fatal\"") || output.contains("\npanic: ")) {
-				throw new ReferenceEndedException(ex.getMessage() + "\nend of its output:\n" + output);
-			}
+		catch (AssertionError | RuntimeException ex) {
 			AssertionError withSeed = new AssertionError("With seed " + this.seed + ": " + ex.getMessage()
-					+ "\nend of the candidate's output:\n" + String.join("\n", candidate.output()));
+					+ "\nend of the candidate's output:\n" + output.get());
 			withSeed.setStackTrace(ex.getStackTrace());
 			throw withSeed;
 		}
@@ -84,17 +131,6 @@ class DifferentialTests {
 		Set<Feature> features = EnumSet.allOf(Feature.class);
 		features.removeIf((feature) -> without.contains(feature.name()));
 		return features;
-	}
-
-	/** The reference has crashed. */
-	private static final class ReferenceEndedException extends RuntimeException {
-
-		private static final long serialVersionUID = 1L;
-
-		ReferenceEndedException(String message) {
-			super(message);
-		}
-
 	}
 
 }

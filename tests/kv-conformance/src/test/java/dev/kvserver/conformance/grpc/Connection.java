@@ -42,7 +42,12 @@ public final class Connection implements AutoCloseable {
 	 * @param port the server's port on 127.0.0.1
 	 */
 	public Connection(int port) {
-		this.channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
+		this("127.0.0.1", port);
+	}
+
+	/** Creates a plaintext connection to another loopback address. */
+	public Connection(String host, int port) {
+		this.channel = NettyChannelBuilder.forAddress(host, port)
 			.usePlaintext()
 			.maxInboundMessageSize(MESSAGE_BYTES_MAX)
 			.build();

@@ -56,6 +56,11 @@ public final class History {
 		return this.watches.stream(slot);
 	}
 
+	/** Notes that all streams were closed. */
+	public void forgetStreams() {
+		this.watches.forgetStreams();
+	}
+
 	/**
 	 * Chooses the next step.
 	 * @return the step

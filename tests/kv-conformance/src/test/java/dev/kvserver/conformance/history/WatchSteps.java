@@ -1,6 +1,7 @@
 package dev.kvserver.conformance.history;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
@@ -39,6 +40,10 @@ final class WatchSteps {
 			throw new IllegalStateException("No stream in slot " + slot);
 		}
 		return stream;
+	}
+
+	void forgetStreams() {
+		Collections.fill(this.streams, null);
 	}
 
 	Step any() {

@@ -67,9 +67,21 @@ public final class CommandProcess extends RestartableProcess {
 	@Override
 	public void start() {
 		List<String> command = command(this.flags, this.javaOptions);
-		command.addAll(List.of("--name=" + this.host, "--data-dir=data", "--listen-client-urls=http://" + name(),
-				"--advertise-client-urls=http://" + name(), "--listen-peer-urls=http://" + this.host + ":2380"));
+		command.addAll(List.of("--name=" + this.host, "--listen-client-urls=http://" + name(),
+				"--advertise-client-urls=http://" + name()));
+		if (this.flags.stream().noneMatch((flag) -> flag.startsWith("--database-url="))) {
+			command.addAll(List.of("--data-dir=data", "--listen-peer-urls=http://" + this.host + ":2380"));
+		}
 		run(command, Pattern.compile("^"), Duration.ofMinutes(2));
+	}
+
+	public String host() {
+		return this.host;
+	}
+
+	/** Returns the directory in which it runs. */
+	public Path workingDirectory() {
+		return directory();
 	}
 
 	/** Blocks until the log has this text. */
