@@ -1,4 +1,4 @@
-"""A real kube-apiserver on one member, with client certificates. Needs the programs of .ci/run more-tools."""
+"""A real kube-apiserver with client certificates. Needs the programs of .ci/run more-tools."""
 import json
 import os
 import re
@@ -13,7 +13,8 @@ from collections import Counter
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-from common import GO, ROOT, add_servers, cpu_seconds, free_port, megabytes, output, running, servers
+from common import COMMAND, GO, ROOT, add_servers, cpu_seconds, free_port, megabytes, output, running, servers
+from database import Postgres
 from members import Cluster
 
 API_SERVER = ROOT / 'tests' / 'kv-conformance' / 'target' / 'kubernetes' / 'bin' / 'kube-apiserver'
@@ -23,8 +24,8 @@ RESOURCES = ('pods', 'secrets', 'configmaps', 'services', 'endpoints', 'servicea
 
 
 class ControlPlane:
-    def __init__(self, name, program, key):
-        self.cluster, self.api, self.key = Cluster(name, program, 1), None, key
+    def __init__(self, cluster, key):
+        self.cluster, self.api, self.key = cluster, None, key
         self.store, self.files = self.cluster.members[0], self.cluster.directory
         self.port, self.token = free_port(), os.urandom(16).hex()
         self.certificate('ca')
@@ -32,7 +33,8 @@ class ControlPlane:
                          '-addext', 'subjectAltName=IP:127.0.0.1', '-addext', 'basicConstraints=CA:FALSE')
         self.context = ssl.create_default_context(cafile=f'{self.files}/ca.crt')
         Path(self.files, 'tokens').write_text(f'{self.token},admin,admin,system:masters\n')
-        self.store.scheme = 'https'
+        for member in cluster.members:
+            member.scheme = 'https'
         self.cluster.flags = [f'--cert-file={self.files}/tls.crt', f'--key-file={self.files}/tls.key',
                               f'--trusted-ca-file={self.files}/ca.crt', '--client-cert-auth']
 
@@ -41,10 +43,12 @@ class ControlPlane:
                 f'{self.files}/{name}.key', '-out', f'{self.files}/{name}.crt', *options])
 
     def start(self):
-        self.store.start()
+        for member in self.cluster.members:
+            member.start()
+        endpoints = ','.join(f'https://{member.address}' for member in self.cluster.members)
         with open(f'{self.files}/api.log', 'ab') as log:
             self.api = subprocess.Popen(
-                [API_SERVER, f'--etcd-servers=https://{self.store.address}', '--etcd-cafile=ca.crt',
+                [API_SERVER, f'--etcd-servers={endpoints}', '--etcd-cafile=ca.crt',
                  '--etcd-certfile=tls.crt', '--etcd-keyfile=tls.key', '--bind-address=127.0.0.1',
                  f'--secure-port={self.port}', '--advertise-address=192.0.2.1', '--endpoint-reconciler-type=none',
                  '--service-cluster-ip-range=10.0.0.0/24', '--tls-cert-file=tls.crt', '--tls-private-key-file=tls.key',
@@ -68,6 +72,12 @@ class ControlPlane:
                     return ''
                 time.sleep(0.2)
         sys.exit(f'{path} has no status {status}: {Path(self.files, "api.log").read_text()[-3000:]}')
+
+    def nodes(self, given, *flags):
+        """Runs the load, which prints a line when it has created its objects."""
+        return running([GO / 'bin' / 'kubeload', f'-nodes={given.nodes}', f'-pods={given.pods}', *flags,
+                        f'-seconds={given.seconds}', f'https://127.0.0.1:{self.port}', f'{self.files}/ca.crt',
+                        self.token])
 
     def close(self):
         if self.api:
@@ -118,8 +128,7 @@ def load(plane, given):
     """CPU to create | CPU for the changes | their duration | memory | its peak | renewal p50 | p99 | store p99"""
     plane.start()
     store = plane.store.process
-    with running([GO / 'bin' / 'kubeload', f'-nodes={given.nodes}', f'-pods={given.pods}', f'-seconds={given.seconds}',
-                  f'https://127.0.0.1:{plane.port}', f'{plane.files}/ca.crt', plane.token]) as nodes:
+    with plane.nodes(given) as nodes:
         nodes.stdout.readline()
         created, begin, before = cpu_seconds(store), time.monotonic(), updates(plane)
         if nodes.wait():
@@ -130,9 +139,29 @@ def load(plane, given):
             f'{figures["p99"]:.1f} ms | {1000 * p99(updates(plane) - before):.1f} ms')
 
 
+def on_database(given):
+    """The load on two instances of the command that share PostgreSQL. One is killed during the changes."""
+    with closing(Postgres()) as database:
+        flags = [f'--database-url=jdbc:postgresql://127.0.0.1:{database.port}/postgres', '--database-user=kv']
+        with closing(ControlPlane(Cluster('KV Server', COMMAND, 2, flags), given.key)) as plane:
+            plane.start()
+            with plane.nodes(given, '-repeat') as nodes:
+                nodes.stdout.readline()
+                time.sleep(given.seconds / 4)
+                plane.store.stop(signal.SIGKILL)
+                time.sleep(given.seconds / 4)
+                plane.store.start()
+                if nodes.wait():
+                    sys.exit('The API server has failed on the database')
+                figures = json.load(nodes.stdout)
+    print(f'On a database, with a kill: renewal p50 {figures["p50"]:.1f} ms, p99 {figures["p99"]:.1f} ms; '
+          f'{figures["repeated"]} requests were repeated')
+
+
 def add_options(options):
     add_servers(options)
-    options.add_argument('--only', choices=['start', 'load'], help='one of the two tables')
+    options.add_argument('--only', choices=['start', 'load', 'database'],
+                         help='one of the two tables, or in their place the load on a database')
     options.add_argument('--key', choices=KEYS, default='rsa', help='the kind of the certificates (rsa, as in kubeadm)')
     options.add_argument('--nodes', type=int, default=5_000, help='the number of nodes (5,000)')
     options.add_argument('--pods', type=int, default=50_000, help='the number of pods (50,000)')
@@ -140,9 +169,11 @@ def add_options(options):
 
 
 def run(given):
+    if given.only == 'database':
+        on_database(given)
     for table in start, load:
         if given.only in (None, table.__name__):
             print(f'| | {table.__doc__} |')
             for name, program in servers(given):
-                with closing(ControlPlane(name, program, given.key)) as plane:
+                with closing(ControlPlane(Cluster(name, program, 1), given.key)) as plane:
                     print(f'| {name} | {table(plane, given)} |', flush=True)

@@ -32,14 +32,15 @@ class Member:
             os.sched_setaffinity(0, processors)
             PRCTL(PR_SET_PTRACER, ANY_PROCESS)  # allows strace without root
 
+        store = self.cluster.database or [
+            f'--data-dir={self.data}', f'--listen-peer-urls=http://{self.listening}',
+            f'--initial-advertise-peer-urls=http://{self.peer}', f'--initial-cluster-state={self.state}',
+            '--initial-cluster=' + ','.join(f'{m.name}=http://{m.peer}' for m in self.cluster.members)]
         with open(f'{self.data}.log', 'ab') as log:
             self.process = subprocess.Popen(
-                [self.cluster.program, f'--name={self.name}', f'--data-dir={self.data}',
+                [self.cluster.program, f'--name={self.name}', *store,
                  *(f'--{use}-client-urls={self.scheme}://{self.address}' for use in ('listen', 'advertise')),
-                 f'--listen-peer-urls=http://{self.listening}', f'--initial-advertise-peer-urls=http://{self.peer}',
-                 '--initial-cluster=' + ','.join(f'{m.name}=http://{m.peer}' for m in self.cluster.members),
-                 f'--initial-cluster-state={self.state}', '--quota-backend-bytes=8589934592', '--log-level=warn',
-                 *self.cluster.flags],
+                 '--quota-backend-bytes=8589934592', '--log-level=warn', *self.cluster.flags],
                 stdout=log, stderr=log, preexec_fn=prepare)
 
     def stop(self, with_signal=signal.SIGTERM):
@@ -69,8 +70,9 @@ class Member:
 
 
 class Cluster:
-    def __init__(self, name, program, size=3):
-        self.name, self.program, self.flags = name, str(program), []
+    def __init__(self, name, program, size=3, database=None):
+        """With the flags for a database, the members share that."""
+        self.name, self.program, self.flags, self.database = name, str(program), [], database
         self.directory = tempfile.mkdtemp(prefix='cluster-', dir=TARGET)
         self.members = [Member(self, number, 'new') for number in range(size)]
 

@@ -19,6 +19,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -36,7 +37,9 @@ var (
 	pods    = flag.Int("pods", 50_000, "the number of pods, a multiple of 20")
 	changes = flag.Int("changes", 50, "changes of pods a second")
 	seconds = flag.Int("seconds", 600, "the duration of the changes")
+	again   = flag.Bool("repeat", false, "repeat requests that fail in the store, such as when a member is killed")
 	client  http.Client
+	repeats atomic.Int64
 )
 
 type object struct {
@@ -77,7 +80,7 @@ func main() {
 	times := leases.change(*nodes/10, func(n int) { leases.write(n, "PUT", fmt.Sprintf("/n%d", n), renewal(n)) })
 	both.Wait()
 	slices.Sort(times)
-	fmt.Printf(`{"p50": %f, "p99": %f}`+"\n", times[len(times)/2], times[len(times)*99/100])
+	fmt.Printf(`{"p50": %f, "p99": %f, "repeated": %d}`+"\n", times[len(times)/2], times[len(times)*99/100], repeats.Load())
 }
 
 // randomText brings a stored pod to about 3 KB.
@@ -165,18 +168,30 @@ func (r *resource) list() []int64 {
 	}
 }
 
+// send can repeat a change, since it is applied only once: the same patch has no effect, and the same update conflicts.
 func send(method, path, body, kind string) io.ReadCloser {
+	response := try(method, path, body, kind)
+	for attempt := 0; *again && response.StatusCode >= 500 && attempt < 10; attempt++ {
+		log.Printf("%s %s is repeated: %s", method, path, must(io.ReadAll(response.Body)))
+		repeats.Add(1)
+		if response = try(method, path, body, kind); response.StatusCode == http.StatusConflict {
+			return send("GET", path, "", kind)
+		}
+	}
+	if response.StatusCode >= 300 {
+		log.Fatalf("%s %s: %s", method, path, must(io.ReadAll(response.Body)))
+	}
+	return response.Body
+}
+
+func try(method, path, body, kind string) *http.Response {
 	request := must(http.NewRequest(method, flag.Arg(0)+path, strings.NewReader(body)))
 	request.Header.Set("Authorization", "Bearer "+flag.Arg(2))
 	request.Header.Set("Accept", "application/json;g=meta.k8s.io;v=v1;as=PartialObjectMetadata"+kind)
 	if method == "PATCH" {
 		request.Header.Set("Content-Type", "application/merge-patch+json")
 	}
-	response := must(client.Do(request))
-	if response.StatusCode >= 300 {
-		log.Fatalf("%s %s: %s", method, path, must(io.ReadAll(response.Body)))
-	}
-	return response.Body
+	return must(client.Do(request))
 }
 
 func read(body io.ReadCloser) (result object) {
