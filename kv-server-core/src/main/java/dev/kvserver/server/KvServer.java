@@ -101,6 +101,9 @@ public final class KvServer implements AutoCloseable {
 	/** The metrics of a replica that is not a member. */
 	private final MetricRegistry replicaMetrics = new MetricRegistry();
 
+	/** Incomplete while the port is only closed for a new engine. Guarded by the lock. */
+	private CompletableFuture<Boolean> reopened = CompletableFuture.completedFuture(true);
+
 	private KvServer(KvServerOptions options, DiskOptions disk) {
 		this.options = options;
 		this.engine = new CurrentEngine(() -> this.options, disk, new Ports(), this.lock);
@@ -244,6 +247,7 @@ public final class KvServer implements AutoCloseable {
 		this.bound = new ListenAddresses(next.addresses(Serves.ALL), next.addresses(Serves.HTTP),
 				next.addresses(Serves.METRICS));
 		this.port = next;
+		this.reopened.complete(true);
 	}
 
 	/**
@@ -598,6 +602,7 @@ public final class KvServer implements AutoCloseable {
 		synchronized (this.lock) {
 			this.extensions = null;
 			this.listening = false;
+			this.reopened.complete(true);
 			closePort();
 		}
 	}
@@ -637,8 +642,23 @@ public final class KvServer implements AutoCloseable {
 
 		@Override
 		public void detach() {
-			closePort();
-			KvServer.this.grpcServices.forEach(AttachedServices::detach);
+			try {
+				keepJvmRunning();
+			}
+			finally {
+				closePort();
+				KvServer.this.grpcServices.forEach(AttachedServices::detach);
+			}
+		}
+
+		/** The thread of the port can be the only one that is not a daemon. */
+		private void keepJvmRunning() {
+			if (KvServer.this.port != null) {
+				KvServer.this.reopened = new CompletableFuture<>();
+				Thread waiting = new Thread(KvServer.this.reopened::join, "kv-reopening");
+				waiting.setDaemon(false);
+				waiting.start();
+			}
 		}
 
 		@Override

@@ -127,6 +127,7 @@ class DatabaseFailureTests extends OnPostgres {
 	@Test
 	void runningInstanceLeavesTheTablesAloneDuringARestore() {
 		KvServer instance = this.instances.start();
+		instance.listen();
 		put(instance, "kept", "in the backup");
 		List<String> tables = List.of("kv_log", "kv_snapshot", "kv_store");
 		tables.forEach((table) -> this.instances.execute("CREATE TABLE saved_%1$s AS TABLE %1$s".formatted(table)));
@@ -134,6 +135,8 @@ class DatabaseFailureTests extends OnPostgres {
 
 		this.instances.execute("TRUNCATE " + String.join(", ", tables));
 		await().until(() -> instance.health().reason().contains("kv_store is missing"));
+		assertThat(Thread.getAllStackTraces().keySet()).as("a thread that keeps the JVM running")
+			.anyMatch((thread) -> thread.getName().startsWith("kv-") && !thread.isDaemon());
 		tables.forEach((table) -> this.instances.execute("INSERT INTO %1$s TABLE saved_%1$s".formatted(table)));
 
 		assertThat(putWhenPossible(instance, "next")).isGreaterThan(given);
