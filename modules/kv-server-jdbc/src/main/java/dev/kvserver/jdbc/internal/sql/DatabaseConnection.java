@@ -159,9 +159,7 @@ public final class DatabaseConnection implements AutoCloseable {
 		connection.setAutoCommit(true);
 		// The URL can have another timeout, which is meant for the application's queries.
 		connection.setNetworkTimeout(Runnable::run, 1_000 * this.timeoutSeconds);
-		for (String setting : this.dialect.sessionSettings()) {
-			execute(setting);
-		}
+		this.dialect.setUp(connection);
 		requirePrimary();
 		return connection;
 	}

@@ -1,7 +1,12 @@
 package dev.kvserver.jdbc.internal.sql;
 
-import java.util.List;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Map;
+
+import org.postgresql.PGConnection;
 
 import dev.kvserver.jdbc.JdbcDatabase;
 
@@ -9,8 +14,8 @@ import dev.kvserver.jdbc.JdbcDatabase;
 enum Dialect {
 
 	/**
-	 * PostgreSQL. Nothing is kept in a session, not even a prepared statement, so a pool
-	 * such as PgBouncer may run each transaction on another connection.
+	 * PostgreSQL. Nothing depends on a session, so a pool such as PgBouncer may run each
+	 * transaction on another connection.
 	 */
 	POSTGRESQL("postgresql", "NOT pg_is_in_recovery()",
 			"(EXTRACT(EPOCH FROM pg_postmaster_start_time()) * 1000)::BIGINT") {
@@ -25,6 +30,22 @@ enum Dialect {
 		@Override
 		String durability() {
 			return "current_setting('fsync') = 'on'";
+		}
+
+		/**
+		 * Planning takes three quarters of the time of a query, so plans are kept unless
+		 * there is a pool, which makes up the process id that it tells the driver. A plan
+		 * from when the log was short must still use the index when it is long.
+		 */
+		@Override
+		void setUp(Connection connection) throws SQLException {
+			PGConnection driver = connection.unwrap(PGConnection.class);
+			try (Statement statement = connection.createStatement(); ResultSet direct = statement.executeQuery("""
+					SELECT set_config('plan_cache_mode', 'force_generic_plan', false),
+						set_config('enable_seqscan', 'off', false), set_config('jit', 'off', false)
+					WHERE pg_backend_pid() =""" + driver.getBackendPID())) {
+				driver.setPrepareThreshold(direct.next() ? 2 : 0);
+			}
 		}
 
 		@Override
@@ -45,9 +66,11 @@ enum Dialect {
 		}
 
 		@Override
-		List<String> sessionSettings() {
-			return List.of("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
-					"SET SESSION innodb_lock_wait_timeout = 4, time_zone = '+00:00'");
+		void setUp(Connection connection) throws SQLException {
+			try (Statement statement = connection.createStatement()) {
+				statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+				statement.execute("SET SESSION innodb_lock_wait_timeout = 4, time_zone = '+00:00'");
+			}
 		}
 
 		@Override
@@ -88,10 +111,8 @@ enum Dialect {
 	/** Returns the condition for durable commits that a session cannot set. */
 	abstract String durability();
 
-	/** Returns the statements for each new connection. */
-	List<String> sessionSettings() {
-		return List.of();
-	}
+	/** Makes the settings of a new connection. */
+	abstract void setUp(Connection connection) throws SQLException;
 
 	/**
 	 * Returns the SQL that appends a row and commits, without waiting for the client in
