@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-comparison</artifactId>
 	<name>KV Server comparison</name>
-	<description>One Spring application on KV Server, Redis and Hazelcast</description>
+	<description>One Spring application on KV Server, Redis, Hazelcast and PostgreSQL</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -21,6 +21,10 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-server-jdbc</artifactId>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
@@ -38,6 +42,11 @@
 			<scope>runtime</scope>
 		</dependency>
 		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-test-support</artifactId>
+			<scope>compile</scope>
+		</dependency>
+		<dependency>
 			<groupId>com.bucket4j</groupId>
 			<artifactId>bucket4j_jdk17-lettuce</artifactId>
 			<version>8.14.0</version>
@@ -51,13 +60,27 @@
 			<artifactId>hazelcast-spring</artifactId>
 		</dependency>
 		<dependency>
+			<groupId>com.zaxxer</groupId>
+			<artifactId>HikariCP</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>io.lettuce</groupId>
 			<artifactId>lettuce-core</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>net.javacrumbs.shedlock</groupId>
+			<artifactId>shedlock-provider-jdbc-template</artifactId>
+			<version>${shedlock.version}</version>
 		</dependency>
 		<dependency>
 			<groupId>org.hdrhistogram</groupId>
 			<artifactId>HdrHistogram</artifactId>
 			<version>2.2.2</version>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>runtime</scope>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework</groupId>
@@ -86,6 +109,10 @@
 		<dependency>
 			<groupId>org.springframework.session</groupId>
 			<artifactId>spring-session-data-redis</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.session</groupId>
+			<artifactId>spring-session-jdbc</artifactId>
 		</dependency>
 		<!-- The last version by Spring. It works with Spring Session 4. -->
 		<dependency>

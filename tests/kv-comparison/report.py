@@ -11,6 +11,7 @@ from matplotlib import pyplot
 
 DOCS = Path(__file__).resolve().parents[2] / 'docs'
 ROWS = {'create': 'New session', 'read': 'Session request that reads', 'change': 'Session request that changes',
+        'visitor': 'Requests of one visitor', 'lock': 'Lock and unlock',
         'update': 'Contended update', 'count': 'Hot counter', 'add': 'Hot adder', 'limit': 'Rate limit, one bucket',
         'limits': 'Rate limit, 1,000 buckets', 'plain': 'Hit in the default cache', 'near': 'Near cache hit',
         'caffeine': 'Caffeine hit', 'invalidation': 'Delay of invalidation', 'kill': 'Kill'}
@@ -20,7 +21,9 @@ TABLES = {'Three nodes': {'three_kv': 'KV Server', 'three_redis_synced': 'Redis,
           'One node': {'kv': 'KV Server', 'kv_external': 'KV Server, external', 'redis_synced': 'Redis, synced'},
           'One node, weaker guarantees':
               {'kv_memory': 'KV Server, in memory', 'redis': 'Redis, defaults', 'hazelcast': 'Hazelcast'},
-          'Three nodes, weaker guarantees': {'three_redis': 'Redis, defaults', 'three_hazelcast': 'Hazelcast'}}
+          'Three nodes, weaker guarantees': {'three_redis': 'Redis, defaults', 'three_hazelcast': 'Hazelcast'},
+          'Three instances and PostgreSQL': {'database_kv': 'KV Server', 'database_jdbc': 'JDBC'},
+          'Three instances and PostgreSQL, 2 ms away': {'distant_kv': 'KV Server', 'distant_jdbc': 'JDBC'}}
 COLORS = {'ahead': '#1f6feb', 'unclear': '#888888', 'behind': '#d1600a'}
 
 

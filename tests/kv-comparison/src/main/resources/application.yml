@@ -5,5 +5,5 @@ spring.application.name: comparison
 server.port: -1 # a web application, for Spring Session, that does not listen
 logging.threshold.console: off # the output is for the driver
 ---
-spring.config.activate.on-profile: redis | hazelcast
+spring.config.activate.on-profile: redis | hazelcast | jdbc
 kv.server.mode: external

@@ -70,7 +70,9 @@ final class Cell {
 		this.column.run("prepare " + this.row, Duration.ZERO);
 		this.compilerNanosBeforeRun = processes.compilerNanos();
 		long cpuBefore = processes.cpuNanos() - this.compilerNanosBeforeRun;
-		List<long[]> results = this.column.run("run " + this.row, this.time);
+		List<long[]> results = (this.row == Row.VISITOR)
+				? List.of(Instance.await(this.column.instances().get(0).send("run " + this.row, this.time)))
+				: this.column.run("run " + this.row, this.time);
 		long cpuNanos = processes.cpuNanos() - processes.compilerNanos() - cpuBefore;
 		LongSummaryStatistics operations = field(results, 0);
 		long divisor = Math.max(1, operations.getSum());
@@ -104,7 +106,7 @@ final class Cell {
 			writeRuns("p99_nanos", Run::p99Nanos);
 			writeRuns("cpu_nanos", Run::cpuNanos);
 			writeRuns("compiler_percent", Run::compilerPercent);
-			if (this.column.instances().size() > 1) {
+			if (this.column.instances().size() > 1 && this.row != Row.VISITOR) {
 				writeRuns("slowest_percent", Run::slowestPercent);
 			}
 			write("failures", this.failures);

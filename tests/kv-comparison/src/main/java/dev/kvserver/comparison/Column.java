@@ -19,6 +19,8 @@ final class Column {
 
 	private final String name;
 
+	private final SetUp setUp;
+
 	private final Path csv;
 
 	private final Processes processes;
@@ -27,18 +29,23 @@ final class Column {
 
 	private boolean failed;
 
-	Column(String name, boolean base, Options options) throws IOException {
+	Column(String name, SetUp setUp, boolean base, Options options) throws IOException {
 		this.name = name;
+		this.setUp = setUp;
 		this.csv = Path.of(options.get("csv"));
 		this.processes = new Processes(Path.of("target", "runs", name), options.classPath(base), options.get("jvm"));
 	}
 
-	void start(SetUp setUp) throws IOException {
-		attempt("start", () -> this.instances = setUp.start(this.processes));
+	void start() throws IOException {
+		attempt("start", () -> this.instances = this.setUp.start(this.processes));
 	}
 
 	String name() {
 		return this.name;
+	}
+
+	SetUp setUp() {
+		return this.setUp;
 	}
 
 	Processes processes() {

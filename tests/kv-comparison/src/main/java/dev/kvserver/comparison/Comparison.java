@@ -84,9 +84,9 @@ public final class Comparison {
 		if (!name.matches(this.options.get("set-ups"))) {
 			return;
 		}
-		Column column = new Column(name, base, this.options);
+		Column column = new Column(name, setUp, base, this.options);
 		this.columns.add(column);
-		column.start(setUp);
+		column.start();
 		if (setUp.isCluster() && this.options.selects(name, "invalidation")) {
 			this.invalidating.add(column);
 		}
@@ -100,7 +100,7 @@ public final class Comparison {
 			String name = Options.nameOf(row);
 			for (Column column : this.columns) {
 				column.attempt(name, () -> {
-					if (this.options.selects(column.name(), name) && (row.hasTotal() || column.instances().size() == 1)
+					if (this.options.selects(column.name(), name) && column.setUp().measures(row)
 							&& column.instances().get(0).ask("supports " + row)[0] == 1) {
 						this.remaining.add(new Cell(column, row, this.runTime));
 					}

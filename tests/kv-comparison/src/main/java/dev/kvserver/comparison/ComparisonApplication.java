@@ -13,9 +13,9 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
 
 /**
- * An instance of the application. The profile {@code kv}, {@code redis} or
- * {@code hazelcast} selects the product. It reads commands from its input, each with a
- * time in nanoseconds, and responds with a line of numbers.
+ * An instance of the application. The profile {@code kv}, {@code redis},
+ * {@code hazelcast} or {@code jdbc} selects the product. It reads commands from its
+ * input, each with a time in nanoseconds, and responds with a line of numbers.
  */
 @SpringBootApplication(proxyBeanMethods = false)
 @EnableCaching

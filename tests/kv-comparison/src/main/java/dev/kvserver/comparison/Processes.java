@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.Postgres;
 import org.springframework.util.FileSystemUtils;
 
 /** The processes of one set-up, with their logs and data in one directory. */
@@ -51,6 +53,11 @@ final class Processes implements AutoCloseable {
 
 	private final List<Path> compilers = new ArrayList<>();
 
+	/** The first process of PostgreSQL, whose children do all the work. */
+	private final List<ProcessHandle> databases = new ArrayList<>();
+
+	private final List<Runnable> cleanUps = new CopyOnWriteArrayList<>();
+
 	private final String classPath;
 
 	private final String jvmOptions;
@@ -61,7 +68,10 @@ final class Processes implements AutoCloseable {
 		FileSystemUtils.deleteRecursively(directory);
 		this.directory = directory.toAbsolutePath();
 		this.data = Files.createDirectories(this.directory.resolve("data"));
-		Runtime.getRuntime().addShutdownHook(new Thread(() -> this.all.forEach(Process::destroyForcibly)));
+		Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+			this.all.forEach(Process::destroyForcibly);
+			this.cleanUps.forEach(Runnable::run);
+		}));
 	}
 
 	int freePort() throws IOException {
@@ -120,6 +130,24 @@ final class Processes implements AutoCloseable {
 		return port;
 	}
 
+	/**
+	 * Starts PostgreSQL with its defaults, and returns the JDBC URL of an empty database.
+	 * @param roundTrip the time that a proxy in the driver adds; zero for no proxy
+	 */
+	String postgres(Duration roundTrip) {
+		List<ProcessHandle> others = ProcessHandle.current().children().toList();
+		Postgres server = Postgres.create();
+		this.cleanUps.add(server::close);
+		ProcessHandle.current().children().filter((child) -> !others.contains(child)).forEach(this.databases::add);
+		if (roundTrip.isZero()) {
+			return server.url(server.createDatabase());
+		}
+		DatabaseProxy proxy = new DatabaseProxy(server.port());
+		this.cleanUps.add(proxy::close);
+		proxy.delay(roundTrip);
+		return server.url(server.createDatabase(), proxy.port());
+	}
+
 	private static boolean listens(int port) {
 		try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
 			return socket.isConnected();
@@ -146,7 +174,8 @@ final class Processes implements AutoCloseable {
 
 	/** The processor time of all living processes so far. */
 	long cpuNanos() {
-		return this.all.stream()
+		return Stream
+			.concat(this.all.stream().map(Process::toHandle), this.databases.stream().flatMap(ProcessHandle::children))
 			.mapToLong((process) -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
 			.sum();
 	}
@@ -191,6 +220,8 @@ final class Processes implements AutoCloseable {
 			process.destroyForcibly().onExit().join();
 			forks.forEach(ProcessHandle::destroyForcibly);
 		}
+		this.cleanUps.forEach(Runnable::run);
+		this.cleanUps.clear();
 		FileSystemUtils.deleteRecursively(this.data);
 	}
 

@@ -4,7 +4,10 @@ package dev.kvserver.comparison;
 enum Row {
 
 	/** Sessions. */
-	CREATE(8), READ(3), CHANGE(2),
+	CREATE(8), READ(3), CHANGE(2), VISITOR(1),
+
+	/** ShedLock. */
+	LOCK(2),
 
 	/** Operations whose sum can be read afterwards. */
 	UPDATE(2), COUNT(1), ADD(1), LIMITS(2), LIMIT(1),
@@ -23,7 +26,7 @@ enum Row {
 		return first ? CREATE.weight : this.weight;
 	}
 
-	/** Whether its sum is checked. Only these rows also run with three nodes. */
+	/** Whether its sum is checked. */
 	boolean hasTotal() {
 		return switch (this) {
 			case UPDATE, COUNT, ADD, LIMITS, LIMIT -> true;

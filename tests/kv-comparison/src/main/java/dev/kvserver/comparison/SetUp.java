@@ -1,7 +1,9 @@
 package dev.kvserver.comparison;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.UUID;
@@ -18,7 +20,13 @@ enum SetUp {
 	KV_MEMORY, REDIS, HAZELCAST,
 
 	/** Three instances of the application, and three nodes. */
-	THREE_KV, THREE_REDIS_SYNCED, THREE_REDIS, THREE_HAZELCAST;
+	THREE_KV, THREE_REDIS_SYNCED, THREE_REDIS, THREE_HAZELCAST,
+
+	/** Three instances and PostgreSQL, with and without KV Server. */
+	DATABASE_KV, DATABASE_JDBC,
+
+	/** The same with 2 ms added to each round trip. */
+	DISTANT_KV, DISTANT_JDBC;
 
 	private static final String SYNCED = "appendonly yes\nappendfsync always\n";
 
@@ -29,7 +37,8 @@ enum SetUp {
 	/** The set-ups that are up at the same time. */
 	static List<List<SetUp>> tables() {
 		return List.of(List.of(THREE_KV, THREE_REDIS_SYNCED), List.of(KV, KV_EXTERNAL, REDIS_SYNCED),
-				List.of(KV_MEMORY, REDIS, HAZELCAST), List.of(THREE_REDIS, THREE_HAZELCAST));
+				List.of(KV_MEMORY, REDIS, HAZELCAST), List.of(THREE_REDIS, THREE_HAZELCAST),
+				List.of(DATABASE_KV, DATABASE_JDBC), List.of(DISTANT_KV, DISTANT_JDBC));
 	}
 
 	boolean isKvServer() {
@@ -38,6 +47,15 @@ enum SetUp {
 
 	boolean isCluster() {
 		return name().startsWith("THREE");
+	}
+
+	/** Clusters measure what instances contend for, and one node measures the rest. */
+	boolean measures(Row row) {
+		return switch (this) {
+			case DATABASE_KV, DATABASE_JDBC, DISTANT_KV, DISTANT_JDBC ->
+				EnumSet.of(Row.READ, Row.CHANGE, Row.VISITOR, Row.LOCK, Row.UPDATE, Row.COUNT).contains(row);
+			default -> row.hasTotal() || (!isCluster() && row != Row.VISITOR && row != Row.LOCK);
+		};
 	}
 
 	/** Starts the processes, and returns the instances that run the workloads. */
@@ -58,7 +76,22 @@ enum SetUp {
 			case THREE_REDIS, THREE_REDIS_SYNCED -> redisCluster(processes, this == THREE_REDIS_SYNCED);
 			case HAZELCAST -> hazelcast(processes, List.of(processes.freePort()));
 			case THREE_HAZELCAST -> hazelcast(processes, threePorts(processes));
+			case DATABASE_KV, DATABASE_JDBC -> withDatabase(processes, Duration.ZERO);
+			case DISTANT_KV, DISTANT_JDBC -> withDatabase(processes, Duration.ofMillis(2));
 		};
+	}
+
+	private List<Instance> withDatabase(Processes processes, Duration roundTrip) throws Exception {
+		String url = processes.postgres(roundTrip);
+		if (!isKvServer()) {
+			JdbcBackend.createTables(url);
+		}
+		List<Instance> instances = new ArrayList<>();
+		for (int i = 0; i < 3; i++) {
+			instances.add(processes.application(isKvServer() ? "kv" : "jdbc", NO_PORT, SECRET,
+					"spring.datasource.url=" + url));
+		}
+		return instances;
 	}
 
 	private static String dataDirectory(Processes processes) throws IOException {

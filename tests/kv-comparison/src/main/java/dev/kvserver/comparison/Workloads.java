@@ -19,7 +19,10 @@ import java.util.stream.IntStream;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.caffeine.CaffeineCache;
@@ -64,6 +67,8 @@ class Workloads {
 
 	private final SessionRepository<Session> sessions;
 
+	private final ObjectProvider<LockProvider> locks;
+
 	private final AtomicReferenceArray<String> ids = new AtomicReferenceArray<>(SESSIONS);
 
 	private final Queue<String> created = new ConcurrentLinkedQueue<>();
@@ -74,7 +79,8 @@ class Workloads {
 			Caffeine.newBuilder().maximumSize(CACHE_ENTRIES_MAX).expireAfterWrite(TIME_TO_LIVE).build());
 
 	@SuppressWarnings("unchecked") // only saves the repository's own sessions
-	Workloads(Backend backend, CacheManager caches, SessionRepository<?> sessions) {
+	Workloads(Backend backend, CacheManager caches, SessionRepository<?> sessions, ObjectProvider<LockProvider> locks) {
+		this.locks = locks;
 		this.backend = backend;
 		this.caches = caches;
 		this.sessions = (SessionRepository<Session>) sessions;
@@ -108,7 +114,7 @@ class Workloads {
 	long prepare(Row row) throws Exception {
 		return switch (row) {
 			case CAFFEINE, NEAR, PLAIN -> forEach(KEYS.length, (i) -> cache(row).get(KEYS[i], () -> VALUE));
-			case READ, CHANGE ->
+			case READ, CHANGE, VISITOR ->
 				(this.ids.get(0) != null) ? SESSIONS : forEach(SESSIONS, (i) -> this.ids.set(i, newSession()));
 			default -> 0;
 		};
@@ -121,6 +127,11 @@ class Workloads {
 			case CREATE -> repeat(nanos, (random) -> this.created.add(newSession()));
 			case READ -> repeat(nanos, (random) -> request(anyId(random), false));
 			case CHANGE -> repeat(nanos, (random) -> request(anyId(random), true));
+			case VISITOR -> Load.run(1, 1, nanos, (random) -> {
+				request(this.ids.get(0), true);
+				return true;
+			});
+			case LOCK -> repeat(nanos, (random) -> lockAndUnlock());
 			case UPDATE ->
 				repeat(nanos, (random) -> this.backend.update(KEYS[random.nextInt(CONTENDED_KEYS)], Workloads::addOne));
 			case COUNT -> repeat(nanos, (random) -> this.backend.increment("counter"));
@@ -200,6 +211,15 @@ class Workloads {
 
 	private long taken(String key) {
 		return TOKENS - bucket(key).getAvailableTokens();
+	}
+
+	/** Each thread has a lock of its own. */
+	private void lockAndUnlock() {
+		String name = ProcessHandle.current().pid() + "-" + Thread.currentThread().getName();
+		this.locks.getObject()
+			.lock(new LockConfiguration(Instant.now(), name, Duration.ofMinutes(1), Duration.ZERO))
+			.orElseThrow()
+			.unlock();
 	}
 
 	private String newSession() {

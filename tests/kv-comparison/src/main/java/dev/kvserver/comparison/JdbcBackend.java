@@ -1,0 +1,123 @@
+package dev.kvserver.comparison;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.kvserver.testing.DatabaseServer;
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.BucketConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.dao.support.DataAccessUtils;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.session.jdbc.JdbcIndexedSessionRepository;
+import org.springframework.session.jdbc.PostgreSqlJdbcIndexedSessionRepositoryCustomizer;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * PostgreSQL without KV Server: Spring Session JDBC, ShedLock's provider, and a row for
+ * each value. The pool has Spring Boot's default of ten connections.
+ */
+@Configuration(proxyBeanMethods = false)
+@Profile("jdbc")
+class JdbcBackend implements Backend {
+
+	private final JdbcTemplate jdbc;
+
+	private final TransactionTemplate transactions;
+
+	JdbcBackend(@Value("${spring.datasource.url}") String url) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setJdbcUrl(url);
+		pool.setUsername(DatabaseServer.USER);
+		pool.setPassword(DatabaseServer.PASSWORD);
+		this.jdbc = new JdbcTemplate(pool);
+		this.transactions = new TransactionTemplate(new JdbcTransactionManager(pool));
+	}
+
+	/** Runs in the driver, before the instances start. */
+	static void createTables(String url) {
+		DataSource database = new DriverManagerDataSource(url, DatabaseServer.USER, DatabaseServer.PASSWORD);
+		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/session/jdbc/schema-postgresql.sql"))
+			.execute(database);
+		new JdbcTemplate(database).execute("""
+				CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP NOT NULL,
+					locked_at TIMESTAMP NOT NULL, locked_by VARCHAR(255) NOT NULL);
+				CREATE TABLE entry (name TEXT PRIMARY KEY, value TEXT NOT NULL);
+				CREATE TABLE counter (name TEXT PRIMARY KEY, value BIGINT NOT NULL)""");
+	}
+
+	@Bean
+	JdbcIndexedSessionRepository sessionRepository() {
+		JdbcIndexedSessionRepository sessions = new JdbcIndexedSessionRepository(this.jdbc, this.transactions);
+		new PostgreSqlJdbcIndexedSessionRepositoryCustomizer().customize(sessions);
+		return sessions;
+	}
+
+	@Bean
+	LockProvider lockProvider() {
+		return new JdbcTemplateLockProvider(
+				JdbcTemplateLockProvider.Configuration.builder().withJdbcTemplate(this.jdbc).usingDbTime().build());
+	}
+
+	@Bean
+	CacheManager cacheManager() {
+		return new NoOpCacheManager();
+	}
+
+	@Override
+	public @Nullable String get(String key) {
+		return DataAccessUtils.singleResult(
+				this.jdbc.query("SELECT value FROM entry WHERE name = ?", (row, number) -> row.getString(1), key));
+	}
+
+	@Override
+	public void put(String key, String value) {
+		this.jdbc.update("INSERT INTO entry VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET value = excluded.value", key,
+				value);
+	}
+
+	@Override
+	public void update(String key, Update update) {
+		this.transactions.executeWithoutResult((status) -> put(key, update.apply(requireNonNull(
+				this.jdbc.queryForObject("SELECT value FROM entry WHERE name = ? FOR UPDATE", String.class, key)))));
+	}
+
+	@Override
+	public void increment(String counter) {
+		this.jdbc.queryForObject(
+				"INSERT INTO counter VALUES (?, 1) "
+						+ "ON CONFLICT (name) DO UPDATE SET value = counter.value + 1 RETURNING value",
+				Long.class, counter);
+	}
+
+	@Override
+	public long count(String counter) {
+		return requireNonNull(this.jdbc.queryForObject("SELECT COALESCE(MAX(value), 0) FROM counter WHERE name = ?",
+				Long.class, counter));
+	}
+
+	@Override
+	public Bucket bucket(String key, BucketConfiguration configuration) {
+		throw new UnsupportedOperationException("Rate limits are not measured with PostgreSQL");
+	}
+
+	@Override
+	public boolean isLeader() {
+		return false;
+	}
+
+}
