@@ -1,7 +1,7 @@
 // Command load sends requests with random keys and values that cannot be compressed, and prints its figures as JSON.
 // It fails at the first error or wrong response. SIGTERM ends the measurement.
 //
-//	load [FLAG...] fill|put|get|list ENDPOINT
+//	load [FLAG...] fill|put|create|update|get|list ENDPOINT
 package main
 
 import (
@@ -36,10 +36,18 @@ var (
 	total      = flag.Int64("total", math.MaxInt64, "the number of calls after which it ends")
 )
 
+// The last known revision of each key, for updates.
+var revisions []atomic.Int64
+
 func main() {
 	flag.Parse()
-	if flag.Arg(0) == "fill" {
+	switch flag.Arg(0) {
+	case "fill":
 		*total = (*keys - *first) / fillKeys
+	case "create":
+		*total = *keys
+	case "update":
+		readRevisions(dial(flag.Arg(1)))
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	connections := make([]*connection, min(8, *calls))
@@ -88,6 +96,12 @@ func send(c *connection, number int64) {
 		c.call("Txn", txn, &pb.TxnResponse{})
 	case "put":
 		c.call("Put", put(rand.Int64N(*keys)), &pb.PutResponse{})
+	case "create":
+		if !putIfUnchanged(c, number, 0).Succeeded {
+			log.Fatalf("%s exists", key(number))
+		}
+	case "update":
+		update(c, number%*keys)
 	case "get":
 		read(c, &pb.RangeRequest{Key: key(rand.Int64N(*keys))}, 1)
 	case "list":
@@ -96,6 +110,38 @@ func send(c *connection, number int64) {
 	default:
 		log.Fatal("unknown operation ", flag.Arg(0))
 	}
+}
+
+func readRevisions(c *connection) {
+	response := &pb.RangeResponse{}
+	c.call("Range", &pb.RangeRequest{Key: key(0), RangeEnd: key(*keys), KeysOnly: true}, response)
+	revisions = make([]atomic.Int64, *keys)
+	for i := range revisions {
+		revisions[i].Store(response.Kvs[i].ModRevision)
+	}
+}
+
+func update(c *connection, number int64) {
+	response := putIfUnchanged(c, number, revisions[number].Load())
+	for !response.Succeeded {
+		response = putIfUnchanged(c, number, response.Responses[0].GetResponseRange().Kvs[0].ModRevision)
+	}
+	revisions[number].Store(response.Header.Revision)
+}
+
+// putIfUnchanged writes as an API server of Kubernetes does. kine understands no other transactions.
+func putIfUnchanged(c *connection, number, revision int64) *pb.TxnResponse {
+	txn := &pb.TxnRequest{
+		Compare: []*pb.Compare{{Key: key(number), Target: pb.Compare_MOD,
+			TargetUnion: &pb.Compare_ModRevision{ModRevision: revision}}},
+		Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestPut{RequestPut: put(number)}}}}
+	if revision != 0 {
+		get := &pb.RequestOp_RequestRange{RequestRange: &pb.RangeRequest{Key: key(number)}}
+		txn.Failure = []*pb.RequestOp{{Request: get}}
+	}
+	response := &pb.TxnResponse{}
+	c.call("Txn", txn, response)
+	return response
 }
 
 func read(c *connection, request *pb.RangeRequest, count int) {
