@@ -35,12 +35,13 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	/** The prefix of the tables in the shipped scripts. */
 	public static final String TABLE_PREFIX_DEFAULT = "kv_";
 
-	private static final Pattern TABLE_PREFIX = Pattern.compile("([A-Za-z_]\\w{0,62}\\.)?[A-Za-z_]\\w{0,49}");
+	private static final Pattern TABLE_PREFIX = Pattern
+		.compile("(([A-Za-z_]\\w*|\"[\\w -]+\"|`[\\w -]+`)\\.)?[A-Za-z_]\\w{0,49}");
 
 	/** The scheme of a wrapping driver comes before that of the database. */
 	private static final Pattern SUPPORTED = Pattern.compile("jdbc:([\\w-]+:)*(postgresql|mysql|mariadb):.*");
 
-	private static final Pattern USER_INFO = Pattern.compile("(?i)//[^/=]*@|^[^?]*(@|password)|;password");
+	private static final Pattern USER_INFO = Pattern.compile("(?i)//[^/=]*@|^[^?]*(@|password\\w*=)|;password");
 
 	private JdbcDatabase(Builder builder) {
 		super(builder);
@@ -86,8 +87,8 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	}
 
 	/**
-	 * The beginning of the names of the tables, possibly with a schema. Default
-	 * {@value #TABLE_PREFIX_DEFAULT}.
+	 * The beginning of the names of the tables, possibly with a schema, which can be in
+	 * the quotes of the database. Default {@value #TABLE_PREFIX_DEFAULT}.
 	 */
 	public String tablePrefix() {
 		return this.values.tablePrefix;

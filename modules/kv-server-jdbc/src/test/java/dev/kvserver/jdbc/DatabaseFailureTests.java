@@ -24,6 +24,7 @@ import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What instances do if the database loses, damages or delays rows. */
 class DatabaseFailureTests extends OnPostgres {
@@ -125,18 +126,18 @@ class DatabaseFailureTests extends OnPostgres {
 	}
 
 	@Test
-	void runningInstanceLeavesTheTablesAloneDuringARestore() {
+	void instancesLeaveTheTablesAloneDuringARestore() {
 		KvServer instance = this.instances.start();
-		instance.listen();
 		put(instance, "kept", "in the backup");
 		List<String> tables = List.of("kv_log", "kv_snapshot", "kv_store");
 		tables.forEach((table) -> this.instances.execute("CREATE TABLE saved_%1$s AS TABLE %1$s".formatted(table)));
 		long given = put(instance, "lost", "");
 
-		this.instances.execute("TRUNCATE " + String.join(", ", tables));
-		await().until(() -> instance.health().reason().contains("kv_store is missing"));
-		assertThat(Thread.getAllStackTraces().keySet()).as("a thread that keeps the JVM running")
-			.anyMatch((thread) -> thread.getName().startsWith("kv-") && !thread.isDaemon());
+		this.instances.execute("TRUNCATE " + String.join(", ", tables),
+				"ALTER TABLE kv_store DROP CONSTRAINT kv_store_pkey");
+		await().until(() -> instance.health().reason().contains("as during a restore"));
+		assertThat(instance.health().up()).as("an outage, and no failure").isTrue();
+		assertThatThrownBy(this.instances::start).hasMessageContaining("as during a restore");
 		tables.forEach((table) -> this.instances.execute("INSERT INTO %1$s TABLE saved_%1$s".formatted(table)));
 
 		assertThat(putWhenPossible(instance, "next")).isGreaterThan(given);
@@ -188,6 +189,14 @@ class DatabaseFailureTests extends OnPostgres {
 	}
 
 	@Test
+	void procedureThatADumpOfTheTablesLacksIsCreatedAgain() {
+		this.instances.start().close();
+		this.instances.execute("DROP PROCEDURE kv_append");
+
+		assertThat(put(this.instances.start(), "key", "")).isEqualTo(2);
+	}
+
+	@Test
 	void minRevisionRaisesTheRevisionOnce() {
 		KvServer first = this.instances.start();
 		put(first, "key", "kept");
@@ -222,6 +231,7 @@ class DatabaseFailureTests extends OnPostgres {
 	void damagedRowStopsARunningInstanceUntilItIsRepaired() {
 		KvServer writer = this.instances.start();
 		KvServer reader = this.instances.start();
+		reader.listen();
 		this.instances.network(reader).freeze();
 		put(writer, "first", "");
 		put(writer, "key", "intact");
@@ -232,6 +242,9 @@ class DatabaseFailureTests extends OnPostgres {
 		await().until(() -> !reader.health().up());
 		assertThat(reader.health().reason()).contains("of the table kv_log is damaged");
 		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> value(reader, "key"));
+		await().until(() -> reader.health().reason().startsWith("reopening failed"));
+		assertThat(Thread.getAllStackTraces().keySet()).as("a thread that keeps the JVM running")
+			.anyMatch((thread) -> thread.getName().startsWith("kv-") && !thread.isDaemon());
 
 		this.instances.execute("UPDATE kv_log SET payload = SUBSTRING(payload FOR LENGTH(payload) - 1)" + row);
 		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> value(reader, "key").equals("intact"));

@@ -150,9 +150,10 @@ class DifferentInstancesTests extends OnPostgres {
 		KvServer source = this.instances.start();
 		long revision = put(source, "key", "saved");
 		long lease = grant(source, 600);
+		this.instances.execute("CREATE SCHEMA \"My-Shop\"");
 		Path file = source.saveSnapshot(directory.resolve("snapshot.db")).file();
 		BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> restoring = (database, options) -> {
-			database.tablePrefix("public.restored_");
+			database.tablePrefix("\"My-Shop\".restored_");
 			options.store(options.build().store().toBuilder().restore(RestoreOptions.of(file)).build());
 		};
 

@@ -53,7 +53,7 @@ class JdbcDatabaseTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "jdbc:mariadb://db/shop", "jdbc:mysql://a,b/shop?user=me@example.com",
+	@ValueSource(strings = { "jdbc:mariadb://db/password_reset", "jdbc:mysql://a,b/shop?user=me@example.com",
 			"jdbc:aws-wrapper:postgresql://db/shop", "jdbc:mariadb:sequential://a,b/shop" })
 	void urlsOfSupportedDatabasesAreAccepted(String url) {
 		assertThat(JdbcDatabase.builder(url).build().url()).isEqualTo(url);

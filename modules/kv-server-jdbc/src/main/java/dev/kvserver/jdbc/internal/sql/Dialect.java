@@ -48,6 +48,18 @@ enum Dialect {
 			}
 		}
 
+		/** The tool pg_restore adds the primary keys last. */
+		@Override
+		String restoring() {
+			return "NOT EXISTS (SELECT FROM pg_index WHERE indrelid = 'kv_store'::REGCLASS)";
+		}
+
+		/** A dump of only the tables lacks the procedure. */
+		@Override
+		String selectStore() {
+			return "SELECT cluster_id, token, 'kv_append'::REGPROC FROM kv_store";
+		}
+
 		@Override
 		String append() {
 			return "CALL kv_append(?, ?, ?, ?)";
@@ -120,6 +132,16 @@ enum Dialect {
 	 * {@link #server()}.
 	 */
 	abstract String append();
+
+	/** Returns a condition that shows that the tables are being restored. */
+	String restoring() {
+		return "FALSE";
+	}
+
+	/** Returns the query for the id and the token, which needs the whole schema. */
+	String selectStore() {
+		return "SELECT cluster_id, token FROM kv_store";
+	}
 
 	/** Returns the name of the resource that creates the tables. */
 	String script() {

@@ -72,13 +72,12 @@ public final class LogTable {
 
 	private Page page(LogPosition known, @Nullable Appended own, List<StoredRow> stored) throws SQLException {
 		if (stored.isEmpty()) {
-			this.connection.requirePrimary();
-			return new Page(Outcome.LOST, List.of());
+			return without(Outcome.LOST);
 		}
 		LogPosition last = stored.get(0).position();
 		this.server = stored.get(0).server();
 		if (last.seq() != known.seq() || last.id() != known.id()) {
-			return new Page((last.seq() == known.seq()) ? Outcome.LOST : Outcome.DELETED, List.of());
+			return without((last.seq() == known.seq()) ? Outcome.LOST : Outcome.DELETED);
 		}
 		List<Row> rows = new ArrayList<>();
 		for (StoredRow row : stored.subList(1, stored.size())) {
@@ -100,6 +99,15 @@ public final class LogTable {
 			}
 		}
 		return new Page((stored.size() < PAGE_ROWS) ? Outcome.COMPLETE : Outcome.PARTIAL, rows);
+	}
+
+	/** The absence of the known row means nothing on a standby, or during a restore. */
+	private Page without(Outcome outcome) throws SQLException {
+		this.connection.requirePrimary();
+		if (this.connection.number("SELECT COUNT(*) FROM kv_store") == 0) {
+			throw new SQLException(this.connection.withPrefix("The table kv_store is empty, as during a restore"));
+		}
+		return new Page(outcome, List.of());
 	}
 
 	private Batch parse(LogPosition position, byte[] payload) {

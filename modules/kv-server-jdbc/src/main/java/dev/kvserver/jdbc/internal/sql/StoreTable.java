@@ -30,8 +30,10 @@ public record StoreTable(DatabaseConnection connection) {
 
 	private static final int ATTEMPTS = 5;
 
-	/** The states of PostgreSQL and of MySQL for a table that does not exist. */
-	private static final Set<String> NO_TABLE = Set.of("42P01", "42S02");
+	/**
+	 * The states of PostgreSQL and of MySQL for a table or a procedure that is missing.
+	 */
+	private static final Set<String> NO_TABLE = Set.of("42P01", "42883", "42S02");
 
 	/** The beginning of the states for a violated constraint. */
 	private static final String CONSTRAINT = "23";
@@ -72,10 +74,9 @@ public record StoreTable(DatabaseConnection connection) {
 				}
 			}
 			if (!create) {
-				throw missing(
-						"Run the script %s, or let the server create them by not setting "
-							.formatted(this.connection.dialect().script()) + "'kv.server.store.jdbc.initialize-schema'",
-						null);
+				throw missing("Run the script %s, or let the server create them by not setting "
+					.formatted(this.connection.dialect().script())
+						+ "'kv.server.store.jdbc.initialize-schema' (the command: --database-initialize-schema)", null);
 			}
 			try {
 				for (String statement : script()) {
@@ -97,9 +98,12 @@ public record StoreTable(DatabaseConnection connection) {
 	}
 
 	private long clusterId(String token) throws SQLException {
-		List<Map.Entry<Long, String>> rows = this.connection.query("SELECT cluster_id, token FROM kv_store",
+		List<Map.Entry<Long, String>> rows = this.connection.query(this.connection.dialect().selectStore(),
 				(row) -> Map.entry(row.getLong(1), row.getString(2)));
 		if (rows.isEmpty()) {
+			if (this.connection.holds(this.connection.dialect().restoring())) {
+				throw new SQLException("Its tables are empty and have no primary keys, as during a restore");
+			}
 			return 0;
 		}
 		String owner = rows.get(0).getValue();

@@ -47,12 +47,12 @@ class DatabaseChoiceTests {
 	void hikariOverridesTheDataSource() {
 		String hikari = "spring.datasource.hikari.";
 		assertThat(database(URL, "spring.datasource.username=u", hikari + "jdbc-url=jdbc:postgresql://pool/shop",
-				hikari + "username=h", hikari + "password=p", hikari + "schema=stage",
+				hikari + "username=h", hikari + "password=p", hikari + "schema=Stage-1",
 				hikari + "data-source-properties.sslFactory=f"))
 			.isEqualTo(JdbcDatabase.builder("jdbc:postgresql://pool/shop")
 				.username("h")
 				.password("p")
-				.tablePrefix("stage.kv_")
+				.tablePrefix("\"Stage-1\".kv_")
 				.properties(Map.of("sslFactory", "f"))
 				.build());
 	}

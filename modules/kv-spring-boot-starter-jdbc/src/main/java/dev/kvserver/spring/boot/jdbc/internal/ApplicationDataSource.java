@@ -128,14 +128,20 @@ record ApplicationDataSource(Binder binder, @Nullable ConfigurableListableBeanFa
 	 * applications that only differ in their schemas would meet in the default one.
 	 */
 	String qualify(String prefix, String url) {
-		String schema = property(url.contains(":postgresql:") ? "hikari.schema" : "hikari.catalog");
+		boolean postgres = url.contains(":postgresql:");
+		String schema = property(postgres ? "hikari.schema" : "hikari.catalog");
 		String sql = property("hikari.connection-init-sql");
 		if (sql != null && CHOOSES_SCHEMA.matcher(sql).find()) {
 			throw new InvalidPropertiesException(
 					"'" + PREFIX + "hikari.connection-init-sql' chooses a schema, but the KV store does not run it.",
 					"Name the schema in 'kv.server.store.jdbc.table-prefix', as in 'myschema." + prefix + "'.");
 		}
-		return (schema != null) ? schema + "." + prefix : prefix;
+		if (schema == null) {
+			return prefix;
+		}
+		// The pool takes the name as it is, with its case and its hyphens.
+		String quote = schema.matches("[a-z_][a-z_\\d]*") ? "" : postgres ? "\"" : "`";
+		return quote + schema + quote + "." + prefix;
 	}
 
 	private @Nullable JdbcConnectionDetails details() {
