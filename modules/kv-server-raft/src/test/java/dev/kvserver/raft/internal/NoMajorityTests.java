@@ -41,6 +41,9 @@ class NoMajorityTests {
 				KvClient client = KvClient.builder(cluster.get(0).store()).build();
 				KvLocks locks = new KvLocks(client)) {
 			awaitService(client.store());
+			// A member only counts for the majority once the log shows that it has run.
+			await("the names of both members")
+				.until(() -> cluster.get(0).status().members().stream().allMatch(MemberLists::hasRun));
 			cluster.get(1).controls().isolate(true);
 			// Writes follow each other, so some are in progress when the loss is
 			// detected.
