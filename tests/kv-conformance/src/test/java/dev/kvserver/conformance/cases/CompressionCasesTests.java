@@ -98,11 +98,12 @@ class CompressionCasesTests {
 			.newCall((MethodDescriptor<Message, Message>) method, options);
 		CompletableFuture<String> answer = new CompletableFuture<>();
 		call.start(new FirstAnswer(call, answer), new Metadata());
-		call.request(Integer.MAX_VALUE);
 		call.sendMessage(request);
 		if (method.getType() != MethodDescriptor.MethodType.BIDI_STREAMING) {
 			call.halfClose();
 		}
+		// Last, since the first answer cancels the call on another thread.
+		call.request(Integer.MAX_VALUE);
 		return answer;
 	}
 
