@@ -180,9 +180,10 @@ class DatabaseFailureTests extends OnPostgres {
 	void connectionOnWhichNothingCanBeSentIsGivenUp() {
 		this.instances.rewriteUrls((url) -> url + "?sendBufferSize=8192");
 		KvServer instance = this.instances.start();
-		this.instances.network(instance).freezeWithin("blocked", 1);
+		CompletableFuture<Boolean> frozen = this.instances.network(instance).freezeWithin("blocked", 1);
 
 		CompletableFuture<PutResponse> write = instance.store().put(putOf("blocked", "x".repeat(1 << 20)));
+		join(frozen);
 
 		await().until(() -> Instances.metric(instance, "kvserver_database_failures_total") > 0);
 		assertThat(write.isDone() && !write.isCompletedExceptionally()).as("acknowledged").isFalse();
