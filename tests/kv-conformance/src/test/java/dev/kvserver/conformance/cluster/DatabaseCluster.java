@@ -1,16 +1,23 @@
 package dev.kvserver.conformance.cluster;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import com.google.protobuf.Message;
+
 import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.process.CommandProcess;
+import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.proto.etcdserverpb.MemberListResponse;
+import dev.kvserver.proto.etcdserverpb.StatusRequest;
+import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
@@ -67,6 +74,18 @@ public final class DatabaseCluster extends ServerGroup {
 
 	DatabaseProxy proxy(int instance) {
 		return this.proxies.get(instance);
+	}
+
+	/**
+	 * Returns a text that each append of an instance has, and no other statement: its
+	 * member id, as it is in a row. The SQL of a prepared statement is only sent once.
+	 */
+	String signature(int instance) {
+		Call status = Call.of(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+		List<? extends Message> responses = await("the status of instance " + instance)
+			.until(() -> connection(instance).run(status).messages(), (messages) -> !messages.isEmpty());
+		long id = ((StatusResponse) responses.get(0)).getHeader().getMemberId();
+		return Batch.newBuilder().setWriter(id).build().toByteString().toString(StandardCharsets.ISO_8859_1);
 	}
 
 	@Override

@@ -63,7 +63,7 @@ public enum DatabaseFault {
 				.stream()
 				.map((instance) -> ServerGroup.inBackground(() -> {
 					for (int i = 0; i < CUTS; i++) {
-						await("a cut").until(cluster.proxy(instance).cutAfter(APPEND)::isDone);
+						await("a cut").until(cluster.proxy(instance).cutAfter(cluster.signature(instance))::isDone);
 					}
 				}))
 				.toList();
@@ -123,9 +123,6 @@ public enum DatabaseFault {
 
 	private static final List<DatabaseFault> LONG = List.of(LATE_APPEND, PAUSE_BEYOND_THE_LOG);
 
-	/** The name of the procedure that appends. */
-	private static final String APPEND = "kv_append";
-
 	/** The message that ends a statement. With all before, the database commits. */
 	private static final int SYNC_BYTES = 5;
 
@@ -164,7 +161,7 @@ public enum DatabaseFault {
 	private static int freezeInAppend(DatabaseCluster cluster, Dice dice) {
 		int instance = cluster.mostlyLeader(dice);
 		int held = dice.chance(50) ? SYNC_BYTES : 1 + dice.below(APPEND_BYTES);
-		await("an append").until(cluster.proxy(instance).freezeWithin(APPEND, held)::isDone);
+		await("an append").until(cluster.proxy(instance).freezeWithin(cluster.signature(instance), held)::isDone);
 		return instance;
 	}
 
