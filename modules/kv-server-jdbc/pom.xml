@@ -64,6 +64,13 @@
 			<artifactId>postgresql</artifactId>
 			<optional>true</optional>
 		</dependency>
+		<dependency>
+			<!-- The compiler warns if the annotations of PostgreSQL's driver are missing. -->
+			<groupId>org.checkerframework</groupId>
+			<artifactId>checker-qual</artifactId>
+			<version>3.55.1</version>
+			<scope>provided</scope>
+		</dependency>
 	</dependencies>
 
 	<build>
