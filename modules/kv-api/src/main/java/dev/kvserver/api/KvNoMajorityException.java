@@ -1,10 +1,10 @@
 package dev.kvserver.api;
 
 /**
- * The majority of the cluster's members is down or cannot be reached from here, so calls
- * fail without waiting for their timeout. They succeed again when it has returned. A
- * write that was already in progress has an {@linkplain #isOutcomeUnknown() unknown
- * outcome}.
+ * The majority of the cluster's members, or the database that keeps the store, is down or
+ * cannot be reached from here, so calls fail without waiting for their timeout. They
+ * succeed again when it has returned. A write that was already in progress has an
+ * {@linkplain #isOutcomeUnknown() unknown outcome}.
  */
 public final class KvNoMajorityException extends KvUnavailableException {
 
@@ -14,11 +14,11 @@ public final class KvNoMajorityException extends KvUnavailableException {
 
 	/**
 	 * Creates the exception.
-	 * @param evidence why the majority is considered lost; the end of the message
+	 * @param message what is missing
 	 * @param outcomeUnknown whether the call is a write that may have been proposed
 	 */
-	public KvNoMajorityException(String evidence, boolean outcomeUnknown) {
-		super("No majority of the cluster is available: " + evidence, null);
+	public KvNoMajorityException(String message, boolean outcomeUnknown) {
+		super(message, null);
 		this.outcomeUnknown = outcomeUnknown;
 	}
 

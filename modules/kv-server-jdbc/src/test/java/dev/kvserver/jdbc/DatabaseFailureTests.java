@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -78,7 +79,7 @@ class DatabaseFailureTests extends OnPostgres {
 	}
 
 	private static long putWhenPossible(KvServer instance, String key) {
-		return await().ignoreExceptionsInstanceOf(EtcdException.class)
+		return await().ignoreExceptionsInstanceOf(KvException.class)
 			.until(() -> put(instance, key, ""), (revision) -> true);
 	}
 
@@ -95,6 +96,7 @@ class DatabaseFailureTests extends OnPostgres {
 			this.instances.redirect(standby.port());
 			this.instances.network(running).thaw();
 			KvServer behind = startsLater ? this.instances.start() : running;
+			awaitDatabase(behind);
 			assertThat(value(behind, "lost")).isEmpty();
 
 			CompletableFuture<PutResponse> write = behind.store().put(putOf("next", ""));
@@ -173,6 +175,7 @@ class DatabaseFailureTests extends OnPostgres {
 		await().until(() -> instance.health().reason().contains("full_disk"));
 
 		this.instances.execute("ALTER TABLE kv_log DROP CONSTRAINT full_disk");
+		awaitDatabase(instance);
 		assertThat(put(instance, "key", "")).isEqualTo(2);
 	}
 

@@ -12,10 +12,12 @@ import org.junit.jupiter.api.Tag;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.Postgres;
 
 import static dev.kvserver.jdbc.Instances.join;
 import static dev.kvserver.jdbc.Instances.value;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** A database of its own for each test, on one server for each class. */
@@ -50,6 +52,11 @@ abstract class OnPostgres {
 		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> join(call))
 			.extracting(EtcdException::error)
 			.isEqualTo(error);
+	}
+
+	/** After a long outage, calls are refused until the instance has connected again. */
+	static void awaitDatabase(KvServer instance) {
+		await("the database").until(() -> instance.status().leaderId() != 0);
 	}
 
 	static PutRequest putOf(String key, String value) {

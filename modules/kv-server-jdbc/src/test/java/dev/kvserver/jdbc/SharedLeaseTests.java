@@ -9,8 +9,8 @@ import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.proto.etcdserverpb.LeaseExpireRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -24,6 +24,7 @@ import static dev.kvserver.jdbc.Instances.put;
 import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Leases follow a clock that the tests move. The contact with the database does not. */
 class SharedLeaseTests extends OnPostgres {
@@ -125,6 +126,7 @@ class SharedLeaseTests extends OnPostgres {
 		advanceUntilGone(this.follower, "key");
 		await("its removal").until(() -> this.follower.status().members().size() == 1);
 		this.instances.network(this.leader).thaw();
+		awaitDatabase(this.leader);
 		put(this.leader, "back", "");
 		assertThat(value(this.leader, "key")).isEmpty();
 		assertThat(this.leader.status().members()).hasSize(2);
@@ -145,7 +147,8 @@ class SharedLeaseTests extends OnPostgres {
 			return over;
 		});
 
-		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> put(this.leader, "after", "") > 0);
+		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(this.leader, "after", "") > 0);
+		awaitDatabase(this.follower);
 		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
 	}
 
@@ -154,25 +157,38 @@ class SharedLeaseTests extends OnPostgres {
 		long lease = lease("key", 10);
 		server.crash();
 		CompletableFuture<?> write = this.follower.store().put(putOf("late", "written"));
-		CompletableFuture<?> read = this.leader.store()
-			.range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
+		RangeRequest key = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+		CompletableFuture<?> read = this.leader.store().range(key);
 		this.clock.advance(Duration.ofHours(1));
 		try {
-			assertFails(write, EtcdError.TIMEOUT);
-			assertFails(read, EtcdError.TIMEOUT);
+			assertThat(refusalOf(write).isOutcomeUnknown()).isTrue();
+			assertThat(refusalOf(read).isOutcomeUnknown()).isFalse();
+			assertThat(this.follower.store().put(putOf("late", "refused"))).as("without a wait")
+				.isCompletedExceptionally();
+			assertThat(join(this.leader.store().range(key.toBuilder().setSerializable(true).build())).getCount())
+				.isOne();
 			assertThat(this.leader.health().reason()).contains("The database jdbc:postgresql:", "cannot be used");
 			assertThat(this.leader.health().live()).isTrue();
 			assertThat(Instances.metric(this.leader, "kvserver_database_up")).isZero();
+			await("the timeout of the write")
+				.until(() -> Instances.metric(this.follower, "etcd_server_proposals_pending") == 0);
 		}
 		finally {
 			server.start();
 		}
 
-		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> remaining(this.follower, lease) >= 10);
+		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> remaining(this.follower, lease) >= 10);
+		awaitDatabase(this.leader);
 		assertThat(value(this.leader, "key")).isEqualTo("leased");
 		assertThat(value(this.leader, "late")).isEmpty();
 		assertThat(this.leader.health().reason()).isEmpty();
 		advanceUntilGone(this.follower, "key");
+	}
+
+	private static KvNoMajorityException refusalOf(CompletableFuture<?> call) {
+		return assertThatExceptionOfType(KvNoMajorityException.class).isThrownBy(() -> join(call))
+			.withMessageStartingWith("The database jdbc:postgresql:")
+			.actual();
 	}
 
 }

@@ -169,8 +169,8 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 			retry(Duration.ZERO, failure);
 		}
 		else if (lost) {
-			this.future
-				.completeExceptionally(new KvNoMajorityException("the servers that respond have no leader", false));
+			this.future.completeExceptionally(new KvNoMajorityException(
+					"The servers that respond have no leader, so they lack a majority or their database", false));
 		}
 		else {
 			retry(ELECTION_POLL, failure);

@@ -1,8 +1,14 @@
 package dev.kvserver.jdbc.internal;
 
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
+import com.google.protobuf.Message;
+
+import dev.kvserver.api.KvStore;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.log.DatabaseConsensus;
 import dev.kvserver.jdbc.internal.log.DatabaseLog;
@@ -12,8 +18,10 @@ import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
+import dev.kvserver.server.internal.engine.supervision.MajorityMonitor;
 import dev.kvserver.server.internal.engine.supervision.Topology;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.KvServerOptions;
 
 import static java.util.Objects.requireNonNull;
@@ -34,6 +42,8 @@ final class DatabaseTopology implements Topology {
 	private final DatabaseMetrics metrics = new DatabaseMetrics();
 
 	private final LossCheck losses = new LossCheck(this.metrics.losses());
+
+	private final MajorityMonitor outages = new MajorityMonitor(this::hasLeader, this::outage, Duration.ZERO);
 
 	DatabaseTopology(CurrentEngine server) {
 		this.server = server;
@@ -77,6 +87,28 @@ final class DatabaseTopology implements Topology {
 	@Override
 	public void attach(Engine engine) {
 		this.metrics.register(engine);
+	}
+
+	@Override
+	public <T> CompletableFuture<T> call(KvStore store, Message request, Function<KvStore, CompletableFuture<T>> send) {
+		return this.outages.call(store, request, send);
+	}
+
+	@Override
+	public List<Agent> monitors() {
+		return List.of(this.outages);
+	}
+
+	private boolean hasLeader() {
+		Engine engine = this.server.get();
+		return engine != null && engine.consensus().leadership().hasLeader();
+	}
+
+	/** An instance that works only lacks a leader while the database is away. */
+	private String outage() {
+		Engine engine = this.server.get();
+		return (engine != null && engine.isUp() && !hasLeader()) ? ((DatabaseConsensus) engine.consensus()).outage()
+				: "";
 	}
 
 	@Override

@@ -22,6 +22,7 @@ import dev.kvserver.raft.internal.port.PeerPort;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
+import dev.kvserver.server.internal.engine.supervision.MajorityMonitor;
 import dev.kvserver.server.internal.engine.supervision.Topology;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -50,7 +51,7 @@ abstract class PeerTopology implements Topology {
 		PeerOptions growth = options.cluster().growth();
 		this.server = server;
 		this.raft = raft;
-		this.majority = new MajorityMonitor(this::hasLeader, this::missingMajority,
+		this.majority = new MajorityMonitor(this::hasLeader, this::outage,
 				(growth != null) ? growth.electionTimeout() : options.cluster().electionTimeout());
 		try {
 			this.port = PeerPort.open(options.cluster().port(), MemoryPlan.of(options));
@@ -90,6 +91,11 @@ abstract class PeerTopology implements Topology {
 	boolean hasLeader() {
 		Engine engine = this.server.get();
 		return engine != null && engine.consensus().leadership().hasLeader();
+	}
+
+	private String outage() {
+		String missing = missingMajority();
+		return missing.isEmpty() ? "" : "No majority of the cluster is available: " + missing;
 	}
 
 	/** Returns who is missing for a majority; empty if there may be one. */

@@ -4,8 +4,8 @@
  * <p>
  * Start reading at {@code RaftTopologyProvider} and {@code PeerTopology}.
  * <p>
- * {@code MajorityMonitor} decides that the majority is lost, from the connections of the
- * member or the polls of the autopilot. It only fails the calls of
+ * The core's {@code MajorityMonitor} decides that the majority is lost, from the
+ * connections of the member or the polls of the autopilot. It only fails the calls of
  * {@code KvServer.store()}, so the ports behave like etcd's. A client of external servers
  * only has their responses ({@code OutageDetector}).
  * <p>

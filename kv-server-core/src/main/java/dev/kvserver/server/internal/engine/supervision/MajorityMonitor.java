@@ -1,4 +1,4 @@
-package dev.kvserver.raft.internal.topology;
+package dev.kvserver.server.internal.engine.supervision;
 
 import java.time.Duration;
 import java.util.Map;
@@ -22,11 +22,11 @@ import dev.kvserver.server.internal.support.loop.Agent;
 /**
  * Decides that the majority is lost, and then fails the calls of the application. That
  * takes evidence and time: there is no leader, and too many voters have been unreachable
- * for two election timeouts. So an election among connected members can take any time.
- * The agent has to be woken up when the leader changes. Thread-safe, except for the
- * methods of the agent.
+ * for two election timeouts. So an election among connected members can take any time. A
+ * database that keeps the log stands for the majority. The agent has to be woken up when
+ * the leader changes. Thread-safe, except for the methods of the agent.
  */
-final class MajorityMonitor implements Agent {
+public final class MajorityMonitor implements Agent {
 
 	private static final Duration INTERVAL = Duration.ofMillis(100);
 
@@ -57,10 +57,11 @@ final class MajorityMonitor implements Agent {
 	/**
 	 * Creates the monitor.
 	 * @param hasLeader whether there is a leader
-	 * @param evidence returns who is missing for a majority; empty if there may be one
-	 * @param electionTimeout the election timeout of the cluster
+	 * @param evidence returns the message for the callers; empty if there may be a
+	 * majority
+	 * @param electionTimeout the election timeout of the cluster, zero without elections
 	 */
-	MajorityMonitor(BooleanSupplier hasLeader, Supplier<String> evidence, Duration electionTimeout) {
+	public MajorityMonitor(BooleanSupplier hasLeader, Supplier<String> evidence, Duration electionTimeout) {
 		this.hasLeader = hasLeader;
 		this.evidence = evidence;
 		this.graceNanos = Math.max(GRACE_MIN.toNanos(), 2 * electionTimeout.toNanos());
@@ -68,7 +69,7 @@ final class MajorityMonitor implements Agent {
 
 	/** Sends a call unless the majority is lost, and fails it if that happens later. */
 	@SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
-	<T> CompletableFuture<T> call(KvStore store, Message request, Function<KvStore, CompletableFuture<T>> send) {
+	public <T> CompletableFuture<T> call(KvStore store, Message request, Function<KvStore, CompletableFuture<T>> send) {
 		if (isSerializable(request)) {
 			return send.apply(store);
 		}
