@@ -95,7 +95,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 	/**
 	 * Where the data is kept.
 	 *
-	 * @param type {@code memory} or {@code rocksdb}
+	 * @param type {@code memory}, {@code rocksdb} or {@code jdbc}
 	 * @param dataDirectory the absolute path, {@code null} without a directory
 	 * @param database its address and tables, {@code null} without a database
 	 */
