@@ -111,10 +111,7 @@ class DatabaseFailureTests extends OnPostgres {
 	@Test
 	void lossIsFoundAlthoughAnotherInstanceHasWrittenMoreSince() {
 		KvServer survivor = this.instances.start();
-		long restored = this.instances.number("SELECT MAX(seq) FROM kv_log");
-		long given = put(survivor, "lost", "old");
-		this.instances.network(survivor).freeze();
-		this.instances.execute("DELETE FROM kv_log WHERE seq > " + restored);
+		long given = loseAWriteUnnoticed(survivor);
 		KvServer fresh = this.instances.start();
 		for (int i = 0; i < 20; i++) {
 			put(fresh, "new", "");
@@ -125,6 +122,15 @@ class DatabaseFailureTests extends OnPostgres {
 		assertThat(putWhenPossible(survivor, "next")).isGreaterThan(given + 1_000_000);
 		assertThat(value(survivor, "lost")).isEmpty();
 		assertThat(get(survivor, "new").getVersion()).isEqualTo(20);
+	}
+
+	/** Freezes an instance and deletes its last write, whose revision is returned. */
+	private long loseAWriteUnnoticed(KvServer instance) {
+		long restored = this.instances.number("SELECT MAX(seq) FROM kv_log");
+		long given = put(instance, "lost", "old");
+		this.instances.network(instance).freeze();
+		this.instances.execute("DELETE FROM kv_log WHERE seq > " + restored);
+		return given;
 	}
 
 	@Test
@@ -149,17 +155,15 @@ class DatabaseFailureTests extends OnPostgres {
 	@Test
 	void lossIsFoundAlthoughASnapshotHasReplacedTheRowsSince() {
 		KvServer survivor = this.instances.start();
-		long restored = this.instances.number("SELECT MAX(seq) FROM kv_log");
-		long given = put(survivor, "lost", "old");
-		this.instances.network(survivor).freeze();
-		this.instances.execute("DELETE FROM kv_log WHERE seq > " + restored);
+		long given = loseAWriteUnnoticed(survivor);
 		KvServer fresh = this.instances.start();
 		await("a new term").until(() -> fresh.status().leaderId() == fresh.status().memberId());
 		IntStream.range(0, 20).forEach((i) -> put(fresh, "new", ""));
+		long written = this.instances.number("SELECT MAX(seq) FROM kv_log");
 		this.instances.execute("UPDATE kv_snapshot SET payload = payload || '0'::BYTEA");
 		await("a snapshot in place of the damaged one").until(() -> {
 			this.instances.execute("UPDATE kv_snapshot SET created = '2020-01-01' WHERE part = 0");
-			return this.instances.number("SELECT MIN(seq) FROM kv_log") > restored + 20;
+			return this.instances.number("SELECT MIN(seq) FROM kv_log") >= written;
 		});
 
 		this.instances.network(survivor).thaw();

@@ -97,6 +97,20 @@ class SharedLeaseTests extends OnPostgres {
 	}
 
 	@Test
+	void nextLeaderContinuesALongLeaseFromItsCheckpoint() {
+		long lease = lease("key", 100_000);
+		await("the time of several checkpoints").until(() -> {
+			this.clock.advance(Duration.ofMinutes(1));
+			return remaining(this.follower, lease) < 99_000;
+		});
+
+		this.follower.close();
+		this.leader.close();
+
+		assertThat(remaining(start(), lease)).isBetween(1L, 99_800L);
+	}
+
+	@Test
 	void renewalBeforeALateRevocationKeepsTheLease() {
 		long lease = lease("key", 10);
 		DatabaseProxy network = this.instances.network(this.leader);

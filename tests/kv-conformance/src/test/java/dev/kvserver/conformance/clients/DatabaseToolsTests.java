@@ -168,6 +168,11 @@ class DatabaseToolsTests {
 	}
 
 	@Test
+	void aDatabaseThatDoesNotSyncIsReported() {
+		assertThat(this.cluster.output()).contains("does not sync commits to its disk");
+	}
+
+	@Test
 	void anotherDriverCanBeAdded(@TempDir Path copy) throws URISyntaxException {
 		Path driver = Path
 			.of(org.mariadb.jdbc.Driver.class.getProtectionDomain().getCodeSource().getLocation().toURI());

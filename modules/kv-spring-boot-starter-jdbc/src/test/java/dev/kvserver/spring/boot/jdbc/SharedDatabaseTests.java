@@ -104,7 +104,7 @@ class SharedDatabaseTests {
 		assertThat(get(second, "/actuator/health/kv").body()).contains("\"UP\"", "\"instances\":2",
 				this.url + " (kv_*)");
 		assertThat(second.getBean(MeterRegistry.class).get("kv.database.instances").gauge().value()).isEqualTo(2);
-		assertThat(output).contains("store " + this.url).doesNotContain("is private");
+		assertThat(output).contains("store " + this.url).doesNotContain("is private", "does not sync");
 	}
 
 	@Test
