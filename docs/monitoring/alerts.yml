@@ -39,7 +39,6 @@ groups:
         expr: |
           min by (job, peer) (kv_peers_known) == 1
           unless on (job, peer) label_replace(kv_member_id == 1, "peer", "$1", "member", "(.+)")
-          unless on (job, peer) kv_peers_active > 0
           unless on (job) kv_database_up
         for: 10m
         labels:
@@ -58,15 +57,13 @@ groups:
           description: Delete no volume. The log and /actuator/kv say what you can choose.
 
       - alert: KvNoFailureTolerated
-        expr: |
-          max by (job) (kv_cluster_failures_tolerated) == 0
-          and on (job) (count by (job) (kv_member_id == 1) > 1 or kv_peers_active > 0)
+        expr: max by (job) (kv_cluster_failures_tolerated) == 0 and on (job) count by (job) (kv_member_id == 1) > 1
         for: 15m
         labels:
           severity: critical
         annotations:
           summary: The next failure of a member stops {{ $labels.job }}.
-          description: Do not restart a member. /actuator/kv says whether one is missing, or a third voter is needed.
+          description: Do not restart a member. /actuator/kv says whether one is missing, or a third replica is needed.
 
       - alert: KvPeerUnreachable
         expr: |
@@ -275,7 +272,6 @@ groups:
             This alert ends after an hour.
 
   # The limits assume the defaults of kv.backup.interval and kv.backup.verify-interval. See ../operate/backup.md.
-  # The names with 'kvserver' are those of the command, which can lead as a third voter.
   - name: kv-server-backups
     rules:
       - alert: KvBackupBehind
@@ -288,7 +284,7 @@ groups:
           description: A restore would lose them, or a member cannot read the location. /actuator/kv has the reason.
 
       - alert: KvBackupUnverified
-        expr: min by (job) (kv_backup_verified_age_seconds or kvserver_backup_verified_age_seconds) > 12 * 3600
+        expr: min by (job) (kv_backup_verified_age_seconds) > 12 * 3600
         for: 30m
         labels:
           severity: critical
@@ -297,9 +293,7 @@ groups:
           description: A restore may fail. /actuator/kv of the leader has the reason.
 
       - alert: KvBackupFailing
-        expr: |
-          kv_backup_problems > 0 or increase(kv_backup_failures_total[15m]) > 0
-          or kvserver_backup_problems > 0 or increase(kvserver_backup_failures_total[15m]) > 0
+        expr: kv_backup_problems > 0 or increase(kv_backup_failures_total[15m]) > 0
         for: 20m
         labels:
           severity: warning

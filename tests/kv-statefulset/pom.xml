@@ -13,8 +13,6 @@
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
-		<!-- The jar of the command names libraries that only lie beside it in its distribution. -->
-		<lint>-Xlint:all,-processing,-path</lint>
 	</properties>
 
 	<dependencies>
@@ -42,18 +40,6 @@
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-session</artifactId>
 			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>dev.kvserver</groupId>
-			<artifactId>kv-etcd</artifactId>
-			<version>${project.version}</version>
-			<scope>test</scope>
-			<exclusions>
-				<exclusion>
-					<groupId>dev.kvserver</groupId>
-					<artifactId>kv-backup-s3</artifactId>
-				</exclusion>
-			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>

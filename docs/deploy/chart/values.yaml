@@ -77,11 +77,8 @@ nodeSelector: {}
 tolerations: []
 
 storage:
-  # With false, the data is in an emptyDir. That requires backup.location, and sets backup.restore to if-empty.
-  # docs/operate/deployment.md states the price.
-  persistent: true
-  # Six times the quota leaves room for the temporary files of backups. A pod that exceeds it in an emptyDir is evicted.
-  # The size and the class of persistent volumes cannot be changed after the installation.
+  # Six times the quota leaves room for the temporary files of backups.
+  # The size and the class of the volumes cannot be changed after the installation.
   size: 12Gi
   className: ""
 

@@ -1,4 +1,4 @@
-# A Deployment of an application with kv-server-raft that uses the cluster of three-replicas.yaml or no-volumes.yaml,
+# A Deployment of an application with kv-server-raft that uses the cluster of three-replicas.yaml,
 # with the rights of a member. Replace the image, and "default" by the namespace. See docs/operate/kubernetes.md
 apiVersion: v1
 kind: Service

@@ -41,21 +41,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- fail "backup.location must be s3://bucket/prefix, or file:/var/lib/backups together with backup.volume" }}
 {{- end }}
 {{- end }}
-{{- if not .Values.storage.persistent }}
-{{- if or (not .Values.backup.location) (eq .Values.backup.restore "read-only") }}
-{{- fail "storage.persistent=false requires backups: set backup.location, and not backup.restore=read-only" }}
-{{- end }}
-{{- if pick .Values.backup.volume "emptyDir" "ephemeral" }}
-{{- fail "storage.persistent=false requires a backup.volume that outlasts the pods" }}
-{{- end }}
-{{- if lt (int .Values.size) 3 }}
-{{- fail "storage.persistent=false requires a size of at least 3, since a new pod copies the data from the others" }}
-{{- end }}
-{{- end }}
-{{- if and $running (eq .Values.storage.persistent (empty (dig "spec" "volumeClaimTemplates" list $running))) }}
-{{- fail (printf `storage.persistent cannot be changed in place. When all pods are ready and there are backups, run
-  kubectl --namespace %s delete statefulset %s --cascade=orphan
-and repeat the upgrade. Then see "Without volumes" in docs/operate/kubernetes.md` .Release.Namespace .Release.Name) }}
+{{- if hasKey .Values.storage "persistent" }}
+{{- fail `storage.persistent is not supported, since each member needs a persistent volume. Remove the value.
+Without volumes, keep the store in a database, see docs/operate/deployment.md` }}
 {{- end }}
 {{- if eq .Values.clients.serviceType "LoadBalancer" }}
 {{- if not .Values.clients.certificates }}

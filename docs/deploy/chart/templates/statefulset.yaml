@@ -122,7 +122,13 @@ spec:
         - --restore-bump-revision={{ int64 $.Values.restore.bumpRevision }}
         {{- end }}
         {{- if .Values.backup.location }}
-        - --backup-restore={{ ternary .Values.backup.restore "if-empty" .Values.storage.persistent }}
+        - --backup-restore={{ .Values.backup.restore }}
+        {{- end }}
+        {{- with .Values.forceNewCluster }}
+        - --force-new-cluster={{ . }}
+        {{- end }}
+        {{- with .Values.discardHistory }}
+        - {{ printf "--discard-history=%s" . | quote }}
         {{- end }}
         {{- range .Values.extraArgs }}
         - {{ quote . }}
@@ -145,10 +151,8 @@ spec:
         - name: ETCD_BACKUP_KEY_FILE
           value: /etc/etcd/backup/keys
         {{- end }}
-        envFrom:
-        - configMapRef:
-            name: {{ $name }}-recovery
         {{- with .Values.backup.credentials }}
+        envFrom:
         - secretRef:
             name: {{ quote . }}
         {{- end }}
@@ -179,8 +183,7 @@ spec:
           httpGet: {path: /readyz, port: 2381}
           periodSeconds: 5
           timeoutSeconds: 10
-        {{- $disk := dict "requests" (dict "ephemeral-storage" .Values.storage.size) }}
-        resources: {{ merge (dict) .Values.resources (ternary (dict) $disk .Values.storage.persistent) | toJson }}
+        resources: {{ toJson .Values.resources }}
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
@@ -234,11 +237,6 @@ spec:
       - name: backups
         {{- toYaml . | nindent 8 }}
       {{- end }}
-  {{- if not .Values.storage.persistent }}
-      - name: data
-        emptyDir:
-          sizeLimit: {{ .Values.storage.size }}
-  {{- else }}
   volumeClaimTemplates:
   - metadata:
       name: data
@@ -250,4 +248,3 @@ spec:
       resources:
         requests:
           storage: {{ .Values.storage.size }}
-  {{- end }}

@@ -82,24 +82,6 @@ tests:
         exp_samples:
           - { labels: '{alertname="KvNoFailureTolerated", job="bad"}', value: 1 }
 
-  - name: the command is a voter, and has other metrics
-    interval: 1m
-    input_series:
-      - { series: 'kv_leader{job="voter", instance="a"}', values: '1x40' }
-      - { series: 'kv_cluster_failures_tolerated{job="voter", instance="a"}', values: '0x40' }
-      - { series: 'kv_member_id{job="voter", instance="a", member="a"}', values: '1x40' }
-      - { series: 'kv_peers_known{job="voter", instance="a", peer="v"}', values: '1x40' }
-      - { series: 'kv_peers_active{job="voter", instance="a", peer="v"}', values: '1x40' }
-      - { series: 'kv_backup_verified_age_seconds{job="voter", instance="a"}', values: '80000x40' }
-      - { series: 'kvserver_backup_verified_age_seconds{job="voter", instance="v"}', values: '60x40' }
-      - { series: 'kvserver_backup_problems{job="voter", instance="v"}', values: '1x40' }
-    promql_expr_test:
-      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
-        eval_time: 35m
-        exp_samples:
-          - { labels: '{alertname="KvNoFailureTolerated", job="voter"}', value: 1 }
-          - { labels: '{alertname="KvBackupFailing", job="voter"}', value: 1 }
-
   - name: a decision is needed, not for a moment
     interval: 1m
     input_series:

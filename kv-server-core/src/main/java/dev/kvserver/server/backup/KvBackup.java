@@ -2,7 +2,6 @@ package dev.kvserver.server.backup;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
@@ -32,16 +31,6 @@ public interface KvBackup {
 	 */
 	@KvSpi
 	boolean readOnly();
-
-	/**
-	 * Returns the settings in which the voters of a cluster should agree. They are sent
-	 * to the other replicas, which warn of differences. Does not block.
-	 * @return values without secrets, by the names of their properties
-	 */
-	@KvSpi
-	default Map<String, String> settings() {
-		return Map.of();
-	}
 
 	/**
 	 * Reads the timeline heads at the backup location. Blocks, and can be interrupted.

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 import org.jspecify.annotations.Nullable;
 
@@ -101,18 +100,6 @@ public final class BackupOptions extends KvOptions<BackupOptions.Builder> implem
 	@KvSpi
 	public boolean readOnly() {
 		return restore() == Restore.READ_ONLY;
-	}
-
-	@Override
-	@KvSpi
-	public Map<String, String> settings() {
-		return Map.ofEntries(setting("location", location()), setting("interval", interval()),
-				setting("snapshot-interval", snapshotInterval()), setting("verify-interval", verifyInterval()),
-				setting("retention", retention()), setting("restore", restore()), setting("encryption-keys", keys()));
-	}
-
-	private static Map.Entry<String, String> setting(String name, Object value) {
-		return Map.entry("kv.backup." + name, value.toString());
 	}
 
 	@Override

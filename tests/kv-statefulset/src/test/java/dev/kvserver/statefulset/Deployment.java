@@ -29,7 +29,7 @@ final class Deployment implements AutoCloseable {
 	/**
 	 * What other tests of this module need, and an application with the starter lacks.
 	 */
-	private static final Pattern OTHER_LIBRARIES = Pattern.compile("rocksdbjni|kv-server-raft|kv-etcd");
+	private static final Pattern OTHER_LIBRARIES = Pattern.compile("rocksdbjni|kv-server-raft");
 
 	private final List<Instance> instances = new ArrayList<>();
 

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import dev.kvserver.etcd.internal.Main;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
 
@@ -27,28 +26,16 @@ final class Manifest {
 	}
 
 	int replicas() {
-		return Integer.parseInt(text(statefulSet("app"), "spec.replicas"));
+		return Integer.parseInt(text(statefulSet(), "spec.replicas"));
 	}
 
-	/** Returns the template of the application, with a directory instead of a bucket. */
-	Template application(Node node) throws IOException {
-		Object set = statefulSet("app");
+	/** Returns the template of the StatefulSet. */
+	Template application() {
+		Object set = statefulSet();
 		assertThat(find(set, CONTAINER + "lifecycle.preStop")).as("the hook in which requests end").isNotNull();
-		Map<String, String> variables = variables(set);
-		variables.replace("KV_BACKUP_LOCATION", "file:" + Files.createDirectories(node.volume("backups")));
-		return new Template(spec(set, WebApplication.class, List.of()), variables);
-	}
-
-	/** Returns the template of the command, with the paths that a {@link Pod} has. */
-	Template voter(Node node) throws IOException {
-		Object set = statefulSet("app-voter");
-		Path secret = Files.writeString(node.directory().resolve("secret"), Template.SECRET);
-		Map<String, String> variables = variables(set);
-		List<String> arguments = list(set, CONTAINER + "args").stream()
-			.map((each) -> expand(each.toString(), variables).replace("/var/lib/etcd", "/var/lib/kv")
-				.replace("/etc/etcd/peers/secret", secret.toString()))
-			.toList();
-		return new Template(spec(set, Main.class, arguments), variables);
+		assertThat(text(set, CONTAINER + "readinessProbe.httpGet.path")).isEqualTo("/readyz");
+		int startupPort = Integer.parseInt(text(set, CONTAINER + "startupProbe.tcpSocket.port"));
+		return new Template(new PodSpec(List.of(), WebApplication.class, startupPort), variables(set));
 	}
 
 	/**
@@ -62,37 +49,17 @@ final class Manifest {
 		return variables(deployment);
 	}
 
-	private static PodSpec spec(Object set, Class<?> main, List<String> arguments) {
-		assertThat(text(set, CONTAINER + "readinessProbe.httpGet.path")).isEqualTo("/readyz");
-		String port = text(set, CONTAINER + "startupProbe.tcpSocket.port");
-		return new PodSpec(List.of(), main, arguments, port.isEmpty() ? PodSpec.PROBE_PORT : Integer.parseInt(port),
-				list(set, "spec.volumeClaimTemplates").isEmpty(), list(set, CONTAINER + "envFrom").stream()
-					.anyMatch((each) -> text(each, "configMapRef.name").equals("app-recovery")));
-	}
-
 	private static Map<String, String> variables(Object set) {
 		Map<String, String> variables = new TreeMap<>();
 		for (Object each : list(set, CONTAINER + "env")) {
-			variables.put(text(each, "name"), switch (text(each, "valueFrom.fieldRef.fieldPath")) {
-				case "metadata.name" -> PodSpec.NAME;
-				case "metadata.namespace" -> "default";
-				default -> (find(each, "valueFrom.secretKeyRef") != null) ? Template.SECRET
-						: expand(text(each, "value"), variables);
-			});
+			variables.put(text(each, "name"),
+					(find(each, "valueFrom.secretKeyRef") != null) ? Template.SECRET : text(each, "value"));
 		}
 		return variables;
 	}
 
-	private static String expand(String text, Map<String, String> variables) {
-		String expanded = text;
-		for (Map.Entry<String, String> each : variables.entrySet()) {
-			expanded = expanded.replace("$(" + each.getKey() + ")", each.getValue());
-		}
-		return expanded;
-	}
-
-	private Object statefulSet(String name) {
-		return workload("StatefulSet", name);
+	private Object statefulSet() {
+		return workload("StatefulSet", "app");
 	}
 
 	private Object workload(String kind, String name) {

@@ -7,8 +7,6 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
 import org.springframework.util.FileSystemUtils;
@@ -32,8 +30,6 @@ final class Node {
 	private final History history = new History();
 
 	private final WebService service = new WebService();
-
-	private final Map<String, String> configMap = new TreeMap<>();
 
 	private int addresses;
 
@@ -61,11 +57,6 @@ final class Node {
 
 	WebService service() {
 		return this.service;
-	}
-
-	/** Returns the variables in the ConfigMap for recoveries, which can be changed. */
-	Map<String, String> configMap() {
-		return this.configMap;
 	}
 
 	/** Returns an address that no pod has had. */

@@ -84,18 +84,13 @@ final class Pod {
 		PodSpec spec = this.template.spec();
 		command.addAll(spec.options());
 		command.add(spec.main().getName());
-		spec.arguments().forEach((each) -> command.add(each.replace(PodSpec.NAME, this.name)));
 		ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
 			.redirectOutput(Redirect.appendTo(this.node.log(this.name).toFile()));
 		builder.environment().keySet().retainAll(List.of("PATH", "TZ"));
 		builder.environment().put("HOSTNAME", this.name);
 		builder.environment().put("KUBERNETES_SERVICE_HOST", Node.ADDRESS);
 		builder.environment().put("KUBERNETES_SERVICE_PORT", "443");
-		if (spec.configMap()) {
-			builder.environment().putAll(this.node.configMap());
-		}
-		this.template.environment()
-			.forEach((key, value) -> builder.environment().put(key, value.replace(PodSpec.NAME, this.name)));
+		builder.environment().putAll(this.template.environment());
 		Container started = new Container(this.name, this.address, spec.startupPort(), builder.start(),
 				this.node.history());
 		if (!this.template.isCopy()) {
@@ -165,9 +160,6 @@ final class Pod {
 			this.node.dns().remove(this.name);
 			this.sandbox.destroyForcibly().onExit().join();
 			Node.delete(this.directory);
-			if (this.template.spec().emptyDir()) {
-				Node.delete(this.node.volume(this.name));
-			}
 		}
 		return this.deleted;
 	}

@@ -5,8 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +12,7 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The scenarios of the manifests for web applications, with a {@link Visitor} and a
+ * The scenarios of the manifest for web applications, with a {@link Visitor} and a
  * {@link LeaderJob} beside the load of each {@link Container}.
  */
 final class Rollouts {
@@ -25,7 +23,7 @@ final class Rollouts {
 
 	private final StatefulSet set;
 
-	/** Whether timeouts are long, and the slow recoveries are left out. */
+	/** Whether timeouts are long. */
 	private final boolean patient;
 
 	private final Visitor visitor;
@@ -42,50 +40,28 @@ final class Rollouts {
 		this.job = node.directory().resolve("job.log");
 	}
 
-	void withoutVolumes(int updates) throws IOException {
-		Manifest manifest = new Manifest("no-volumes");
-		assertThat(manifest.application(this.node).spec().emptyDir()).isTrue();
-		start(manifest.application(this.node).withShortLog(), manifest.replicas());
+	void run(int updates) throws IOException {
+		Manifest manifest = new Manifest("three-replicas");
+		start(manifest.application()
+			.withShortLog()
+			.with("kv.backup.location", "file:" + Files.createDirectories(this.node.volume("backups")))
+			.with(Template.RESTORE_BACKUP, "if-empty"), manifest.replicas());
 		for (int update = 1; update <= updates; update++) {
 			roll(update);
 		}
 		killEach();
-		if (!this.patient) {
-			this.set.pod("app-1").restart();
-			settle(List.of());
-			verify("The restart of a container");
-			continueWithSurvivor("app-1");
-			continueWithBackup("app-2");
-		}
 		Runnable acceptLoss = awaitBackup();
+		this.set.voters().forEach(this.set::deleteVolume);
 		this.set.pods().forEach(Pod::kill);
 		acceptLoss.run();
-		this.set.settle();
-		verify("The loss of all pods");
-	}
-
-	/**
-	 * The command leads during every second update, and before each of its own.
-	 */
-	void withTwoReplicas(int updates) throws IOException {
-		Manifest manifest = new Manifest("two-replicas");
-		this.set.addVoter(withTimeouts(manifest.voter(this.node)));
-		start(manifest.application(this.node).withShortLog(), manifest.replicas());
-		for (int update = 1; update <= updates; update++) {
-			this.set.ask("app-0", "lead " + ((update % 2 == 1) ? "app-1" : StatefulSet.VOTER));
-			roll(update);
-			this.set.ask("app-0", "lead " + StatefulSet.VOTER);
-			awaitWork();
-			this.set.pod(StatefulSet.VOTER).delete();
-			settle(List.of());
-			assertThat(verify("Update " + update + " of the voter")).as("the failed requests").isEmpty();
-		}
-		killEach();
+		assertThat(this.set.settle().values()).as("the restored members")
+			.doesNotContainAnyElementsOf(this.voters.values());
+		verify("The loss of all volumes");
 	}
 
 	/** Starts the pods, and then the visitor. */
 	void start(Template template, int replicas) {
-		this.set.update(withTimeouts(template).with(LeaderJob.FILE, this.job));
+		this.set.update((this.patient ? template.withLongTimeouts() : template).with(LeaderJob.FILE, this.job));
 		this.set.scale(replicas);
 		this.voters = this.set.settle();
 		this.node.history().takeFailures();
@@ -97,10 +73,6 @@ final class Rollouts {
 		return this.visitor;
 	}
 
-	private Template withTimeouts(Template template) {
-		return this.patient ? template.withLongTimeouts() : template;
-	}
-
 	private void roll(int update) throws IOException {
 		this.set.update(this.set.template().with("release", update));
 		for (int ordinal = this.set.replicas() - 1; ordinal >= 0; ordinal--) {
@@ -110,51 +82,16 @@ final class Rollouts {
 			assertThat(this.set.ask(name, "votes")).as("whether %s votes when it is ready", name)
 				.containsExactly("true");
 		}
-		settle(StatefulSet.names(this.set.replicas()));
+		settle();
 		assertThat(verify("Rolling update " + update)).as("the failed requests").isEmpty();
 	}
 
 	private void killEach() throws IOException {
 		for (String name : this.set.voters()) {
 			this.set.pod(name).kill();
-			settle(List.of(name));
+			settle();
 			verify("The kill of " + name);
 		}
-	}
-
-	/** The survivor keeps its pod, and reads the decision when its container restarts. */
-	private void continueWithSurvivor(String survivor) throws IOException {
-		// As the leader, it has all that was acknowledged or archived.
-		this.set.ask(survivor, "lead " + survivor);
-		loseAllBut(survivor);
-		this.node.configMap().put("KV_CLUSTER_FORCENEWCLUSTER", survivor);
-		Container container = this.set.pod(survivor).container();
-		container.terminate();
-		this.set.await("the end of the container", () -> !container.isAlive());
-		this.set.pod(survivor).restart();
-		this.set.settle();
-		this.node.configMap().clear();
-		verify("The recovery from the survivor");
-	}
-
-	private void continueWithBackup(String survivor) throws IOException {
-		Runnable acceptLoss = awaitBackup();
-		loseAllBut(survivor);
-		acceptLoss.run();
-		this.set.pod(survivor).delete();
-		this.set.settle();
-		verify("The recovery from the backup");
-	}
-
-	private void loseAllBut(String survivor) {
-		List<Callable<Boolean>> advice = this.set.voters()
-			.stream()
-			.map((name) -> this.node.logs(name, "'kv.cluster.force-new-cluster=" + survivor + "'"))
-			.toList();
-		this.set.pods().stream().filter((pod) -> !pod.name().equals(survivor)).forEach(Pod::kill);
-		advice.forEach((each) -> this.set.await("the request for a decision", each));
-		this.set.await("pods that are not ready",
-				() -> this.set.pods().stream().noneMatch((pod) -> pod.container().isReady()));
 	}
 
 	/**
@@ -172,13 +109,8 @@ final class Rollouts {
 		};
 	}
 
-	/** Exactly the pods that have started empty must have new members. */
-	private void settle(List<String> deleted) {
-		Map<String, Long> before = this.voters;
-		this.voters = this.set.settle();
-		assertThat(this.voters.keySet()).filteredOn((name) -> !Objects.equals(before.get(name), this.voters.get(name)))
-			.as("the members that were replaced")
-			.containsExactlyInAnyOrderElementsOf(this.set.template().spec().emptyDir() ? deleted : List.of());
+	private void settle() {
+		assertThat(this.set.settle()).as("the members, which have kept their volumes").isEqualTo(this.voters);
 	}
 
 	private void awaitWork() {

@@ -1,6 +1,7 @@
 package dev.kvserver.statefulset;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,8 +45,7 @@ final class Scenarios {
 				case "archive" -> scenarios.archive();
 				case "rounds" -> scenarios.rounds(Long.parseLong(arguments[2]), arguments[3]);
 				case "replace" -> scenarios.replace(Integer.parseInt(arguments[2]), Boolean.parseBoolean(arguments[3]));
-				case "no-volumes" -> scenarios.rollouts(arguments[3]).withoutVolumes(Integer.parseInt(arguments[2]));
-				case "two-replicas" -> scenarios.rollouts(arguments[3]).withTwoReplicas(Integer.parseInt(arguments[2]));
+				case "rollouts" -> scenarios.rollouts(arguments[3]).run(Integer.parseInt(arguments[2]));
 				case "upgrade" -> new Upgrade(scenarios.node, scenarios.set).run(arguments[2], arguments[3]);
 				default -> throw new IllegalArgumentException(arguments[1]);
 			}
@@ -74,8 +74,10 @@ final class Scenarios {
 
 	/** Runs a pod until it has loaded most classes, which its JVM saves at the end. */
 	private void archive() throws IOException {
-		new Rollouts(this.node, this.set, false)
-			.start(new Manifest("no-volumes").application(this.node).withShortLog().with(Template.SIZE, 2), 2);
+		new Rollouts(this.node, this.set, false).start(new Manifest("three-replicas").application()
+			.withShortLog()
+			.with("kv.backup.location", "file:" + Files.createDirectories(this.node.volume("backups")))
+			.with(Template.SIZE, 2), 2);
 		this.set.ask("app-0", "list");
 		this.set.setPending(StatefulSet.names(2));
 		this.set.pod("app-0").delete();

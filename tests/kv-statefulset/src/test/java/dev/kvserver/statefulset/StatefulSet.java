@@ -16,18 +16,14 @@ import java.util.stream.IntStream;
 import dev.kvserver.server.report.KvClusterStatus.Role;
 import dev.kvserver.testing.Waiting;
 import org.awaitility.core.ConditionTimeoutException;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
 /**
- * What Kubernetes does for the StatefulSet "app", and for a Deployment or a voter beside
- * it. It acts on the thread of the test, while that {@link #await waits}.
+ * What Kubernetes does for the StatefulSet "app", and for a Deployment beside it. It acts
+ * on the thread of the test, while that {@link #await waits}.
  */
 final class StatefulSet {
-
-	/** The pod of the command, in a StatefulSet of its own. */
-	static final String VOTER = "app-voter-0";
 
 	/** Only a failing test waits this long. A rolling update can be one wait. */
 	private static final Duration TIMEOUT = Duration.ofMinutes(6);
@@ -48,8 +44,6 @@ final class StatefulSet {
 	private final Set<Long> votersSeen = new HashSet<>();
 
 	private Template template;
-
-	private @Nullable Template voter;
 
 	private int replicas;
 
@@ -109,10 +103,6 @@ final class StatefulSet {
 	/** Scales the Deployment to one pod or none. */
 	void setDeployment(boolean deployment) {
 		this.deployment = deployment;
-	}
-
-	void addVoter(Template command) {
-		this.voter = command;
 	}
 
 	Pod pod(String name) {
@@ -212,10 +202,6 @@ final class StatefulSet {
 		await("a cluster of " + voters, () -> {
 			views.clear();
 			for (Pod pod : pods()) {
-				// The command has no load, and the applications report its member.
-				if (pod.name().equals(VOTER) && pod.container().isReady()) {
-					continue;
-				}
 				PodStatus status = pod.container().status();
 				if (!pod.container().isReady() || !pod.container().hasWrittenSince(begin) || !status.complete()
 						|| status.role() != (voters.contains(pod.name()) ? Role.VOTER : Role.CLIENT)
@@ -231,12 +217,11 @@ final class StatefulSet {
 
 	/** Returns the names of the pods that should vote. */
 	List<String> voters() {
-		return (this.voter != null) ? List.of(name(0), name(1), VOTER) : names(this.template.size());
+		return names(this.template.size());
 	}
 
 	private boolean isRolledOut() {
-		return this.kills.isEmpty()
-				&& this.pods.size() == this.replicas + (this.deployment ? 1 : 0) + ((this.voter != null) ? 1 : 0)
+		return this.kills.isEmpty() && this.pods.size() == this.replicas + (this.deployment ? 1 : 0)
 				&& names(this.replicas).stream().skip(this.partition).allMatch(this::isUpdated);
 	}
 
@@ -289,12 +274,6 @@ final class StatefulSet {
 			if (this.ordered && !isReady(name)) {
 				return;
 			}
-		}
-		if (this.voter != null) {
-			if (!this.pods.containsKey(VOTER)) {
-				this.pods.put(VOTER, new Pod(this.node, VOTER, this.voter, true));
-			}
-			wanted.add(VOTER);
 		}
 		if (this.deployment) {
 			if (!this.pods.containsKey(deployedName())) {

@@ -79,23 +79,13 @@ class StatefulSetTests {
 				List.of("replace", (megabytes != null) ? megabytes : "32", Boolean.toString(megabytes == null)));
 	}
 
-	@Test
-	@ResourceLock(SECOND_CORE)
-	void rollingUpdatesNeedNoVolumes() {
-		roll("no-volumes");
-	}
-
-	@Test
-	@ResourceLock(SECOND_CORE)
-	void rollingUpdatesNeedOnlyTwoReplicasAndAVoter() {
-		roll("two-replicas");
-	}
-
 	/** A run with a chosen number of updates has the default timeouts, too. */
-	private void roll(String manifest) {
+	@Test
+	@ResourceLock(SECOND_CORE)
+	void rollingUpdatesFailNoRequestAndABackupReplacesAllVolumes() {
 		String updates = System.getProperty("kv.pods.updates");
-		this.simulation.run(manifest,
-				List.of(manifest, (updates != null) ? updates : "1", Boolean.toString(updates == null)));
+		this.simulation.run("rollouts",
+				List.of("rollouts", (updates != null) ? updates : "1", Boolean.toString(updates == null)));
 	}
 
 }

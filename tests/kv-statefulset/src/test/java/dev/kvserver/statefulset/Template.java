@@ -3,7 +3,6 @@ package dev.kvserver.statefulset;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import dev.kvserver.etcd.internal.Main;
 
 /**
  * The configuration of all pods. A pod with another one is out of date.
@@ -48,8 +47,7 @@ record Template(PodSpec spec, Map<String, String> properties) {
 
 	/** Sets timeouts so long that a busy machine does not reach them. */
 	Template withLongTimeouts() {
-		return this.spec.main().equals(Main.class) ? with("etcd.election.timeout", 8000)
-				: with("kv.cluster.election-timeout", "8s").with("kv.client.request-timeout", "60s");
+		return with("kv.cluster.election-timeout", "8s").with("kv.client.request-timeout", "60s");
 	}
 
 	/** Whether the pod only runs on a backup of the cluster, and so gets no load. */

@@ -92,7 +92,7 @@ final class Upgrade {
 		// archive of classes to pay off, so they save the verification instead.
 		return new PodSpec(
 				List.of("-cp", classPath, "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"),
-				UpgradeApplication.class, List.of(), WebApplication.PORT, false, false);
+				UpgradeApplication.class, WebApplication.PORT);
 	}
 
 	private void roll(PodSpec spec, String version) throws IOException {

@@ -27,12 +27,15 @@ final class AutopilotFlags {
 
 	/**
 	 * Checks the flags. Without an autopilot, {@code --force-new-cluster} is a boolean
-	 * afterwards. With {@code --voter}, there are no client URLs afterwards.
+	 * afterwards.
 	 * @throws FlagException if they contradict each other
 	 */
 	static void check(FlagValues values) throws FlagException {
 		requireWith(values, EtcdFlag.CLUSTER_SIZE, EtcdFlag.AUTOPILOT);
-		requireWith(values, EtcdFlag.VOTER, EtcdFlag.AUTOPILOT);
+		if (values.isSet(EtcdFlag.VOTER)) {
+			throw new FlagException("--voter is not supported; run a third replica of the application in place of "
+					+ "this command, or keep the store in a database with kv-spring-boot-starter-jdbc");
+		}
 		if (!values.isDefault(EtcdFlag.RESTORE_FROM) && !values.bool(EtcdFlag.AUTOPILOT)
 				&& !DatabaseFlags.isUsed(values)) {
 			throw new FlagException("--restore-from requires --autopilot or --database-url");
@@ -74,22 +77,6 @@ final class AutopilotFlags {
 			throw new FlagException("--autopilot adds members as learners, so --max-learners must be at least 1");
 		}
 		forcedMember(values, replicas);
-		if (values.bool(EtcdFlag.VOTER)) {
-			closeClientPort(values);
-		}
-	}
-
-	/** A client port would bypass the guards and the authenticator of the application. */
-	private static void closeClientPort(FlagValues values) throws FlagException {
-		for (EtcdFlag flag : List.of(EtcdFlag.LISTEN_CLIENT_URLS, EtcdFlag.LISTEN_CLIENT_HTTP_URLS,
-				EtcdFlag.ADVERTISE_CLIENT_URLS, EtcdFlag.ENABLE_CONSOLE, EtcdFlag.ENABLE_V2)) {
-			if (values.isSet(flag) && !values.value(flag).equals(false)) {
-				throw new FlagException("--voter has no client port, so remove --" + flag.flagName()
-						+ "; clients use the application, and probes use --listen-metrics-urls");
-			}
-		}
-		values.put(EtcdFlag.LISTEN_CLIENT_URLS, List.of());
-		values.put(EtcdFlag.ADVERTISE_CLIENT_URLS, List.of());
 	}
 
 	/** Returns the peer URLs by name, in the order of the flag. */

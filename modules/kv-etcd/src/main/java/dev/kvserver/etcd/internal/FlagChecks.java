@@ -43,8 +43,7 @@ record FlagChecks(FlagValues values) {
 		checks.urls();
 		checks.cluster();
 		checks.times();
-		if (!fromFile && values.isSet(EtcdFlag.LISTEN_CLIENT_URLS) && !values.isSet(EtcdFlag.ADVERTISE_CLIENT_URLS)
-				&& !values.bool(EtcdFlag.VOTER)) {
+		if (!fromFile && values.isSet(EtcdFlag.LISTEN_CLIENT_URLS) && !values.isSet(EtcdFlag.ADVERTISE_CLIENT_URLS)) {
 			throw new FlagException(NOTHING_ADVERTISED);
 		}
 		checks.compaction();
@@ -62,7 +61,7 @@ record FlagChecks(FlagValues values) {
 		requireAddresses(EtcdFlag.LISTEN_PEER_URLS);
 		requireAddresses(EtcdFlag.LISTEN_CLIENT_URLS);
 		requireAddresses(EtcdFlag.LISTEN_CLIENT_HTTP_URLS);
-		if (this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS).isEmpty() && !this.values.bool(EtcdFlag.VOTER)) {
+		if (this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS).isEmpty()) {
 			logger.warn("Running http and grpc server on single port. This is not recommended for production.");
 		}
 		requireAddresses(EtcdFlag.LISTEN_METRICS_URLS);

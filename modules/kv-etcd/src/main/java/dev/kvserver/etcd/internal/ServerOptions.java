@@ -95,7 +95,6 @@ record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 		// The v2 API needs lease checkpoints, or each restart would reset its TTLs.
 		boolean v2 = this.values.bool(EtcdFlag.ENABLE_V2);
 		try {
-			CompactionPolicy policy = compactionPolicy();
 			KvServerOptions options = KvServerOptions.builder()
 				.name(this.values.text(EtcdFlag.NAME))
 				.version(ETCD_VERSION)
@@ -111,15 +110,14 @@ record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
 				.maxFormatLevel(number(EtcdFlag.MAX_FORMAT_LEVEL))
 				.watchProgressNotifyInterval(progress())
-				.compactionPolicy(policy)
+				.compactionPolicy(compactionPolicy())
 				.compactionBatchLimit(batchLimit())
 				.compactionPause(compactionPause())
-				.earlyCompaction(isVoter() && !(policy instanceof CompactionPolicy.None))
 				.sync(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS)
 				// Unless the flag is set, only the size of the log matters.
 				.logEntriesMax(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? snapshotCount(this.values) : 0)
 				.logFilesMax(number(EtcdFlag.MAX_WALS))
-				.leaseCheckpoint(v2 || isVoter() || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
+				.leaseCheckpoint(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
 				.leaseCheckpointPersist(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST))
 				.onFailure(FailurePolicy.EXIT)
 				.slowApply(notZero(EtcdFlag.WARNING_APPLY_DURATION))
@@ -154,10 +152,6 @@ record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 					+ "another member may have data; add --autopilot, or remove --backup-restore");
 		}
 		PortOptions port = peerPort(this.directories.directory());
-		if (isVoter() && port.acceptsClientsWithoutCertificate()) {
-			throw new FlagException("--voter requires --peer-secret-file with the application's 'kv.cluster.secret', "
-					+ "or https with --peer-trusted-ca-file, since the peer port gives access to all data");
-		}
 		// Without autopilot, the command behaves like etcd, and only warns.
 		boolean authAllowed = peers == null || peers.autopilot() == null || !port.acceptsClientsWithoutCertificate();
 		return cluster.peerUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)))
@@ -225,7 +219,7 @@ record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 
 	private Duration compactionPause() {
 		Duration pause = this.values.duration(EtcdFlag.COMPACTION_SLEEP_INTERVAL);
-		return (pause.isZero() && !isVoter()) ? COMPACTION_PAUSE_DEFAULT : pause;
+		return pause.isZero() ? COMPACTION_PAUSE_DEFAULT : pause;
 	}
 
 	private Duration progress() {
@@ -239,15 +233,9 @@ record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 				(count > 0) ? count : new FlagValues().number(EtcdFlag.SNAPSHOT_COUNT));
 	}
 
-	/** A voter has the defaults of an application, whose cluster it can lead. */
-	private boolean isVoter() {
-		return this.values.bool(EtcdFlag.VOTER);
-	}
-
 	private CompactionPolicy compactionPolicy() {
-		if ((isVoter() || this.values.bool(EtcdFlag.ENABLE_V2))
-				&& !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
-			// Neither applications nor v2 clients request compactions.
+		if (this.values.bool(EtcdFlag.ENABLE_V2) && !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
+			// The clients of the v2 API request no compactions.
 			return CompactionPolicy.parse("1h", false, ServerOptions::period);
 		}
 		return CompactionPolicy.parse(this.values.text(EtcdFlag.AUTO_COMPACTION_RETENTION),

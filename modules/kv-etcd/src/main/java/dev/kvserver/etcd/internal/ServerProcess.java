@@ -126,9 +126,6 @@ final class ServerProcess {
 		this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS)
 			.forEach((url) -> reportReady(url, http.isEmpty() ? "grpc+http" : "grpc"));
 		http.forEach((url) -> reportReady(url, "http"));
-		if (this.values.bool(EtcdFlag.VOTER)) {
-			logger.info("joined the cluster of the application");
-		}
 		notifySystemd();
 	}
 

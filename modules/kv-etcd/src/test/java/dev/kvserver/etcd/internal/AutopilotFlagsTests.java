@@ -3,7 +3,6 @@ package dev.kvserver.etcd.internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -11,7 +10,6 @@ import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
@@ -23,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The flags that etcd does not have. No server starts. */
 class AutopilotFlagsTests {
@@ -103,30 +102,16 @@ class AutopilotFlagsTests {
 	}
 
 	@Test
-	void voterHasNoClientPortAndTheDefaultsOfAnApplication() throws Exception {
-		Path secret = Files.writeString(this.directory.resolve("secret"), "0123456789abcdef".repeat(2));
-		String voter = AUTOPILOT + " --voter --peer-secret-file=" + secret;
-		KvServerOptions options = options(voter, Map.of());
-		assertThat(options.port().listenAddresses()).isEmpty();
-		assertThat(options.advertisedUrls()).isEmpty();
-		assertThat(options.leaseCheckpoint()).isTrue();
-		assertThat(options.compactionPolicy()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(1)));
-		assertThat(options.earlyCompaction()).isTrue();
-		assertThat(options.compactionPause()).isZero();
-		assertThat(options(voter + " --auto-compaction-retention=0", Map.of()))
-			.extracting(KvServerOptions::compactionPolicy, KvServerOptions::earlyCompaction)
-			.containsExactly(new CompactionPolicy.None(), false);
+	void voterIsAlsoRefusedAsAVariable() {
+		assertThatThrownBy(() -> options(AUTOPILOT, Map.of("ETCD_VOTER", "true")))
+			.hasMessageContaining("--voter is not supported");
 	}
 
 	/** In the arguments, {@code +} stands for valid flags of an autopilot. */
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			--cluster-size=3 | --cluster-size requires --autopilot
-			--voter | --voter requires --autopilot
-			+ --voter | --voter requires --peer-secret-file
-			+ --voter --listen-client-urls=http://localhost:2379 | so remove --listen-client-urls
-			+ --voter --listen-client-http-urls=http://localhost:1 | so remove --listen-client-http-urls
-			+ --voter --enable-v2 | so remove --enable-v2
+			+ --voter | run a third replica of the application
 			--restore-from=a.db | --restore-from requires --autopilot
 			+ --restore-bump-revision=1 | --restore-bump-revision requires --restore-from
 			--autopilot=false --force-new-cluster=a | --force-new-cluster with a name requires --autopilot

@@ -2,12 +2,9 @@ package dev.kvserver.server.internal.store.auth;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.Key;
 import java.util.Base64;
-import java.util.Objects;
 import java.util.function.LongSupplier;
 
-import com.google.common.hash.Hashing;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -129,14 +126,6 @@ public final class JwtTokens implements TokenProvider {
 	@Override
 	public void tick() {
 		// Tokens contain their expiration time.
-	}
-
-	@Override
-	public String fingerprint() {
-		JwtKeys keys = this.options.keys();
-		Key verifying = (keys.secret() != null) ? keys.secret() : Objects.requireNonNull(keys.publicKey());
-		// Shortened, since HMAC replaces a long secret by its hash.
-		return this.options.algorithm() + " " + Hashing.sha256().hashBytes(verifying.getEncoded()).asInt();
 	}
 
 }

@@ -111,11 +111,6 @@ public final class SimpleTokens implements TokenProvider {
 		this.tokens.values().removeIf((token) -> next - token.usedAt > this.ttlTicks);
 	}
 
-	@Override
-	public String fingerprint() {
-		return "simple";
-	}
-
 	/** How many tokens are valid. */
 	int count() {
 		return this.tokens.size();

@@ -70,7 +70,4 @@ public sealed interface TokenProvider permits SimpleTokens, JwtTokens {
 	 */
 	void tick();
 
-	/** Returns a text that is equal on members that accept each other's tokens. */
-	String fingerprint();
-
 }

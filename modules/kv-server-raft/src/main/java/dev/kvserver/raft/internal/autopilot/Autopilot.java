@@ -430,10 +430,7 @@ public final class Autopilot implements AutoCloseable {
 			return urls;
 		}
 
-		/**
-		 * Prefers members that stay, then those with space, then those that are sized for
-		 * clients, then the leader itself.
-		 */
+		/** Prefers members that stay, then those with space, then the leader itself. */
 		private void route(ClusterView view) {
 			ReplicaState leader = view.leader();
 			List<ReplicaState> serving = view.others()
@@ -442,7 +439,6 @@ public final class Autopilot implements AutoCloseable {
 						&& (leader == null || each.getLeaderId() == leader.getMemberId()))
 				.sorted(Comparator.comparing(ClusterView::wantsToVote)
 					.thenComparing(SpaceRule::hasSpace)
-					.thenComparing((each) -> !each.getVoterOnly())
 					.thenComparing(ClusterView::leads)
 					.reversed())
 				.toList();

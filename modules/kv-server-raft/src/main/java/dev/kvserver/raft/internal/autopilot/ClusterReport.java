@@ -203,12 +203,6 @@ final class ClusterReport {
 				warnings.add(replica.getPlace().getName() + " stays out of the cluster. " + unsupported.getMessage());
 			}
 		}
-		warnings.addAll(SharedSettings.differences(this.view));
-
-		this.view.others()
-			.filter(ReplicaState::getBackupFailing)
-			.forEach((each) -> warnings
-				.add("The backups of " + each.getPlace().getName() + " have a problem. Its log has the reason"));
 		return warnings;
 	}
 
@@ -276,10 +270,9 @@ final class ClusterReport {
 			return newest.getPlace().getName() + " is opening its data";
 		}
 		return ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). "
-				+ (this.view.isMajorityLost() ? "The majority has lost its data. Unless its volumes can return, set "
-						+ "'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and restart it"
-						+ ". If its data is in an emptyDir, restart only the container: deleting the pod or changing "
-						+ "its template erases the data"
+				+ (this.view.isMajorityLost()
+						? "The majority has lost its data. Unless its volumes can return, set "
+								+ "'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and restart it"
 						: "Start the others, with new volumes only if theirs are lost for good"))
 			.formatted(newest.getPlace().getName(), newest.getLastTerm(), newest.getLastIndex());
 	}

@@ -13,22 +13,16 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
 /**
  * Moves the leadership away from a member that is short of space, before a full disk can
- * fail its writes, and from a third voter that would not back up or compact as the
- * application says. Not thread-safe.
+ * fail its writes. Not thread-safe.
  */
 final class LeadershipRule {
 
 	private static final Logger logger = LimitedLogger.withoutLimits(LeadershipRule.class);
 
-	/** Lets a new leader end a delay of the backups that it has inherited. */
-	private static final long VOTER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
-
 	/** A transfer blocks writes, so one that has failed is rarely repeated. */
 	private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
 	private long term = -1;
-
-	private long electedNanos;
 
 	private long dueNanos;
 
@@ -36,7 +30,7 @@ final class LeadershipRule {
 	void enforce(ClusterView view, @Nullable Engine engine) {
 		ReplicaState next = successor(view, System.nanoTime());
 		if (engine != null && next != null) {
-			logger.info("This member {}, and hands its leadership over to {}", reason(view, next),
+			logger.info("This member is short of {}, and hands its leadership over to {}", view.self().getShortage(),
 					next.getPlace().getName());
 			engine.consensus().transferLeadership(next.getMemberId(), Completion.of((response) -> {
 			}, (failure) -> logger.warn("The leadership could not be handed over: {}", failure.getMessage())));
@@ -51,37 +45,20 @@ final class LeadershipRule {
 		}
 		if (this.term != self.getTerm()) {
 			this.term = self.getTerm();
-			this.electedNanos = nowNanos;
 			this.dueNanos = nowNanos;
 		}
-		if (nowNanos - this.dueNanos < 0
-				|| (SpaceRule.hasSpace(self) && nowNanos - this.electedNanos < VOTER_DELAY_NANOS)) {
+		if (nowNanos - this.dueNanos < 0 || SpaceRule.hasSpace(self) || !SpaceRule.majorityHasSpace(view)) {
 			return null;
 		}
 		ReplicaState next = SpaceRule.runningVoters(view)
 			.stream()
-			.filter((each) -> SpaceRule.hasSpace(each) && each.getServing() && !reason(view, each).isEmpty())
+			.filter((each) -> SpaceRule.hasSpace(each) && each.getServing())
 			.max(Comparator.comparingLong(ReplicaState::getAppliedIndex))
 			.orElse(null);
 		if (next != null) {
 			this.dueNanos = nowNanos + RETRY_NANOS;
 		}
 		return next;
-	}
-
-	/** Returns why another voter is a better leader than this one; empty if it is not. */
-	private static String reason(ClusterView view, ReplicaState other) {
-		ReplicaState self = view.self();
-		if (!SpaceRule.hasSpace(self) && SpaceRule.majorityHasSpace(view)) {
-			return "is short of " + self.getShortage();
-		}
-		if (!self.getVoterOnly() || other.getVoterOnly() || !other.getCurrent() || !ClusterView.wantsToVote(other)) {
-			return "";
-		}
-		if (SharedSettings.differ(self, other)) {
-			return "has other settings than the application";
-		}
-		return self.getBackupFailing() ? "has a problem with its backups" : "";
 	}
 
 }

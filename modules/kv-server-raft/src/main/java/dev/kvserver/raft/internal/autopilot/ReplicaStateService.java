@@ -18,8 +18,6 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortAddress;
-import dev.kvserver.server.report.KvBackupStatus;
 
 import static java.util.Objects.requireNonNull;
 
@@ -62,11 +60,6 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 		ReplicaState.Builder state = ReplicaState.newBuilder()
 			.setPlace(place(options.name(), options.cluster().peerUrls()))
 			.setToken(options.cluster().token())
-			.putAllSettings(SharedSettings.of(options))
-			.setVoterOnly(options.inProcessName() == null && options.port()
-				.listenAddresses()
-				.stream()
-				.noneMatch((each) -> each.serves() == PortAddress.Serves.ALL))
 			.setProcess(process);
 		// A replica that is in neither list uses the lists only for discovery.
 		if (voters.containsKey(options.name()) || spares.containsKey(options.name())) {
@@ -119,7 +112,6 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 		Leadership leadership = engine.consensus().leadership();
 		// A new leader has the members only when it has applied its log.
 		boolean led = leadership.hasLeader() && engine.hasCaughtUp() && engine.membership().isBootstrapped();
-		KvBackupStatus backup = state.getVoterOnly() ? engine.backupStatus() : null;
 		state.setRunning(true)
 			.setHistory((state.getHasData() || led) ? ((RaftConsensus) engine.consensus()).history().epochs()
 					: state.getHistory())
@@ -127,8 +119,6 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 			.setCurrent(led && isCurrent(engine))
 			.setServing(this.calls.isServing())
 			.setShortage(engine.quota().shortage())
-			.setBackupFailing(backup != null && !backup.problems().isEmpty())
-			.putSettings(SharedSettings.TOKENS, engine.auth().store().tokens().fingerprint())
 			.setLeaderId(led ? leadership.leaderId() : Leadership.NO_LEADER)
 			.setTerm(leadership.term())
 			.setFormatLevel(engine.data().format().active())

@@ -8,9 +8,7 @@
  * Each replica asks the others for their states once a second, over the peer port
  * ({@code ReplicaPoller}, {@code ReplicaStateService}). All decisions follow from one
  * such {@code ClusterView} and from the replica's own files. Nothing of the autopilot is
- * in the log, so a new leader continues where the old one has stopped. Settings are not
- * replicated either: the states contain those in which voters should agree
- * ({@code SharedSettings}).
+ * in the log, so a new leader continues where the old one has stopped.
  * <p>
  * {@code StartPolicy} is a pure function from a {@code StartContext} (directory, options,
  * view, backup location, time) to a {@code StartAction} with its reason.
@@ -30,7 +28,7 @@
  * <p>
  * {@code SpaceRule} lets the leader raise and end the alarm NOSPACE. Members only report
  * what they are short of. {@code LeadershipRule} moves the leadership from a member
- * without space, and from a third voter that differs or fails.
+ * without space.
  * <p>
  * A leader that meets a stopped member with writes that it lacks makes a recovery at once
  * ({@code MembershipPlanner.lostWrites}). So no revision is given out twice from then on,

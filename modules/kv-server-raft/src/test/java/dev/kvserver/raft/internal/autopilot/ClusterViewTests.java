@@ -91,16 +91,6 @@ class ClusterViewTests {
 			.noneMatch((leader) -> warnings(leader).contains("has two voters"));
 	}
 
-	@Test
-	void settingsAreComparedAmongTheVotersThatReportThem() {
-		ReplicaState first = leaderOf(3, 3).toBuilder().putSettings("x", "private").putSettings("y", "1").build();
-		ReplicaState.Builder other = leaderOf(3, 3).toBuilder().setMemberId(2).putSettings("x", "2");
-		assertThat(warnings(first, other.setPlace(place("m2", "m2")).build())).containsOnlyOnce("differ in")
-			.contains("[m1] and [m2] differ in x")
-			.doesNotContain("private");
-		assertThat(warnings(first, other.setPlace(place("client", "client")).build())).doesNotContain("differ in");
-	}
-
 	private static ReplicaState leaderOf(int members, int size) {
 		ReplicaState.Builder state = member(1, 1).setPlace(place("m1", "m1"));
 		IntStream.rangeClosed(1, members)

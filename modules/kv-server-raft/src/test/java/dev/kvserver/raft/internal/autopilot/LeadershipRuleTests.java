@@ -16,41 +16,30 @@ class LeadershipRuleTests {
 
 	private final LeadershipRule rule = new LeadershipRule();
 
-	private final ReplicaState.Builder leader = member(1).setVoterOnly(true);
+	private final ReplicaState.Builder leader = member(1);
 
 	private final ReplicaState.Builder second = member(2);
 
 	private final ReplicaState.Builder third = member(3);
 
 	@Test
-	void voterYieldsToTheReplicaWithOtherSettingsAndRarelyRepeatsThat() {
-		this.second.putSettings("backups", "true");
+	void leaderOnlyYieldsForLackOfSpaceAndRarelyRepeatsThatInATerm() {
 		assertThat(successorAt(0)).isZero();
-		assertThat(successorAt(3)).isEqualTo(2);
+		this.leader.setShortage("disk space");
+		assertThat(successorAt(3)).isEqualTo(3);
 		assertThat(successorAt(302)).isZero();
-		assertThat(successorAt(303)).isEqualTo(2);
+		assertThat(successorAt(303)).isEqualTo(3);
+		this.leader.setTerm(2);
+		assertThat(successorAt(304)).isEqualTo(3);
 	}
 
 	@Test
-	void voterWithFailingBackupsYieldsToAReplicaThatIsCurrentAndHasSpace() {
-		this.second.putSettings("of a newer version", "1");
-		assertThat(successorAt(0)).isZero();
-		assertThat(successorAt(10)).isZero();
-		this.leader.setBackupFailing(true);
-		this.second.setCurrent(false);
+	void leaderOnlyYieldsToAMemberThatServesAndIfAMajorityHasSpace() {
+		this.leader.setShortage("disk space");
 		this.third.setShortage("memory");
-		assertThat(successorAt(11)).isZero();
-		this.second.setCurrent(true);
-		assertThat(successorAt(12)).isEqualTo(2);
-	}
-
-	@Test
-	void replicaOnlyYieldsForLackOfSpaceAndThenAtOnce() {
-		this.leader.setVoterOnly(false).putSettings("backups", "true");
 		assertThat(successorAt(0)).isZero();
-		assertThat(successorAt(10)).isZero();
-		this.leader.setShortage("disk space").setTerm(2);
-		assertThat(successorAt(11)).isEqualTo(3);
+		this.third.clearShortage().setServing(false);
+		assertThat(successorAt(1)).isEqualTo(this.second.getMemberId());
 	}
 
 	private long successorAt(int seconds) {
@@ -64,12 +53,7 @@ class LeadershipRuleTests {
 		Place place = Place.newBuilder().setName("m" + id).build();
 		ReplicaState.Builder state = ReplicaState.newBuilder().setPlace(place).addVoters(place).setMemberId(id);
 		List.of(1, 2, 3).forEach((each) -> state.addMembers(Member.newBuilder().setID(each)));
-		return state.setRunning(true)
-			.setServing(true)
-			.setCurrent(true)
-			.setLeaderId(1)
-			.setAppliedIndex(id)
-			.putSettings("backups", "false");
+		return state.setRunning(true).setServing(true).setCurrent(true).setLeaderId(1).setAppliedIndex(id);
 	}
 
 }

@@ -2,13 +2,11 @@ package dev.kvserver.spring.boot.server.internal.embedded;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.aot.AbstractAotProcessor;
 
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
@@ -16,6 +14,8 @@ import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.Reports;
+
+import org.springframework.context.aot.AbstractAotProcessor;
 
 /**
  * The backups of a {@link DefaultBootstrapServer}, which write nothing until the
@@ -60,11 +60,6 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 	@Override
 	public boolean readOnly() {
 		return this.backup.readOnly();
-	}
-
-	@Override
-	public Map<String, String> settings() {
-		return this.backup.settings();
 	}
 
 	@Override
