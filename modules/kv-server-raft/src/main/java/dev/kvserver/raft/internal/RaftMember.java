@@ -3,6 +3,7 @@ package dev.kvserver.raft.internal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -205,14 +206,19 @@ final class RaftMember implements RaftConsensus {
 	}
 
 	/**
-	 * A member that joins only knows the ids of the first members. It finds any other one
-	 * by trying all addresses, since members reject connections to another id.
+	 * Members reject connections to another id, so any address can be tried. The
+	 * configured one finds a member that has moved. A member that joins only knows the
+	 * ids of the first members, and finds any other one by trying all addresses.
 	 */
 	private List<String> urls(long id) {
 		Member member = MemberLists.find(this.state.members(), id);
-		List<String> known = (member != null) ? List.copyOf(member.getPeerURLsList()) : List.of();
-		return (known.isEmpty() && this.state.appliedIndex() == 0)
-				? this.options.initialMembers().values().stream().flatMap(List::stream).toList() : known;
+		Map<String, List<String>> configured = this.options.initialMembers();
+		if (member == null) {
+			return (this.state.appliedIndex() == 0) ? configured.values().stream().flatMap(List::stream).toList()
+					: List.of();
+		}
+		List<String> moved = (id != this.memberId) ? configured.getOrDefault(member.getName(), List.of()) : List.of();
+		return Stream.concat(member.getPeerURLsList().stream(), moved.stream()).toList();
 	}
 
 	@Override

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -56,6 +57,9 @@ final class PilotedCluster implements AutoCloseable {
 
 	int size;
 
+	/** Returns the last part of the address of a replica. */
+	IntUnaryOperator hosts = (replica) -> replica + 1;
+
 	@Nullable String forced;
 
 	@Nullable Path snapshot;
@@ -84,12 +88,12 @@ final class PilotedCluster implements AutoCloseable {
 		return "app-" + replica;
 	}
 
-	private List<String> urls(int replica) {
-		return List.of("http://" + this.network + (replica + 1) + ":2380");
+	List<String> urls(int replica) {
+		return List.of("http://" + this.network + this.hosts.applyAsInt(replica) + ":2380");
 	}
 
 	InetSocketAddress peerAddress(int replica) {
-		return new InetSocketAddress(this.network + (replica + 1), 2380);
+		return new InetSocketAddress(this.network + this.hosts.applyAsInt(replica), 2380);
 	}
 
 	void startAll() {
@@ -131,7 +135,8 @@ final class PilotedCluster implements AutoCloseable {
 	}
 
 	private PortOptions.Builder port(int replica, int port) {
-		return PortOptions.builder().addresses(List.of(new InetSocketAddress(this.network + (replica + 1), port)));
+		return PortOptions.builder()
+			.addresses(List.of(new InetSocketAddress(this.network + this.hosts.applyAsInt(replica), port)));
 	}
 
 	void stop(int... stopped) {

@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -62,6 +63,8 @@ final class ServerCluster implements AutoCloseable {
 
 	private Function<KvServerOptions, KvServer> opener = KvServer::open;
 
+	private int firstHost = 1;
+
 	private final List<@Nullable KvServer> servers = new ArrayList<>();
 
 	ServerCluster(Path directory, int size) {
@@ -89,6 +92,12 @@ final class ServerCluster implements AutoCloseable {
 		return member;
 	}
 
+	/** Gives all members other addresses from their next start on. */
+	void move() {
+		this.firstHost += this.servers.size();
+		IntStream.range(0, this.servers.size()).forEach((member) -> this.urls.put(name(member), List.of(url(member))));
+	}
+
 	private static String name(int member) {
 		return "m" + member;
 	}
@@ -98,7 +107,7 @@ final class ServerCluster implements AutoCloseable {
 	}
 
 	String host(int member) {
-		return this.network + (member + 1);
+		return this.network + (this.firstHost + member);
 	}
 
 	void start(int member) {

@@ -25,6 +25,8 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.metrics.MemberMetrics;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The members of the cluster (etcd-contract section 2.11). The apply thread changes them,
@@ -35,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * checked by the leader before a change is proposed.
  */
 public final class Membership {
+
+	private static final Logger logger = LoggerFactory.getLogger(Membership.class);
 
 	private static final byte[] REMOVED = {};
 
@@ -269,14 +273,16 @@ public final class Membership {
 
 	/**
 	 * Checks that the peer URLs of this member do not belong to another one, which is the
-	 * case if its data directory was copied from there.
+	 * case if its data directory was copied from there. With its own name, it has moved.
+	 * @param name the configured name of this member
 	 * @param configured the configured peer URLs of this member
 	 * @throws MembershipException if another member has one of them
 	 */
-	public void requireOwnUrls(List<String> configured) {
+	public void requireOwnUrls(String name, List<String> configured) {
 		// A member that joins may only have applied the log up to the one that it
 		// replaces.
-		if (!this.members.containsKey(this.memberId)) {
+		Member self = this.members.get(this.memberId);
+		if (self == null || self.getName().equals(name)) {
 			return;
 		}
 		for (Member other : this.members.values()) {
@@ -287,6 +293,26 @@ public final class Membership {
 						"A data directory must not be copied to another member. Start this member with its own data");
 			}
 		}
+	}
+
+	/**
+	 * Logs it if this member is configured with other peer URLs than the list has.
+	 * @param configured the configured peer URLs of this member
+	 * @param autopilot whether the autopilot updates the list
+	 * @return whether they differ
+	 */
+	public boolean reportMove(List<String> configured, boolean autopilot) {
+		boolean moved = !peerUrls().isEmpty() && !Set.copyOf(peerUrls()).equals(Set.copyOf(configured));
+		if (moved) {
+			logger.warn(
+					"The peer URLs of this member have changed from {} to {}. Keep its data. Start all members with the "
+							+ "new URLs in 'kv.cluster.members' (etcd: --initial-cluster). {}",
+					peerUrls(), configured,
+					autopilot ? "The autopilot then updates the list of members"
+							: "Then run 'etcdctl member update %x --peer-urls=%s'".formatted(this.memberId,
+									String.join(",", configured)));
+		}
+		return moved;
 	}
 
 	/**

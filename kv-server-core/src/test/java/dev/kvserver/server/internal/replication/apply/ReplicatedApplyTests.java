@@ -92,10 +92,10 @@ class ReplicatedApplyTests {
 	void replacementMayStartWithTheStateBeforeTheRemovalOfItsPredecessor() {
 		Membership membership = Membership.loadOfCluster(new MemoryStorage(), LEARNER.getID(), List.of(), "3.7.0");
 		apply(membership, FIRST);
-		membership.requireOwnUrls(FIRST.getPeerURLsList());
+		membership.requireOwnUrls("first", FIRST.getPeerURLsList());
 		apply(membership, LEARNER);
 		assertThatExceptionOfType(MembershipException.class)
-			.isThrownBy(() -> membership.requireOwnUrls(FIRST.getPeerURLsList()));
+			.isThrownBy(() -> membership.requireOwnUrls("first", FIRST.getPeerURLsList()));
 	}
 
 	@Test

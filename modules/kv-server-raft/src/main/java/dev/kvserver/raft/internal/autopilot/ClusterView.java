@@ -222,13 +222,15 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 					.orElse(List.of());
 	}
 
-	/** Returns the member that has the URLs of a place. */
+	/** Returns the member that has the URLs or the name of a place. */
 	@Nullable Member memberAt(Place place) {
 		return members().stream().filter((member) -> isAt(member, place)).findFirst().orElse(null);
 	}
 
+	/** The URLs of a member can change before or after those in the configuration. */
 	static boolean isAt(Member member, Place place) {
-		return !Collections.disjoint(member.getPeerURLsList(), place.getPeerUrlsList());
+		return !Collections.disjoint(member.getPeerURLsList(), place.getPeerUrlsList())
+				|| (MemberLists.hasRun(member) && place.getName().equals(member.getName()));
 	}
 
 	/** Returns the replica that runs a member. */
@@ -276,9 +278,8 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		return Member.newBuilder().setName(place.getName()).addAllPeerURLs(place.getPeerUrlsList()).build();
 	}
 
-	/** The URLs of a member can change before or after those in the configuration. */
 	private static boolean contains(List<Place> places, Member member) {
-		return places.stream().anyMatch((place) -> isAt(member, place) || place.getName().equals(member.getName()));
+		return places.stream().anyMatch((place) -> isAt(member, place));
 	}
 
 	/** Whether the own configuration of a replica says that it should vote. */
@@ -293,7 +294,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		// A replica without configured voters uses the leader's list.
 		return ((self().getVotersCount() == 0 && leader != null) ? leader : self()).getVotersList()
 			.stream()
-			.filter((place) -> !isSpare(place) && members.stream().noneMatch((each) -> contains(List.of(place), each)))
+			.filter((place) -> !isSpare(place) && members.stream().noneMatch((each) -> isAt(each, place)))
 			.toList();
 	}
 

@@ -1,14 +1,17 @@
 package dev.kvserver.raft.internal.autopilot;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
@@ -83,7 +86,10 @@ final class MembershipPlanner {
 		if (learner.isPresent()) {
 			return next(learner.get());
 		}
-		return move().or(() -> add().filter((step) -> hasRoom()))
+		return this.members.stream()
+			.flatMap(this::move)
+			.findFirst()
+			.or(() -> add().filter((step) -> hasRoom()))
 			.or(() -> remove(this::isLost, "which has lost its data"))
 			.or(() -> remove(this::isScaledDown, "which is beyond the size of the cluster and does not run"))
 			.or(() -> remove(this::isSurplus, "which is beyond the size of the cluster"));
@@ -107,14 +113,23 @@ final class MembershipPlanner {
 				: Optional.empty();
 	}
 
-	/** Updates the peer URLs of a sole member if they differ from the configuration. */
-	private Optional<Step> move() {
-		List<String> urls = this.view.self().getPlace().getPeerUrlsList();
-		Member self = this.members.get(0);
-		return (this.members.size() == 1 && !Set.copyOf(urls).equals(Set.copyOf(self.getPeerURLsList())))
-				? Optional.of(new Step(Action.UPDATE, self.toBuilder().clearPeerURLs().addAllPeerURLs(urls).build(),
-						"as it is configured"))
-				: Optional.empty();
+	/**
+	 * Gives a member the peer URLs at which it runs, unless a copy of it runs, too. No
+	 * two members can have the same URL, so one of those that exchange theirs makes way.
+	 */
+	private Stream<Step> move(Member member) {
+		List<Place> places = this.view.replicas()
+			.stream()
+			.filter((each) -> each.getRunning() && each.getMemberId() == member.getID() && this.view.isRelated(each))
+			.map(ReplicaState::getPlace)
+			.toList();
+		List<String> configured = (places.size() == 1) ? places.get(0).getPeerUrlsList() : member.getPeerURLsList();
+		boolean taken = this.members.stream()
+			.anyMatch((other) -> !other.equals(member) && !Collections.disjoint(other.getPeerURLsList(), configured));
+		List<String> urls = taken ? List.of("http://%x.invalid:2380".formatted(member.getID())) : configured;
+		return Set.copyOf(urls).equals(Set.copyOf(member.getPeerURLsList())) ? Stream.empty()
+				: Stream.of(new Step(Action.UPDATE, member.toBuilder().clearPeerURLs().addAllPeerURLs(urls).build(),
+						taken ? "until another member has left " + configured : "as it is configured"));
 	}
 
 	/** As in etcd, a majority must be left if the new member never runs. */
@@ -128,8 +143,8 @@ final class MembershipPlanner {
 			.stream()
 			.filter((each) -> this.view.withSpares() && isFree(each) && ClusterView.wantsToVote(each))
 			.map(ReplicaState::getPlace)
-			.filter((place) -> !this.view.isSpare(place) && this.members.stream()
-				.noneMatch((member) -> ClusterView.isAt(member, place) || member.getName().equals(place.getName())))
+			.filter((place) -> !this.view.isSpare(place)
+					&& this.members.stream().noneMatch((member) -> ClusterView.isAt(member, place)))
 			.min(Comparator.comparing((place) -> place.getName()))
 			.map((place) -> new Step(Action.ADD,
 					Member.newBuilder().setName(place.getName()).addAllPeerURLs(place.getPeerUrlsList()).build(),

@@ -72,7 +72,7 @@ public final class RaftLogSource implements LogSource {
 				: Membership.loadOfCluster(data.storage(), data.memberId(),
 						MemberLists.initial(this.peers, options.cluster().token()), options.version());
 		members.requireMember();
-		members.requireOwnUrls(options.cluster().peerUrls());
+		members.requireOwnUrls(options.name(), options.cluster().peerUrls());
 		MemberDirectory files = RaftProvider.directory(requireNonNull(data.files()));
 		if (isForced(data.start())) {
 			force(members, files);

@@ -1,0 +1,124 @@
+package dev.kvserver.raft.internal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
+import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Members that keep their data, and get other peer URLs. */
+@Timeout(300)
+@Tag("integration")
+class ChangedAddressesTests {
+
+	private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+	@Test
+	void theAutopilotFollowsTheConfiguration(@TempDir Path directory) {
+		try (PilotedCluster cluster = new PilotedCluster(directory, 3, 3);
+				LogMessages log = new LogMessages("dev.kvserver")) {
+			cluster.startAll();
+			List<Long> ids = cluster.awaitVoters(3).members().stream().map(MemberStatus::id).toList();
+			cluster.put(0, "key");
+			List<String> before = cluster.urls(0);
+
+			// All move at once, and forcing a cluster is not needed.
+			cluster.stop(0, 1, 2);
+			cluster.hosts = (replica) -> replica + 11;
+			cluster.forced = "app-0";
+			cluster.startAll();
+			assertThat(awaitConfiguredUrls(cluster)).isEqualTo(ids);
+			assertThat(log.count("have changed from " + before + " to " + cluster.urls(0))).isOne();
+
+			// Each gets the address of another one.
+			cluster.stop(0, 1, 2);
+			cluster.hosts = (replica) -> (replica + 1) % 3 + 11;
+			cluster.forced = null;
+			cluster.startAll();
+			assertThat(awaitConfiguredUrls(cluster)).isEqualTo(ids);
+
+			// One after the other moves, and the last one loses its volume.
+			cluster.hosts = (replica) -> replica + 21;
+			cluster.update(0);
+			cluster.update(1);
+			cluster.lose(2);
+			cluster.start(2);
+			assertThat(awaitConfiguredUrls(cluster)).startsWith(ids.get(0), ids.get(1));
+			assertThat(cluster.has(2, "key")).isTrue();
+		}
+	}
+
+	/** Returns the ids of the members. */
+	private static List<Long> awaitConfiguredUrls(PilotedCluster cluster) {
+		List<List<String>> urls = IntStream.range(0, 3).mapToObj(cluster::urls).toList();
+		await("the new URLs").until(() -> cluster.status(0).members().stream().map(MemberStatus::peerUrls).toList(),
+				urls::equals);
+		return cluster.awaitVoters(3).members().stream().map(MemberStatus::id).toList();
+	}
+
+	@Test
+	void withoutTheAutopilotTheLogHasTheCommand(@TempDir Path directory) {
+		try (ServerCluster cluster = new ServerCluster(directory, 3);
+				LogMessages log = new LogMessages("dev.kvserver")) {
+			cluster.get(cluster.leader()).store().put("key", ByteString.EMPTY, TIMEOUT);
+			await("all have run").until(() -> cluster.running()
+				.stream()
+				.flatMap((member) -> cluster.get(member).status().members().stream())
+				.noneMatch((member) -> member.getClientURLsCount() == 0));
+			String before = cluster.url(0);
+			cluster.killAll();
+			cluster.move();
+			IntStream.range(0, 3).forEach(cluster::start);
+			assertThat(cluster.get(cluster.leader()).store().get("key", TIMEOUT)).isNotNull();
+			cluster.running().forEach((member) -> followAdvice(cluster, member, log));
+			assertThat(log.count("have changed from [" + before + "] to [" + cluster.url(0) + "]")).isOne();
+			assertThat(cluster.get(cluster.leader()).status().members()).flatMap(Member::getPeerURLsList)
+				.containsExactlyInAnyOrder(cluster.url(0), cluster.url(1), cluster.url(2));
+		}
+	}
+
+	@Test
+	void aSingleServerThatCanGrowReportsItsMove(@TempDir Path directory) {
+		try (ServerCluster cluster = new ServerCluster(directory, 0);
+				LogMessages log = new LogMessages("dev.kvserver")) {
+			cluster.startAlone(cluster.add());
+			cluster.stop(0);
+			cluster.move();
+			cluster.startAlone(0);
+			followAdvice(cluster, 0, log);
+			cluster.stop(0);
+			cluster.startAlone(0);
+			assertThat(log.count("have changed from")).isOne();
+		}
+	}
+
+	private static void followAdvice(ServerCluster cluster, int member, LogMessages log) {
+		long id = cluster.get(member).status().memberId();
+		await("the advice")
+			.until(() -> log.contain("'etcdctl member update %x --peer-urls=%s'".formatted(id, cluster.url(member))));
+		ManagedChannel channel = cluster.channel(member);
+		try {
+			assertThat(ClusterGrpc.newBlockingStub(channel)
+				.memberUpdate(MemberUpdateRequest.newBuilder().setID(id).addPeerURLs(cluster.url(member)).build())
+				.getMembersList()).isNotEmpty();
+		}
+		finally {
+			channel.shutdownNow();
+		}
+	}
+
+}
