@@ -88,7 +88,7 @@ final class Archiver {
 
 	/**
 	 * Runs a round. If it uploads, all earlier changes are archived afterwards.
-	 * @param uploading whether this member leads, or did so until it was closed
+	 * @param uploading whether this member leads
 	 */
 	synchronized void run(boolean uploading) throws IOException {
 		readOthers(this.rounds++ % OTHERS_ROUNDS == 0 || !this.conflict.isEmpty());
@@ -149,6 +149,33 @@ final class Archiver {
 			}
 			this.answeredProbe = probe;
 		}
+	}
+
+	/**
+	 * Archives the changes of a member that stops, also if it does not lead: it cannot
+	 * know whether the leader will outlive it.
+	 * @return a manifest that covers all its changes, {@code null} if there is none
+	 */
+	synchronized @Nullable Manifest finish() throws IOException {
+		readOthers(false);
+		Manifest own = findOwn();
+		// Only a leader may compete with a later timeline.
+		if (own != null && own.name().equals(this.known.lastKey())) {
+			adopt(own);
+			upload();
+			return this.current;
+		}
+		for (Manifest other : this.known.descendingMap().values()) {
+			if (other.head().position().index() >= this.source.position().index()
+					&& other.history().continues(history())) {
+				return other;
+			}
+		}
+		if (this.source.leadingTerm() == 0) {
+			return null;
+		}
+		run(true);
+		return this.current;
 	}
 
 	/** Records a graceful shutdown, so that the next server need not wait. */
@@ -367,13 +394,13 @@ final class Archiver {
 	}
 
 	private void write(Manifest manifest) throws IOException {
+		Instant now = this.source.owner().clock().now().truncatedTo(ChronoUnit.MILLIS);
 		Instant time = this.known.keySet()
 			.stream()
 			.map((name) -> Manifest.start(name).plusMillis(1))
-			.reduce(this.source.owner().clock().now().truncatedTo(ChronoUnit.MILLIS), Comparators::max);
-		Instant now = this.source.owner().clock().now().truncatedTo(ChronoUnit.MILLIS);
+			.reduce(now, Comparators::max);
 		Manifest.Head head = manifest.head();
-		boolean complete = this.source.backlog(head.position()) == null;
+		boolean complete = this.source.leadingTerm() != 0 && this.source.backlog(head.position()) == null;
 		Manifest next = manifest.with(writer(historyFor(manifest), manifest.writer().sequence() + 1, time))
 			.with(complete ? new Manifest.Head(head.end(), now, head.bytesUntilSnapshot()) : head);
 		try (Workspace workspace = Workspace.of(this.source.owner())) {

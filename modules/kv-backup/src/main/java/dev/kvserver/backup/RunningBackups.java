@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.Reports;
@@ -97,31 +98,43 @@ final class RunningBackups implements KvBackup.Running {
 			return;
 		}
 		long term = this.source.leadingTerm();
-		boolean uploading = term != 0 || (last && this.roundTerm > 0);
 		Parts open = open();
-		BackupSource.Backlog backlog = backlog(open.archiver().current());
-		if (last ? uploading && (backlog != null || this.roundTerm < 0)
-				: retry || term != this.roundTerm || isDue(backlog)) {
+		// A directory that vanishes later has probably been unmounted.
+		if (this.roundTerm < 0) {
+			open.repository().store().prepare();
+		}
+		if (last) {
+			finish(open);
+			return;
+		}
+		if (retry || term != this.roundTerm || isDue(backlog(open.archiver().current()))) {
 			this.roundNanos = System.nanoTime();
-			// A directory that vanishes later has probably been unmounted.
-			if (this.roundTerm < 0) {
-				open.repository().store().prepare();
-			}
-			open.archiver().run(uploading);
+			open.archiver().run(term != 0);
 			this.roundTerm = term;
 		}
-		if (!last && term != 0 && System.nanoTime() - this.probeNanos >= probeInterval().toNanos()) {
+		if (term != 0 && System.nanoTime() - this.probeNanos >= probeInterval().toNanos()) {
 			this.probeNanos = System.nanoTime();
 			open.archiver().answerProbe();
 		}
-		Manifest manifest = open.archiver().current();
-		if (last && uploading && manifest != null && manifest.newestSnapshot() == null) {
-			open.maintenance().uploadSnapshot(manifest.name());
+	}
+
+	private void finish(Parts open) throws IOException {
+		Manifest covering = isArchived() ? open.archiver().current() : open.archiver().finish();
+		Manifest own = open.archiver().current();
+		if (covering != null && covering.newestSnapshot() == null && own != null) {
+			open.maintenance().uploadSnapshot(own.name());
 		}
-		this.finished = last;
-		if (last && uploading && this.source.owner().single()) {
+		this.finished = covering != null;
+		if (this.source.owner().single() && this.source.leadingTerm() != 0) {
 			open.archiver().resign();
 		}
+	}
+
+	/** Whether the last round has shown that all changes can be restored. */
+	private boolean isArchived() {
+		Parts open = this.parts;
+		Manifest manifest = (open != null) ? open.archiver().current() : null;
+		return manifest != null && manifest.newestSnapshot() != null && backlog(manifest) == null;
 	}
 
 	private Duration probeInterval() {
@@ -246,13 +259,13 @@ final class RunningBackups implements KvBackup.Running {
 	public void close() {
 		endRequests();
 		this.maintenanceLoop.close(Duration.ZERO);
-		// A single server waits longer, since no other member can upload its backlog.
-		this.archiving.close(this.source.owner().single()
-				? LAST_UPLOAD.plus(Comparators.min(this.options.interval(), Duration.ofSeconds(10))) : LAST_UPLOAD);
-		KvBackupStatus status = status();
-		if (!this.finished && this.source.owner().single() && !status.unarchived().isZero()) {
-			logger.error("The server stops at revision {}, but its backup at {} ends at revision {}. Keep its data",
-					this.source.position().revision(), status.location(), status.archivedRevision());
+		this.archiving.close(LAST_UPLOAD.plus(Comparators.min(this.options.interval(), Duration.ofSeconds(10))));
+		EpochHistory history = this.source.history();
+		if (history != null && !history.isBlank() && !this.finished && !isArchived()) {
+			logger.error(
+					"The server stops at revision {}, but its backup at {} is only known to reach revision {}. "
+							+ "Keep its data",
+					this.source.position().revision(), this.options.location(), status().archivedRevision());
 		}
 		Parts open = this.parts;
 		if (open != null) {

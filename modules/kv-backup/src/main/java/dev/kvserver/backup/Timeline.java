@@ -19,8 +19,9 @@ import dev.kvserver.server.backup.TimedPosition;
 /**
  * A timeline as it was found at the location. Immutable.
  * <p>
- * Two leaders can upload overlapping segments, so those of a restore are found backwards
- * from the end that the manifest names. Here, 10-14 of a former leader is not used:
+ * Members can upload overlapping segments, and the manifest that arrives last need not be
+ * the one that reaches furthest. So the segments of a restore are found backwards from
+ * the last one. Here, 10-14 of a former leader is not used:
  *
  * <pre>
  *   0-10, 10-14, 10-17, 17-20   gives   0-10, 10-17, 17-20
@@ -68,7 +69,7 @@ record Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long
 			.filter((each) -> !each.snapshot())
 			.sorted(BackupObject.BY_INDEX)
 			.toList();
-		return new Timeline(name, manifest, sizes, snapshots, line(segments, manifest));
+		return new Timeline(name, manifest, sizes, snapshots, line(segments));
 	}
 
 	private static Map<String, Map<BackupObject, Long>> parse(Map<String, Long> listing) {
@@ -82,22 +83,15 @@ record Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long
 		return objects;
 	}
 
-	private static List<BackupObject> line(List<BackupObject> all, @Nullable Manifest manifest) {
+	private static List<BackupObject> line(List<BackupObject> all) {
 		NavigableMap<Long, BackupObject> byEnd = new TreeMap<>();
-		Map<Long, BackupObject> byStart = new HashMap<>();
 		for (BackupObject segment : all) {
 			if (segment.afterIndex() < segment.index()) {
 				byEnd.put(segment.index(), segment);
-				byStart.put(segment.afterIndex(), segment);
 			}
 		}
-		// A server can have ended between a segment and its manifest.
-		long end = (manifest != null) ? manifest.head().position().index() : Long.MAX_VALUE;
-		for (BackupObject next = byStart.get(end); next != null; next = byStart.get(end)) {
-			end = next.index();
-		}
 		Deque<BackupObject> line = new ArrayDeque<>();
-		for (var last = byEnd.floorEntry(end); last != null; last = byEnd.floorEntry(last.getValue().afterIndex())) {
+		for (var last = byEnd.lastEntry(); last != null; last = byEnd.floorEntry(last.getValue().afterIndex())) {
 			line.addFirst(last.getValue());
 		}
 		return List.copyOf(line);

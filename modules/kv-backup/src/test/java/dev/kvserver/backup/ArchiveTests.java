@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
+import ch.qos.logback.classic.Level;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
@@ -190,7 +191,10 @@ class ArchiveTests extends BackupFixture {
 		server.admin().defragment("default");
 		this.offset = Duration.ofMinutes(1);
 		assertThat(status(server).problems()).singleElement().asString().contains("have not been archived for");
+		// The error does not depend on the clock.
+		this.offset = Duration.ofDays(-1);
 		server.close();
+		assertThat(logged(Level.ERROR)).anyMatch((line) -> line.contains("stops at revision 3"));
 		assertThat(get(start(server("data", null)), "a")).isEqualTo("2");
 		end.countDown();
 	}

@@ -13,6 +13,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.ByteString;
@@ -20,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
@@ -71,8 +76,16 @@ abstract class BackupFixture {
 
 	};
 
+	private final Logger logger = (Logger) LoggerFactory.getLogger("dev.kvserver.backup");
+
+	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
 	@BeforeEach
 	void createLocation() {
+		this.log.list = new CopyOnWriteArrayList<>();
+		this.log.start();
+		this.logger.setLevel(Level.INFO);
+		this.logger.addAppender(this.log);
 		this.location = new FaultyLocation(bucket());
 		this.options = BackupOptions.builder(this.location).interval(Duration.ofMillis(40)).build();
 	}
@@ -80,6 +93,16 @@ abstract class BackupFixture {
 	@AfterEach
 	void closeServers() {
 		this.servers.parallelStream().forEach(KvServer::close);
+		this.logger.detachAppender(this.log);
+		this.logger.setLevel(null);
+	}
+
+	/** Returns what the backups of all servers have logged at a level. */
+	List<String> logged(Level level) {
+		return this.log.list.stream()
+			.filter((event) -> event.getLevel().equals(level))
+			.map(ILoggingEvent::getFormattedMessage)
+			.toList();
 	}
 
 	Path bucket() {

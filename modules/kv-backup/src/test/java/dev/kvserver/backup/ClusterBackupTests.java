@@ -6,18 +6,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import ch.qos.logback.classic.Level;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.server.KvServer;
@@ -46,6 +52,10 @@ class ClusterBackupTests extends BackupFixture {
 	private final Map<Integer, FaultyLocation> locations = new ConcurrentHashMap<>();
 
 	private volatile boolean reachable = true;
+
+	private Duration interval = Duration.ofMillis(100);
+
+	private boolean autopilot = true;
 
 	private @Nullable String forced;
 
@@ -90,6 +100,88 @@ class ClusterBackupTests extends BackupFixture {
 		assertThat(verifyAfter(leader, Duration.ofHours(6)).problems()).isEmpty();
 		this.members.values()
 			.forEach((member) -> awaitStatus(member, (status) -> status.archivedRevision() == model.revision()));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void membersThatAllStopUnderLoadArchiveEachAcknowledgedWrite(boolean autopilot) {
+		this.autopilot = autopilot;
+		startWithRareRounds();
+		Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+		List<CompletableFuture<Void>> writers = this.members.values().stream().map((member) -> inThread(() -> {
+			while (true) {
+				String key = UUID.randomUUID().toString();
+				put(member, key, "1");
+				acknowledged.add(key);
+			}
+		})).toList();
+		await("writes").until(() -> acknowledged.size() > 50);
+		this.members.values()
+			.stream()
+			.map((member) -> inThread(member::close))
+			.toList()
+			.forEach(CompletableFuture::join);
+		writers.forEach((writer) -> assertThat(writer).failsWithin(TIMEOUT));
+		assertThat(restored(RestorePoint.LATEST).keys().keySet()).containsAll(acknowledged);
+		assertThat(backups().verify(null).content().keys()).isGreaterThan(50);
+		assertThat(logged(Level.ERROR)).isEmpty();
+	}
+
+	@Test
+	void membersThatStopInTurnArchiveTheirWritesAlsoIfAnOlderManifestArrivesLast() {
+		int leader = startWithRareRounds();
+		KvServer first = member((leader + 1) % 3);
+		put(first, "a", "1");
+		first.close();
+		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("a");
+		startMembers((leader + 1) % 3);
+		put(member((leader + 1) % 3), "b", "1");
+		CountDownLatch packed = new CountDownLatch(1);
+		location((leader + 1) % 3).before = (operation, name) -> {
+			if (operation.equals("put") && packed.getCount() > 0) {
+				packed.countDown();
+				put(member((leader + 2) % 3), "c", "1");
+				member((leader + 2) % 3).close();
+			}
+		};
+		member((leader + 1) % 3).close();
+		assertThat(logged(Level.ERROR)).isEmpty();
+		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("a", "b", "c");
+	}
+
+	@Test
+	void aMemberThatCannotArchiveItsWritesWhenItStopsLogsAnError() {
+		int follower = (startWithRareRounds() + 1) % 3;
+		long revision = put(member(follower), "a", "1");
+		kill(follower);
+		assertThat(logged(Level.ERROR)).anyMatch((line) -> line.contains("stops at revision " + revision));
+	}
+
+	@Test
+	void aMemberThatStopsBehindTheBackupLogsNoError() {
+		int leader = startWithRareRounds();
+		KvServer behind = member((leader + 1) % 3);
+		put(behind, "a", "1");
+		behind.controls().isolate(true);
+		put(member((leader + 2) % 3), "b", "1");
+		member((leader + 2) % 3).close();
+		location((leader + 1) % 3).written.clear();
+		behind.close();
+		assertThat(location((leader + 1) % 3).written).isEmpty();
+		assertThat(logged(Level.ERROR)).isEmpty();
+	}
+
+	/** Only a stop or a new leader archives changes. Returns the leader. */
+	private int startWithRareRounds() {
+		this.interval = Duration.ofHours(1);
+		startMembers(0, 1, 2);
+		int leader = this.autopilot ? awaitVoters() : awaitLeader();
+		awaitStatus(member(leader), (status) -> status.lastVerified() != null);
+		return leader;
+	}
+
+	private static CompletableFuture<Void> inThread(Runnable task) {
+		return CompletableFuture.runAsync(task, (each) -> new Thread(each).start());
 	}
 
 	@Test
@@ -220,11 +312,11 @@ class ClusterBackupTests extends BackupFixture {
 			}
 			this.locations.put(number, own);
 			BackupOptions backup = BackupOptions.builder(own)
-				.interval(Duration.ofMillis(100))
+				.interval(this.interval)
 				.restore(this.options.restore())
 				.build();
 			PeerOptions peers = PeerOptions.builder(voters())
-				.autopilot(AutopilotOptions.builder().forcedMember(this.forced).build())
+				.autopilot(this.autopilot ? AutopilotOptions.builder().forcedMember(this.forced).build() : null)
 				.build();
 			String name = "member-" + number;
 			this.members.put(number,
