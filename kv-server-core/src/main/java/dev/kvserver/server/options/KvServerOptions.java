@@ -266,8 +266,9 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
-	 * The highest format level that this member lets its cluster activate; 0, the
-	 * default, for no limit. It does not lower a level that is active.
+	 * The highest format level that this member lets its cluster activate, even if the
+	 * previous deployment cannot read it; 0, the default, for what that one can read. It
+	 * does not lower a level that is active.
 	 */
 	public int maxFormatLevel() {
 		return this.values.maxFormatLevel;

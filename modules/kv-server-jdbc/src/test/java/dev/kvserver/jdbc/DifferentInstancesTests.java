@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,8 @@ class DifferentInstancesTests extends OnPostgres {
 	private static final String LARGE = "x".repeat(1 << 20);
 
 	private static final Build OLD = new Build("1.0", 1, 1, 1);
+
+	private static final Build READING = new Build("2.0", 1, 1, 2);
 
 	private static final Build NEW = new Build("3.0", 1, 2, 2);
 
@@ -115,10 +118,9 @@ class DifferentInstancesTests extends OnPostgres {
 
 	@Test
 	void formatLevelRisesOnceTheOlderReleaseHasLeft() {
-		KvServer newer = start(NEW, 1);
-		KvServer older = start(OLD, 0);
+		KvServer older = start(READING, 0);
+		assertLevelStays(older);
 		KvServer next = start(NEW, 0);
-		newer.close();
 		put(next, "key", "value");
 		assertThat(value(older, "key")).isEqualTo("value");
 		assertThat(next.formats().level()).isEqualTo(1);
@@ -129,6 +131,28 @@ class DifferentInstancesTests extends OnPostgres {
 		assertThatExceptionOfType(UnsupportedFormatException.class).isThrownBy(() -> start(OLD, 0))
 			.withMessageContainingAll("format level 2", "too old");
 		assertThat(next.status().members()).hasSize(1);
+	}
+
+	@Test
+	void formatLevelStaysAfterAnUpgradeThatSkipsARelease() {
+		start(OLD, 0).close();
+		KvServer upgraded = start(NEW, 0);
+		assertLevelStays(upgraded);
+		upgraded.close();
+		KvServer restarted = start(NEW, 0);
+		assertLevelStays(restarted);
+		start(OLD, 0).close();
+		restarted.close();
+
+		KvServer allowed = start(NEW, 2);
+
+		await().until(() -> allowed.formats().level() == 2);
+	}
+
+	/** Waits longer than the interval at which the leader compares the builds. */
+	private static void assertLevelStays(KvServer server) {
+		await().during(Duration.ofMillis(1_200))
+			.until(() -> server.status().leaderId() != 0 && server.formats().level() == 1);
 	}
 
 	@Test

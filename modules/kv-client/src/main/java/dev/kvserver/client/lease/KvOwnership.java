@@ -26,7 +26,8 @@ public interface KvOwnership extends AutoCloseable {
 	 * A resource that remembers the greatest token and rejects smaller ones is protected
 	 * from former holders. Holders that share a name, such as readers, have their tokens
 	 * in the order in which they have entered the server's queue. If the server only has
-	 * its data in memory, the tokens start again after a restart.
+	 * its data in memory, the tokens start again after a restart. Store all 64 bits: a
+	 * recovery raises the revision far above the range of an {@code int}.
 	 * @return the revision that created the key of this hold, above 0
 	 */
 	long token();

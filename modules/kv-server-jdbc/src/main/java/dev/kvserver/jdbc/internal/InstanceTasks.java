@@ -33,8 +33,7 @@ final class InstanceTasks implements MemberTasks {
 		this.consensus = consensus;
 		this.leader = new LeaderInterceptor(consensus.leadership(), this.state.membership(), options.clock(),
 				options.cluster().electionTimeout().toNanos());
-		this.agent = new CompositeAgent(this.leader,
-				new FormatMonitor(this.state, consensus, context.term(), options.clock()));
+		this.agent = new CompositeAgent(this.leader, new FormatMonitor(this.state, consensus, context.term(), options));
 	}
 
 	@Override

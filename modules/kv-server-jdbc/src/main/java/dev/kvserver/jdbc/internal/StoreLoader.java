@@ -84,7 +84,7 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 				restore(restore, storage);
 			}
 			else {
-				FormatLevel.put(level, this.build.minLevel());
+				FormatLevel.put(level, this.build.defaultLevel());
 				storage.write(level);
 			}
 			SnapshotHeader header = SnapshotHeader.newBuilder()

@@ -34,6 +34,8 @@ class FormatLevelTests {
 	/** Longer than the interval at which the leader checks the builds. */
 	private static final Duration CHECK = Duration.ofMillis(1_200);
 
+	private static final String ADVICE = "To raise it, set 'kv.server.max-format-level=2'";
+
 	@Test
 	void singleServerGoesOneReleaseBackButNotTwo(@TempDir Path directory) throws IOException {
 		KvServerOptions.Builder builder = KvServerOptions.builder().dataDirectory(directory);
@@ -43,13 +45,52 @@ class FormatLevelTests {
 		assertThat(writeWith(Release.THIRD, held)).isOne();
 		assertThat(writeWith(Release.FIRST, options)).isOne();
 		assertRefused(directory, () -> writeWith(Release.FOURTH, options), "SECOND", "FOURTH", "too new");
+		assertThat(writeWith(Release.THIRD, options)).as("after a rollback to the first release").isOne();
+		assertThat(writeWith(Release.FIRST, options)).isOne();
+		assertThat(writeWith(Release.SECOND, options)).isOne();
+		assertThat(writeWith(Release.THIRD, held)).isOne();
 		assertThat(writeWith(Release.THIRD, options)).isEqualTo(2);
 		assertThat(writeWith(Release.SECOND, held)).isEqualTo(2);
 		assertRefused(directory, () -> writeWith(Release.FIRST, options), "THIRD", "FIRST", "too old");
 		try (KvServer server = Release.FOURTH.open(options)) {
-			assertThat(server.status().revision()).isEqualTo(6);
+			assertThat(server.status().revision()).isEqualTo(10);
 		}
 		assertThat(writeWith(Release.THIRD, KvServerOptions.builder().build())).as("in memory").isEqualTo(2);
+	}
+
+	@Test
+	void singleServerThatSkipsAReleaseKeepsTheWayBack(@TempDir Path directory) {
+		KvServerOptions.Builder builder = KvServerOptions.builder().dataDirectory(directory);
+		KvServerOptions options = builder.build();
+		try (LogMessages log = new LogMessages("dev.kvserver")) {
+			assertThat(Stream.of(Release.FIRST, Release.THIRD, Release.THIRD, Release.FIRST, Release.THIRD)
+				.map((release) -> writeWith(release, options))).containsOnly(1);
+			assertThat(log.count(ADVICE)).isEqualTo(3);
+			assertThat(writeWith(Release.THIRD, builder.maxFormatLevel(2).build())).isEqualTo(2);
+			assertThat(writeWith(Release.FOURTH, options)).isEqualTo(2);
+		}
+	}
+
+	@Test
+	void clusterThatSkipsAReleaseKeepsTheWayBack(@TempDir Path directory) {
+		try (PilotedCluster cluster = new PilotedCluster(directory, 2, 2)) {
+			start(cluster, Release.FIRST, 0, 1);
+			cluster.put(0, "key");
+			for (int restart = 0; restart < 2; restart++) {
+				try (LogMessages log = new LogMessages("dev.kvserver")) {
+					cluster.stop(0, 1);
+					start(cluster, Release.THIRD, 0, 1);
+					await("the advice").until(() -> log.contain(ADVICE));
+				}
+			}
+			cluster.stop(1);
+			start(cluster, Release.FIRST, 1);
+			assertThat(cluster.has(1, "key")).isTrue();
+			cluster.opener = (replica, options) -> Release.THIRD.open(options.maxFormatLevel(2).build());
+			cluster.update(0);
+			cluster.update(1);
+			await("level 2").until(() -> cluster.get(0).formats().level() == 2);
+		}
 	}
 
 	@Test

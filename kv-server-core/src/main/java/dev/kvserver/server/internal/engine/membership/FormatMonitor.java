@@ -16,10 +16,12 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * Raises the format level of a cluster when all of its members, including learners, are
- * connected and ready for a higher one. Runs on the leader.
+ * connected and ready for a higher one, and {@link FormatLevel} allows it. Runs on the
+ * leader.
  */
 public final class FormatMonitor implements Agent {
 
@@ -37,19 +39,28 @@ public final class FormatMonitor implements Agent {
 
 	private final Clock clock;
 
+	private final int allowed;
+
 	private long dueNanos;
 
-	public FormatMonitor(ReplicatedState state, Consensus consensus, LeaderTerm term, Clock clock) {
+	/**
+	 * Whether this member has formed the cluster, and has not compared its builds yet.
+	 */
+	private boolean fresh;
+
+	public FormatMonitor(ReplicatedState state, Consensus consensus, LeaderTerm term, KvServerOptions options) {
 		this.format = state.format();
 		this.membership = state.membership();
 		this.consensus = consensus;
 		this.term = term;
-		this.clock = clock;
-		this.dueNanos = clock.nanoTime();
+		this.clock = options.clock();
+		this.allowed = options.maxFormatLevel();
+		this.dueNanos = this.clock.nanoTime();
 	}
 
 	@Override
 	public int doWork() {
+		this.fresh |= this.term.isLeading() && !this.membership.isBootstrapped();
 		if (!isNeeded() || this.clock.nanoTime() - this.dueNanos < 0) {
 			return 0;
 		}
@@ -63,7 +74,8 @@ public final class FormatMonitor implements Agent {
 			}
 			builds.add(build);
 		}
-		InternalRaftRequest entry = this.format.due(builds);
+		InternalRaftRequest entry = this.format.due(builds, this.allowed, this.fresh);
+		this.fresh &= entry != null;
 		if (entry != null) {
 			this.term.propose(entry, Completion.of((response) -> {
 			}, (failure) -> logger.debug("The format level was not raised. This is tried again", failure)));
@@ -72,7 +84,7 @@ public final class FormatMonitor implements Agent {
 	}
 
 	private boolean isNeeded() {
-		return this.format.mayRise() && this.term.isLeading() && this.membership.isBootstrapped();
+		return this.format.mayChange() && this.term.isLeading() && this.membership.isBootstrapped();
 	}
 
 	@Override

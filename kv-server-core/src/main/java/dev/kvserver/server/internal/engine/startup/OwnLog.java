@@ -36,11 +36,12 @@ public enum OwnLog implements LogSource {
 	public Consensus open(ConsensusParts parts) {
 		Log log = requireNonNull(parts.data().log());
 		log.replay(parts.appliedIndex(), parts.apply()::apply);
+		boolean fresh = log.lastIndex() < Log.FIRST_INDEX && parts.data().start().restore() == null;
 		List<LogEntry> entries = TermStart.entries(log, parts.state().membership(), parts.options().name(),
 				parts.options().cluster().peerUrls(), new SecureRandom().nextLong());
 		log.append(entries);
 		parts.apply().apply(entries);
-		raiseFormat(log, parts);
+		raiseFormat(log, parts, fresh);
 		if (parts.options().cluster().hasPeers()) {
 			parts.state().membership().reportMove(parts.options().cluster().peerUrls(), false);
 		}
@@ -51,10 +52,11 @@ public enum OwnLog implements LogSource {
 	}
 
 	/** A single server does not know the builds of members that were added to it. */
-	private static void raiseFormat(Log log, ConsensusParts parts) {
+	private static void raiseFormat(Log log, ConsensusParts parts, boolean fresh) {
 		FormatLevel format = parts.state().format();
-		InternalRaftRequest rise = format.due(List.of(format.build()));
-		if (rise != null && parts.state().membership().others().isEmpty()) {
+		InternalRaftRequest rise;
+		while (parts.state().membership().others().isEmpty()
+				&& (rise = format.due(List.of(format.build()), parts.options().maxFormatLevel(), fresh)) != null) {
 			format.prepare(rise.getFormatLevel());
 			List<LogEntry> entries = List.of(new LogEntry(log.lastIndex() + 1, log.term(), rise, null));
 			log.append(entries);

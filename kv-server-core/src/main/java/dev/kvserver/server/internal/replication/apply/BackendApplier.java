@@ -107,11 +107,8 @@ final class BackendApplier implements Applier {
 	}
 
 	private Message.@Nullable Builder applyRare(InternalRaftRequest request, ResponseBuilder reply) {
-		if (TermStart.isOfLeader(request) || this.membership.apply(request, this.store.batch())) {
-			return EmptyResponse.newBuilder();
-		}
-		if (request.getFormatLevel() != 0) {
-			this.format.raise(request.getFormatLevel(), this.store.batch());
+		if (TermStart.isOfLeader(request) || this.format.apply(request, this.store.batch())
+				|| this.membership.apply(request, this.store.batch())) {
 			return EmptyResponse.newBuilder();
 		}
 		if (request.hasRecovery()) {

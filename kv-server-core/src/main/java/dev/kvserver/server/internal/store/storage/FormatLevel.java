@@ -1,8 +1,10 @@
 package dev.kvserver.server.internal.store.storage;
 
-import java.util.function.IntConsumer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,11 +13,16 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.membershippb.ClusterMemberAttrSetRequest;
 
 /**
  * The active format level, which says in which formats the members write. It is a part of
  * the replicated state, and never falls. The apply thread changes it, and any thread can
  * read it.
+ * <p>
+ * An upgrade can skip releases, so a build cannot tell by itself which level the previous
+ * deployment reads. Each deployment that reads more than is active therefore notes its
+ * build in the state, and only one with another version raises the level that far.
  */
 public final class FormatLevel {
 
@@ -26,11 +33,22 @@ public final class FormatLevel {
 
 	private static final byte[] KEY = NAME.getBytes(StandardCharsets.US_ASCII);
 
+	private static final byte[] NOTED_KEY = "kvserverNotedBuild".getBytes(StandardCharsets.US_ASCII);
+
+	/** The version that is noted for a new store, which has no previous deployment. */
+	private static final String NO_VERSION = "none";
+
 	private final Build build;
 
 	private final IntConsumer directory;
 
 	private volatile int stored;
+
+	/** The deployed build that reads least. It only counts above the active level. */
+	private volatile Build noted;
+
+	/** Whether it was logged that the level stays. Used by {@link #due}. */
+	private boolean reported;
 
 	/**
 	 * Loads the level. Blocks on the disk.
@@ -43,6 +61,7 @@ public final class FormatLevel {
 		this.directory = directory;
 		this.stored = read(storage);
 		prepare(this.stored);
+		this.noted = decode(storage.get(Bucket.META, NOTED_KEY));
 	}
 
 	/** Loads the level of a store that has no data directory. */
@@ -73,18 +92,44 @@ public final class FormatLevel {
 		return Math.max(this.stored, this.build.minLevel());
 	}
 
-	/** Whether this member would activate a higher level if the others did. */
-	public boolean mayRise() {
-		return this.build.defaultLevel() > this.stored;
+	/** Whether {@link #due} can return an entry. */
+	public boolean mayChange() {
+		return Math.max(this.build.maxLevel(), this.noted.maxLevel()) > this.stored;
 	}
 
 	/**
-	 * Returns the entry that raises the level for the builds of all members, if one is
-	 * due.
+	 * Returns the next entry that raises the level or notes a build, if one is due.
+	 * Called by one thread.
+	 * @param members the builds of all members
+	 * @param allowed the level that the options allow in any case, 0 for none
+	 * @param fresh whether these members have just created the store
 	 */
-	public @Nullable InternalRaftRequest due(List<Build> members) {
-		int level = members.stream().mapToInt(Build::defaultLevel).min().orElse(0);
-		return (level > this.stored) ? InternalRaftRequest.newBuilder().setFormatLevel(level).build() : null;
+	public @Nullable InternalRaftRequest due(List<Build> members, int allowed, boolean fresh) {
+		Build before = this.noted;
+		int wanted = members.stream().mapToInt(Build::defaultLevel).min().orElseThrow();
+		int readable = members.stream().anyMatch((each) -> each.version().equals(before.version())) ? 0
+				: before.maxLevel();
+		int level = Math.min(wanted, Math.max(active(), Math.max(allowed, readable)));
+		if (level > this.stored) {
+			return InternalRaftRequest.newBuilder().setFormatLevel(level).build();
+		}
+		Build least = Collections.min(members, Comparator.comparingInt(Build::maxLevel));
+		// A note is kept until its level is active, unless a rollback makes it untrue.
+		if ((before.maxLevel() > this.stored) ? least.maxLevel() < before.maxLevel() : least.maxLevel() > this.stored) {
+			// No member has the id 0, so a build that takes no notes skips this entry.
+			String note = (fresh ? new Build(NO_VERSION, 0, 0, least.maxLevel()) : least).encode();
+			ClusterMemberAttrSetRequest.Builder request = ClusterMemberAttrSetRequest.newBuilder();
+			request.getMemberAttributesBuilder().setName(note);
+			return InternalRaftRequest.newBuilder().setClusterMemberAttrSet(request).build();
+		}
+		if (wanted > this.stored && !this.reported && logger.isWarnEnabled()) {
+			this.reported = true;
+			logger
+				.warn("The format level stays at {}, so that you can go back to the previous deployment. To raise it, "
+						+ "set 'kv.server.max-format-level={}' (etcd: --max-format-level). A later release can need that",
+						this.stored, wanted);
+		}
+		return null;
 	}
 
 	/**
@@ -107,14 +152,27 @@ public final class FormatLevel {
 		this.directory.accept(level);
 	}
 
-	/** Applies an entry of {@link #due}. */
-	public void raise(int level, WriteBatch batch) {
+	/** Applies an entry of {@link #due}. Returns {@code false} for any other. */
+	public boolean apply(InternalRaftRequest request, WriteBatch batch) {
+		if (request.hasClusterMemberAttrSet() && request.getClusterMemberAttrSet().getMemberID() == 0) {
+			byte[] note = request.getClusterMemberAttrSet().getMemberAttributes().getNameBytes().toByteArray();
+			batch.put(Bucket.META, NOTED_KEY, note);
+			this.noted = decode(note);
+			return true;
+		}
+		int level = request.getFormatLevel();
 		if (level > this.stored) {
 			prepare(level);
 			put(batch, level);
 			this.stored = level;
 			logger.info("The format level is {} now", level);
 		}
+		return level != 0;
+	}
+
+	private static Build decode(byte @Nullable [] encoded) {
+		Build found = (encoded != null) ? Build.decode(new String(encoded, StandardCharsets.UTF_8)) : null;
+		return (found != null) ? found : new Build(NO_VERSION, 0, 0, 0);
 	}
 
 }

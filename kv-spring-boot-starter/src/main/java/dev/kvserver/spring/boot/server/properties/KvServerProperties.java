@@ -9,6 +9,7 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.properties.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -37,8 +38,8 @@ public class KvServerProperties implements KvPropertyGroup {
 	private String version = "3.7.0";
 
 	/**
-	 * Highest format level that the cluster may activate after an upgrade, to keep the
-	 * way back to older releases open; 0 for no limit. Does not lower the active level.
+	 * Highest format level that may be activated; 0 for the highest that the previous
+	 * deployment can read. Does not lower the active level.
 	 */
 	private int maxFormatLevel;
 

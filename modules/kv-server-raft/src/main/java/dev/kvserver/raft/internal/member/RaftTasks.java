@@ -69,7 +69,7 @@ public final class RaftTasks implements MemberTasks {
 				peers.electionTimeout().toNanos());
 		this.agent = new CompositeAgent(new CompositeAgent(this.entries, this.leader),
 				new CompositeAgent(new ClockCheck(consensus, this.clock),
-						new FormatMonitor(state, consensus, context.term(), this.clock)));
+						new FormatMonitor(state, consensus, context.term(), context.options())));
 		this.membership.onChange(consensus::membersChanged);
 	}
 
