@@ -2,6 +2,7 @@ package dev.kvserver.server.backup;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -33,8 +34,9 @@ import dev.kvserver.proto.replicapb.Epochs;
  * </pre>
  *
  * A recovery also lists the epochs that it replaces: their loss was accepted. Changes of
- * keys, leases, users and roles count as writes. Only the last 500 epochs are kept, and
- * an older copy counts as diverged. Immutable.
+ * keys, leases, users and roles count as writes, and so does a recovery itself. Only the
+ * last 500 epochs are kept. An older copy of the same history counts as a part of it,
+ * since nothing shows that it has other writes. Immutable.
  *
  * @param epochs the content
  */
@@ -49,6 +51,8 @@ public record EpochHistory(Epochs epochs) {
 
 	/** More revisions than the lost members of a cluster can be ahead. */
 	public static final long REVISION_MARGIN = 1_000_000_000;
+
+	private static final Pattern DESCRIPTION = Pattern.compile("\\(revision [^)]*\\)");
 
 	private static final int EPOCHS_MAX = 500;
 
@@ -109,7 +113,16 @@ public record EpochHistory(Epochs epochs) {
 	/** Whether this is the same history as another one, or a later state of it. */
 	public boolean continues(EpochHistory other) {
 		return other.isBlank() || (reaches(this.epochs.getOwnList(), other.last()) && hasEarlierEpochsOf(other))
-				|| continuesUnrecorded(other);
+				|| continuesUnrecorded(other) || hasForgotten(other);
+	}
+
+	/** Whether another copy of this history is older than all epochs that are kept. */
+	public boolean hasForgotten(EpochHistory other) {
+		if (this.epochs.getOwnCount() < EPOCHS_MAX || other.isBlank() || other.id() != id()) {
+			return false;
+		}
+		Epoch oldest = this.epochs.getOwn(0);
+		return other.revision() <= oldest.getRevision() && end(other.epochs.getOwnList(), oldest.getId()) < 0;
 	}
 
 	/** Compares the earlier epochs, which can differ even if a later one is shared. */
@@ -137,6 +150,48 @@ public record EpochHistory(Epochs epochs) {
 	/** Whether this history has each write of another one, or has accepted its loss. */
 	public boolean contains(EpochHistory other) {
 		return continues(other) || reaches(this.epochs.getReplacedList(), other.last());
+	}
+
+	/**
+	 * Whether another history has writes of clients that this one does not contain. That
+	 * is the only reason to keep a server with data from serving.
+	 */
+	public boolean lacksClientWritesOf(EpochHistory other) {
+		Epoch written = other.epochs.getLastClientWrite();
+		return !contains(other) && !(other.isUnused() && (written.equals(BEGINNING)
+				|| reaches(this.epochs.getOwnList(), written) || reaches(this.epochs.getReplacedList(), written)));
+	}
+
+	/** Whether no client has written since a recovery or a restore. */
+	public boolean isUnused() {
+		return this.epochs.hasLastClientWrite();
+	}
+
+	/** Returns a copy that {@linkplain #isUnused is unused} and follows another one. */
+	public EpochHistory unusedAfter(EpochHistory earlier) {
+		return new EpochHistory(this.epochs.toBuilder()
+			.setLastClientWrite(earlier.isUnused() ? earlier.epochs.getLastClientWrite() : earlier.last())
+			.build());
+	}
+
+	/**
+	 * Describes one side of a choice for the operator.
+	 * @param lastWrite the time of the last write; {@link Instant#EPOCH} if it is unknown
+	 * @param activity whether that side serves, such as "not serving"
+	 */
+	public String describe(Instant lastWrite, String activity) {
+		String written = isUnused() ? "no client has written since its recovery"
+				: (isBlank() || lastWrite.equals(Instant.EPOCH)) ? "no known write"
+						: "last write at about " + lastWrite.truncatedTo(ChronoUnit.SECONDS);
+		return "(revision %d, %s, %s)".formatted(revision(), written, activity);
+	}
+
+	/**
+	 * Returns the part of a message that stays the same while a {@linkplain #describe
+	 * described} side is written to, so that the message need not be logged again.
+	 */
+	public static String withoutDescriptions(String message) {
+		return DESCRIPTION.matcher(message).replaceAll("");
 	}
 
 	/** Whether each of two histories has writes that the other one lacks. */
@@ -254,11 +309,12 @@ public record EpochHistory(Epochs epochs) {
 		if (recovery.getPreviousId() != id() || recovery.getRevision() <= revision()) {
 			return this;
 		}
-		EpochHistory next = withId(recovery.getId()).then(Epoch.newBuilder()
-			.setId(recovery.getId())
-			.setRevision(recovery.getRevision())
-			.setForcedMillis(recovery.getForcedMillis())
-			.build());
+		EpochHistory next = withId(recovery.getId()).unusedAfter(this)
+			.then(Epoch.newBuilder()
+				.setId(recovery.getId())
+				.setRevision(recovery.getRevision())
+				.setForcedMillis(recovery.getForcedMillis())
+				.build());
 		for (String replaced : recovery.getReplacedList()) {
 			next = next.replacing(decode(replaced));
 		}

@@ -1,6 +1,7 @@
 package dev.kvserver.server.backup;
 
 import java.time.Duration;
+import java.time.Instant;
 
 import dev.kvserver.api.KvSpi;
 
@@ -10,11 +11,20 @@ import dev.kvserver.api.KvSpi;
  *
  * @param name the name of the timeline
  * @param history the writes of its owner
+ * @param lastWrite when the last archived change was made
  * @param sequence a number that changes whenever the owner writes
  * @param responseTime the time within which a living owner writes after a
  * {@linkplain KvBackup#probe probe}; zero if it has stopped in order
- * @param damaged whether its manifest is lost. No server contains the history then
+ * @param damaged whether its manifest is missing, damaged, or in a format that this build
+ * does not read. The history then only has the revision that the names of objects show
  */
 @KvSpi
-public record TimelineHead(String name, EpochHistory history, long sequence, Duration responseTime, boolean damaged) {
+public record TimelineHead(String name, EpochHistory history, Instant lastWrite, long sequence, Duration responseTime,
+		boolean damaged) {
+
+	/** Whether the timeline is known to have writes of clients that some data lacks. */
+	public boolean isAheadOf(EpochHistory data) {
+		return this.damaged ? this.history.revision() > data.revision() : data.lacksClientWritesOf(this.history);
+	}
+
 }

@@ -65,13 +65,32 @@ class EpochHistoryTests {
 	}
 
 	@Test
-	void aCopyThatIsOlderThanAllKeptEpochsIsNotReplaced() {
+	void aForgottenEpochIsNoEvidenceOfOtherWrites() {
 		EpochHistory history = OLD;
-		for (int epoch = 100; epoch < 600; epoch++) {
-			assertThat(history.contains(OLD)).isTrue();
+		for (int epoch = 100; epoch < 1200; epoch++) {
 			history = history.then(epoch, epoch, 0);
+			assertThat(history.continues(OLD)).isTrue();
+			assertThat(OLD.contains(history)).isFalse();
+			assertThat(history.hasForgotten(OLD)).isEqualTo(epoch >= 599);
 		}
-		assertThat(history.divergesFrom(OLD)).isTrue();
+		assertThat(history.contains(OLD.then(0xc, 700, 0))).isTrue();
+		assertThat(history.contains(OLD.then(0xc, 701, 0))).as("a write that is not old").isFalse();
+		assertThat(history.contains(OLD.then(700, 700, 0).then(0xc, 700, 1))).isFalse();
+		assertThat(history.contains(OLD.withId(7))).as("another cluster").isFalse();
+	}
+
+	@Test
+	void aRecoveryIsNoWriteOfAClient() {
+		EpochHistory once = LATER.after(RecoveryRequest.newBuilder().setId(1).setRevision(100).build());
+		EpochHistory twice = once
+			.after(RecoveryRequest.newBuilder().setPreviousId(1).setId(2).setRevision(200).build());
+		assertThat(LATER.contains(twice)).isFalse();
+		assertThat(LATER.lacksClientWritesOf(twice)).isFalse();
+		assertThat(OTHER.replacing(LATER).lacksClientWritesOf(twice)).isFalse();
+		assertThat(List.of(OLD, OTHER, EpochHistory.BLANK)).allMatch((each) -> each.lacksClientWritesOf(twice));
+		assertThat(OLD.lacksClientWritesOf(
+				EpochHistory.BLANK.after(RecoveryRequest.newBuilder().setId(1).setRevision(100).build())))
+			.isFalse();
 	}
 
 	@Test

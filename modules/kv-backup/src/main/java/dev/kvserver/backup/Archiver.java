@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
@@ -56,6 +58,9 @@ final class Archiver {
 
 	/** The manifests that could be read, by name. */
 	private final NavigableMap<String, Manifest> known = new TreeMap<>();
+
+	/** The timelines whose format was reported. */
+	private final Set<String> unsupported = new HashSet<>();
 
 	private int rounds;
 
@@ -118,7 +123,8 @@ final class Archiver {
 			upload();
 		}
 		String found = findConflict(uploading);
-		if (!found.isEmpty() && !found.equals(this.conflict)) {
+		if (!found.isEmpty()
+				&& !EpochHistory.withoutDescriptions(found).equals(EpochHistory.withoutDescriptions(this.conflict))) {
 			logger.error(found);
 		}
 		this.conflict = found;
@@ -195,14 +201,19 @@ final class Archiver {
 	}
 
 	private @Nullable Manifest read(String name) {
-		Manifest manifest;
+		Manifest manifest = null;
 		try {
-			manifest = this.repository.read(name);
+			manifest = this.repository.readSupported(name);
 		}
 		catch (UnsupportedFormatException ex) {
-			// Each round then reads it again, and ends before it writes.
 			this.known.remove(name);
-			throw ex;
+			if ((this.current != null || !this.known.isEmpty()) && this.known.higherKey(name) == null) {
+				// A later release has taken over. Each round reads this again, and ends.
+				throw ex;
+			}
+			if (this.unsupported.add(name)) {
+				logger.warn("The timeline {} is left alone, and never deleted. {}", name, ex.getMessage());
+			}
 		}
 		if (manifest != null) {
 			this.known.put(name, manifest);
@@ -222,7 +233,12 @@ final class Archiver {
 			return true;
 		}
 		List<TimelineHead> heads = Catalog.readHeads(this.repository);
-		return heads.isEmpty() || heads.stream().map(TimelineHead::history).anyMatch(history()::contains);
+		TimelineHead covered = heads.stream().filter((each) -> !each.isAheadOf(history())).findFirst().orElse(null);
+		if (covered != null && covered.damaged()) {
+			logger.warn("The manifest of the timeline {} is missing or cannot be read, so this data cannot be compared "
+					+ "with it. Its objects have no later revision. They are never deleted", covered.name());
+		}
+		return heads.isEmpty() || covered != null;
 	}
 
 	/** Returns the newest timeline that this member can continue. */
@@ -274,10 +290,15 @@ final class Archiver {
 		String remedy = history().contains(competing.history()) ? "delete that timeline"
 				: "restart this server with 'kv.server.store.discard-history=%s' (etcd: --discard-history)"
 					.formatted(competing.history().branch(history()));
-		return ("Another cluster has written to %s, or this one has lost data: it does not continue the "
-				+ "timeline %s. %s. If that is the right history, stop this server. Otherwise, stop the other one "
-				+ "or give it another location, and %s")
-			.formatted(this.repository.location(), competing.name(),
+		return ("Another cluster has written to %s, or this one has lost data: the data here %s does not continue "
+				+ "the timeline %s %s. %s. To keep both, give one of them another location. To give up the writes of "
+				+ "this server, stop it. To give up those of the timeline, stop its owner, and %s")
+			.formatted(this.repository.location(),
+					history().describe((mine != null) ? mine.head().end().time() : Instant.EPOCH, "serving"),
+					competing.name(),
+					competing.history()
+						.describe(competing.head().end().time(),
+								competing.writer().responseTime().isZero() ? "not serving" : "may be serving"),
 					(mine != null) ? "An automatic restore does not choose between them" : "Nothing is archived",
 					remedy);
 	}

@@ -80,6 +80,9 @@ final class BackupChain {
 	 */
 	static BackupChain download(Repository repository, Timeline timeline, RestorePoint point, Workspace workspace,
 			BackupProgress progress) throws IOException {
+		if (timeline.manifest() == null) {
+			repository.readSupported(timeline.name());
+		}
 		BackupException damage = null;
 		for (BackupObject snapshot : Lists.reverse(timeline.snapshots())) {
 			if (isAfter(snapshot.end(), point)) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
@@ -38,9 +39,17 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 
 	private static final int DESCRIBED_MAX = 10;
 
-	/** Reads the manifests and lists the objects. Blocks. */
+	/**
+	 * Reads the manifests and lists the objects. Blocks.
+	 * @throws UnsupportedFormatException if the newest timeline has another format, so
+	 * that no older one is restored in its place
+	 */
 	Catalog(Repository repository) {
 		this(repository.location(), Timeline.readAll(repository));
+		Timeline last = Iterables.getLast(this.timelines, null);
+		if (last != null && last.manifest() == null) {
+			repository.readSupported(last.name());
+		}
 	}
 
 	/**
@@ -99,7 +108,9 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 	 * Returns the history of restored data, which takes the place of all that is here.
 	 */
 	EpochHistory successor() {
-		return owners().stream().map(TimelineHead::history).reduce(EpochHistory.BLANK, EpochHistory::replacing);
+		List<EpochHistory> owners = owners().stream().map(TimelineHead::history).toList();
+		EpochHistory next = owners.stream().reduce(EpochHistory.BLANK, EpochHistory::replacing);
+		return (owners.size() == 1) ? next.unusedAfter(owners.get(0)) : next;
 	}
 
 	/** See {@link KvBackup#heads()}. Only lists all objects if a manifest may be lost. */
@@ -107,19 +118,20 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		Set<String> names = repository.timelines();
 		List<Manifest> manifests = names.stream().map(repository::read).filter(Objects::nonNull).toList();
 		return (!names.isEmpty() && manifests.size() == names.size())
-				? Manifest.heads(manifests).stream().map(Manifest::asHead).toList() : new Catalog(repository).owners();
+				? Manifest.heads(manifests).stream().map(Manifest::asHead).toList()
+				: new Catalog(repository.location(), Timeline.readAll(repository)).owners();
 	}
 
-	/** Returns the heads. A timeline without a manifest matches no server's history. */
+	/** Returns the heads. Of a timeline without a manifest, only the end is known. */
 	private List<TimelineHead> owners() {
 		Timeline last = Iterables.getLast(this.timelines, null);
 		if (last == null || last.manifest() != null || last.snapshots().isEmpty()) {
 			return heads().stream().map(Manifest::asHead).toList();
 		}
-		EpochHistory unknown = EpochHistory.BLANK.then(last.name().hashCode(),
-				requireNonNull(last.end()).position().revision(), 0);
+		TimedPosition end = requireNonNull(last.end());
+		EpochHistory unknown = EpochHistory.BLANK.then(last.name().hashCode(), end.position().revision(), 0);
 		EpochHistory history = heads().stream().map(Manifest::history).reduce(unknown, EpochHistory::replacing);
-		return List.of(new TimelineHead(last.name(), history, 0, Duration.ZERO, true));
+		return List.of(new TimelineHead(last.name(), history, end.time(), 0, Duration.ZERO, true));
 	}
 
 	private List<Manifest> heads() {
@@ -176,13 +188,12 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 	/** Returns the manifest of the owner, {@code null} if there is none. */
 	private @Nullable Manifest head() {
 		List<Manifest> heads = heads();
-		List<Manifest> written = heads.stream().filter((each) -> !each.isBlank()).toList();
-		if (written.size() > 1) {
+		if (heads.size() > 1) {
 			throw refusal(("Two clusters have written to %s, or one has started without its data: the timelines "
 					+ "%s and %s do not continue each other. Restore one by hand, with --timeline")
-				.formatted(this.location, written.get(0).name(), written.get(1).name()));
+				.formatted(this.location, heads.get(0).name(), heads.get(1).name()));
 		}
-		return Iterables.getLast(written.isEmpty() ? heads : written, null);
+		return Iterables.getLast(heads, null);
 	}
 
 	/** Prefers the owner's timeline, or a later one whose manifest is missing. */

@@ -55,6 +55,10 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 
 	private static final String CHECKSUM = "checksum=";
 
+	private static final Comparator<Manifest> RANK = Comparator.comparing((Manifest each) -> !each.isBlank())
+		.thenComparing((each) -> !each.history().isUnused())
+		.thenComparing(Manifest::name);
+
 	Manifest {
 		snapshots = List.copyOf(snapshots);
 	}
@@ -83,10 +87,17 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 
 	/** Returns the timelines that no other one has taken over, oldest first. */
 	static List<Manifest> heads(Collection<Manifest> all) {
-		return all.stream()
+		List<Manifest> ends = all.stream()
 			.filter((each) -> all.stream().noneMatch((other) -> other.succeeds(each)))
 			.sorted(Comparator.comparing(Manifest::name))
 			.toList();
+		return ends.stream().filter((each) -> ends.stream().noneMatch((other) -> other.outranks(each))).toList();
+	}
+
+	/** A timeline to which no client has written does not compete with another one. */
+	private boolean outranks(Manifest other) {
+		return (other.isBlank() || other.history().isUnused()) && !history().lacksClientWritesOf(other.history())
+				&& RANK.compare(this, other) > 0;
 	}
 
 	/**
@@ -106,7 +117,8 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	}
 
 	TimelineHead asHead() {
-		return new TimelineHead(this.name, history(), this.writer.sequence, this.writer.responseTime, false);
+		return new TimelineHead(this.name, history(), this.head.end.time(), this.writer.sequence,
+				this.writer.responseTime, false);
 	}
 
 	EpochHistory history() {

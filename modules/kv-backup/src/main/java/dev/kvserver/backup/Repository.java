@@ -23,6 +23,8 @@ import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+
 /**
  * The objects and manifests at a location. An object is compressed with Zstandard, then
  * encrypted, and its name has the checksum of the result. Thread-safe; all methods block.
@@ -160,8 +162,18 @@ final class Repository implements AutoCloseable {
 			.collect(Collectors.toCollection(TreeSet::new));
 	}
 
-	/** Returns {@code null} if the manifest is missing or damaged. */
+	/** Returns {@code null} if the manifest is missing, damaged or in another format. */
 	@Nullable Manifest read(String timeline) {
+		try {
+			return readSupported(timeline);
+		}
+		catch (UnsupportedFormatException ex) {
+			return null;
+		}
+	}
+
+	/** Like {@link #read}, but throws an {@link UnsupportedFormatException}. */
+	@Nullable Manifest readSupported(String timeline) {
 		String text = readText(Manifest.FOLDER + timeline, MANIFEST_BYTES_MAX);
 		return (text != null) ? Manifest.parse(timeline, text) : null;
 	}

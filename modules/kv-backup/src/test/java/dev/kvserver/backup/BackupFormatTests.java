@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import java.util.function.Consumer;
 
 import com.google.common.hash.Hashing;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -27,6 +30,7 @@ import dev.kvserver.server.ServerAtLevel;
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.StoredChange;
 import dev.kvserver.server.backup.TimedPosition;
+import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.testing.FormatFixtures;
 
 import static java.util.Objects.requireNonNull;
@@ -53,16 +57,37 @@ class BackupFormatTests extends BackupFixture {
 				() -> restored(RestorePoint.LATEST))) {
 			assertRefused(call);
 		}
-		for (BackupOptions.Restore restore : BackupOptions.Restore.values()) {
+		for (BackupOptions.Restore restore : List.of(BackupOptions.Restore.IF_EMPTY, BackupOptions.Restore.READ_ONLY)) {
 			assertThatThrownBy(() -> start(server("empty", this.options.toBuilder().restore(restore).build())))
 				.hasMessageContainingAll(REFUSAL);
 		}
-		assertThatThrownBy(() -> start("data")).hasMessageContainingAll(REFUSAL)
-			.hasMessageContaining("another 'kv.backup.location'");
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("empty"));
+		try (KvServer server = start("data")) {
+			assertThat(get(server, "older")).isEqualTo("1");
+			awaitStatus(server, (status) -> status.problems().toString().contains("level 99"));
+		}
 		assertThat(contentOfLocation()).isEqualTo(before);
-		assertThat(get(start(server("data", BackupOptions.builder(BackupLocation.of("file:" + newFile())).build())),
-				"older"))
-			.isEqualTo("1");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void timelineOfADroppedLevelStopsNothing(boolean continued) throws IOException {
+		try (KvServer server = startVerified("data")) {
+			archive(server, "a", "1");
+		}
+		String old = backups().list().get(0).name();
+		this.options = this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build();
+		if (continued) {
+			erase("data");
+			startVerified("data").close();
+		}
+		writeManifest(old, "format-level=0\nversion=0.0.1\n");
+		try (KvServer server = startVerified("data")) {
+			archive(server, "b", "1");
+			assertThat(verifyAfter(server, Duration.ofDays(8)).problems()).isEmpty();
+		}
+		assertThat(get(start("empty"), "b")).isEqualTo("1");
+		assertThatThrownBy(() -> restored(RestorePoints.latestIn(old))).hasMessageContaining("format level 0");
 	}
 
 	@Test
@@ -123,7 +148,8 @@ class BackupFormatTests extends BackupFixture {
 	private void writeManifest(String name, String text) throws IOException {
 		Path file = Files.writeString(newFile(),
 				text + "checksum=" + Hashing.sha256().hashString(name + text, StandardCharsets.UTF_8) + "\n");
-		Files.move(file, Files.createDirectories(bucket().resolve(Manifest.FOLDER)).resolve(name));
+		Files.move(file, Files.createDirectories(bucket().resolve(Manifest.FOLDER)).resolve(name),
+				StandardCopyOption.REPLACE_EXISTING);
 	}
 
 	private Map<String, String> contentOfLocation() throws IOException {

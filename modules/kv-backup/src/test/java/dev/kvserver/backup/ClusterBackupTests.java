@@ -230,7 +230,7 @@ class ClusterBackupTests extends BackupFixture {
 		lose(1, 2);
 		this.forced = "member-0";
 		startMembers(0, 1, 2);
-		this.discarded = List.of(branchIn(awaitWarning("ends at revision " + token)));
+		this.discarded = List.of(branchIn(awaitWarning("(revision " + token + ", last write")));
 		assertThat(status(member(0)).archivedRevision()).isEqualTo(token);
 		kill(0);
 		startMembers(0);
@@ -252,7 +252,7 @@ class ClusterBackupTests extends BackupFixture {
 			copy("copy-" + number, "member-" + number);
 		}
 		startMembers(0, 1, 2);
-		this.discarded = List.of(branchIn(awaitWarning("ends at revision " + token)));
+		this.discarded = List.of(branchIn(awaitWarning("(revision " + token + ", last write")));
 		assertThatExceptionOfType(KvException.class).isThrownBy(() -> get(member(0), "a"));
 		kill(0);
 		startMembers(0);

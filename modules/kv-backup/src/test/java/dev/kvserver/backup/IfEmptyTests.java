@@ -139,6 +139,18 @@ class IfEmptyTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
+	void aLocationThatIsReadOnlyIsRestoredAndReported() {
+		KvServer crashed = startVerified(null);
+		archive(crashed, "a", "1");
+		this.location.fail("put", "delete");
+		crashed.close();
+		KvServer next = start((String) null);
+		assertThat(get(next, "a")).isEqualTo("1");
+		awaitStatus(next, (status) -> status.problems().toString().contains("Changes are not archived"));
+	}
+
+	@Test
 	void aServerThatHasStartedDuringAnOutageDoesNotTakeTheLocation() {
 		this.options = this.options.toBuilder().restore(BackupOptions.Restore.NEVER).build();
 		KvServer first = startVerified(null);

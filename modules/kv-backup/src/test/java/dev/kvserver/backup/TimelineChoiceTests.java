@@ -16,11 +16,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.RestoreOptions;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -44,7 +47,9 @@ class TimelineChoiceTests extends BackupFixture {
 		copy("data", "copy");
 		write(start("data"), "new");
 		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> restoring("copy"))
-			.withMessageContaining("ends at revision 3, and the data here at revision 2");
+			.withMessageContainingAll("(revision 3, last write at about 2",
+					"data here (revision 2, last write at about 2",
+					"not serving). To continue with the backup, which loses nothing");
 		long revision;
 		try (KvServer copy = startDiscarding(() -> server("copy", this.options))) {
 			revision = copy.status().revision();
@@ -106,7 +111,7 @@ class TimelineChoiceTests extends BackupFixture {
 		long revision = archive(server, "k", "old");
 		write(server, "new");
 		restoredByHand(RestorePoints.at(revision)).close();
-		startDiscarding(() -> server("kept", this.options)).close();
+		start("kept").close();
 		assertThat(get(restoring(null), "k")).isEqualTo("new");
 	}
 
@@ -138,16 +143,89 @@ class TimelineChoiceTests extends BackupFixture {
 		assertThatException().isThrownBy(() -> restored(point)).withMessageContaining("up to 3 were archived late");
 	}
 
-	@Test
-	void aDamagedManifestDoesNotMakeTheLocationLookEmpty() throws IOException {
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void aLostManifestOnlyStopsDataThatIsBehindTheObjects(boolean deleted) throws IOException {
 		write(startVerified("data"), "old");
 		copy("data", "copy");
 		write(start("data"), "new");
-		Files.writeString(bucket().resolve(Manifest.FOLDER + backups().list().get(0).name()), "damaged");
+		Path manifest = Files.writeString(bucket().resolve(Manifest.FOLDER + backups().list().get(0).name()),
+				"damaged");
+		if (deleted) {
+			Files.delete(manifest);
+		}
 		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("copy"))
-			.withMessageContaining("damaged");
-		startDiscarding(() -> server("data", this.options)).close();
-		assertThat(get(restoring(null), "k")).isEqualTo("new");
+			.withMessageContainingAll("(revision 3", "manifest is missing, damaged");
+		try (KvServer server = startVerified("data")) {
+			assertThat(put(server, "k", "newest")).isEqualTo(4);
+			assertThat(awaitArchived(server).problems()).isEmpty();
+		}
+		assertThat(get(restoring(null), "k")).isEqualTo("newest");
+	}
+
+	@Test
+	void aRestoredCopyWithoutWritesOfClientsOutranksNothing() throws IOException {
+		write(startVerified("blue"), "old");
+		copy("blue", "older");
+		try (KvServer blue = start("blue")) {
+			blue.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(1).build()).join();
+			blue.store()
+				.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("expiring")).setLease(1).build())
+				.join();
+			put(blue, "k", "new");
+		}
+		restoring("green").close();
+		long seen;
+		try (KvServer green = restoring("greener")) {
+			await("the expiry").until(() -> get(green, "expiring") == null);
+			seen = green.status().revision();
+		}
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("older"));
+		try (KvServer blue = start("blue")) {
+			assertThat(put(blue, "k", "newest")).isGreaterThan(seen);
+			assertThat(awaitArchived(blue).problems()).isEmpty();
+		}
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("greener"));
+		assertThat(get(restoring(null), "k")).isEqualTo("newest");
+	}
+
+	@Test
+	void oneWriteOfAClientMakesARestoredCopyCount() {
+		write(startVerified("blue"), "old");
+		restoring("green").close();
+		try (KvServer green = start("green")) {
+			grant(green, 1);
+		}
+		start("green").close();
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
+			.withMessageContaining("To continue with the backup, which loses nothing");
+	}
+
+	@Test
+	void ofTwoHistoriesTheFirstChoiceKeepsBoth() {
+		write(startVerified("blue"), "old");
+		write(start(server("blue", null)), "blue");
+		write(restoring("green"), "green");
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
+			.withMessageContaining("too. To keep both, give this server its own 'kv.backup.location'");
+		assertThat(
+				get(start(server("blue", BackupOptions.builder(BackupLocation.of("file:" + newFile())).build())), "k"))
+			.isEqualTo("blue");
+		assertThat(get(start("green"), "k")).isEqualTo("green");
+	}
+
+	@Test
+	@Tag("integration")
+	void aRunningCopyWithoutWritesOfClientsDoesNotStopTheOriginal() {
+		write(startVerified("blue"), "old");
+		KvServer green = restoring("green");
+		awaitArchived(green);
+		KvServer blue = start("blue");
+		archive(blue, "k", "new");
+		awaitArchived(blue);
+		awaitStatus(green, (status) -> status.problems().toString().contains("Another cluster"));
+		assertThat(status(blue).problems()).isEmpty();
+		assertThat(restored(RestorePoint.LATEST)).isEqualTo(StoreContent.of(blue));
 	}
 
 	@Test

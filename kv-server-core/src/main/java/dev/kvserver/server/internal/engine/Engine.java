@@ -111,11 +111,12 @@ public final class Engine implements AutoCloseable {
 		this.state = new StateLoader(options, this.data, resources).load(() -> log.members(options, this.data));
 		this.journal = MemberBackup.openJournal(options, this.data, this.state.store());
 		resources.closer().add(this::closeBackups);
-		this.replication = new Replication(options, opener, log, this.data, this.state, resources, this.journal);
-
 		MvccStore store = this.state.store();
-		Consensus consensus = this.replication.consensus();
 		this.revisionTimes = loadTimes(options, this.data, store);
+		this.replication = new Replication(options, opener, log, this.data, this.state, resources, this.journal,
+				this.revisionTimes);
+
+		Consensus consensus = this.replication.consensus();
 		this.timesWriter = resources.scheduler().blocking("kv-revision-times", this.revisionTimes);
 		this.timesWriter.start();
 		this.auth = new AuthComponents(options.auth(), options.cluster(), this.state.auth(), resources.closer());

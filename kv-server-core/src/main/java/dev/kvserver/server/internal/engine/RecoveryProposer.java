@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.Message;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -50,10 +51,12 @@ final class RecoveryProposer {
 		done.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
 		boolean applied = state.epochs().published().history().id() == request.getId();
 		if (applied) {
-			logger.error(
-					"The data at revision {} may lack writes that were acknowledged. It continues at revision {}, "
-							+ "so that no revision is given out twice, and watchers read again",
-					own.revision(), request.getRevision());
+			logger.atLevel(recovery.loss() ? Level.ERROR : Level.WARN)
+				.log("The data at revision {} {}. It continues at revision {}, so that no revision is given out twice, "
+						+ "and watchers read again", own.revision(),
+						recovery.loss() ? "may lack writes that were acknowledged"
+								: "takes the place of a restored copy to which no client has written",
+						request.getRevision());
 		}
 		return applied;
 	}

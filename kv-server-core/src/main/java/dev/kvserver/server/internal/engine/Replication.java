@@ -80,7 +80,7 @@ final class Replication {
 	 * applied before {@link #start}. Blocks on the disk.
 	 */
 	Replication(KvServerOptions options, DataOpener source, LogSource log, OpenedData data, ReplicatedState state,
-			EngineResources resources, @Nullable CommitListener journal) {
+			EngineResources resources, @Nullable CommitListener journal, RevisionTimes times) {
 		ClusterOptions cluster = options.cluster();
 		this.options = options;
 		this.state = state;
@@ -101,7 +101,7 @@ final class Replication {
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
 		this.declaredRunner = this.consensus.leadership().isStandalone() ? null
 				: resources.scheduler().blocking("kv-auth", this.declared);
-		this.check = new StartCheck(options, source, data.start(), state, this.consensus);
+		this.check = new StartCheck(options, source, data.start(), state, this.consensus, times);
 		this.gate = new StartGate(this.consensus.leadership(), this.check.before(this.declared::catchUp));
 		this.embeddedGate = options.auth().requiresAuth()
 				? new StartGate(this.consensus.leadership(), this.check.before(this.consensus::readIndex)) : this.gate;

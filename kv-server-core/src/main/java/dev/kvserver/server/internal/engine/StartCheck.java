@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.BackupLocationView;
@@ -20,6 +21,7 @@ import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.compact.RevisionTimes;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.storage.EpochPosition;
@@ -54,6 +56,8 @@ final class StartCheck implements Agent {
 
 	private final boolean forced;
 
+	private final RevisionTimes times;
+
 	private volatile boolean caughtUp;
 
 	private volatile boolean passed;
@@ -62,8 +66,9 @@ final class StartCheck implements Agent {
 
 	private volatile boolean refused;
 
-	StartCheck(KvServerOptions options, DataOpener opener, DataStart start, ReplicatedState state,
-			Consensus consensus) {
+	StartCheck(KvServerOptions options, DataOpener opener, DataStart start, ReplicatedState state, Consensus consensus,
+			RevisionTimes times) {
+		this.times = times;
 		this.options = options;
 		this.opener = opener;
 		this.state = state;
@@ -157,14 +162,15 @@ final class StartCheck implements Agent {
 	}
 
 	private StartAdmission decide(EpochPosition position, BackupLocationView view) {
-		return StartAdmission.of(position.history(), this.forced || position.state().getRecoveryDue(),
-				this.options.store().discardedBranches(), view);
+		return StartAdmission.of(position.history(), this.times.lastWrite(),
+				this.forced || position.state().getRecoveryDue(), this.options.store().discardedBranches(), view);
 	}
 
 	private void take(EpochPosition position, StartAdmission admission) {
 		this.refused = admission instanceof StartAdmission.Refused;
 		if (admission instanceof StartAdmission.Refused refusal) {
-			if (!refusal.message().equals(this.reason)) {
+			if (!EpochHistory.withoutDescriptions(refusal.message())
+				.equals(EpochHistory.withoutDescriptions(this.reason))) {
 				logger.error("This member does not serve. {}", refusal.message());
 			}
 			this.reason = refusal.message();

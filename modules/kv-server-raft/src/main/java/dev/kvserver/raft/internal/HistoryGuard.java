@@ -2,6 +2,7 @@ package dev.kvserver.raft.internal;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -67,6 +68,8 @@ final class HistoryGuard implements RaftServerService {
 
 	/** The last history that was rejected and logged, by the name of its member. */
 	private final Map<String, LogIdentity> rejected = new ConcurrentHashMap<>();
+
+	private final AtomicBoolean uncompared = new AtomicBoolean();
 
 	private volatile Named own;
 
@@ -233,6 +236,10 @@ final class HistoryGuard implements RaftServerService {
 			this.leave.accept(MembershipException
 				.ofOtherHistory("the leader %s lacks committed writes of this member".formatted(id(leader))));
 			return error(DIFFERENT);
+		}
+		if (Named.parseHistory(group).hasForgotten(this.history.get()) && !this.uncompared.getAndSet(true)) {
+			logger.warn("This member has missed too many elections to compare its data with that of the leader. "
+					+ "It catches up like any other member");
 		}
 		if (isSame(other) || adopt(other, term)) {
 			return null;

@@ -85,10 +85,14 @@ class TwoHistoriesTests {
 			cluster.start(1, 2);
 			assertThat(cluster.has(1, "key")).isFalse();
 			cluster.start(0);
-			cluster.awaitWarning(0, "This member keeps its data at revision " + token);
+			cluster.awaitWarning(0, "This member keeps its data (revision " + token);
 			await("higher revisions").until(() -> cluster.get(1).status().compactRevision() > token);
 			cluster.put(1, "the majority goes on");
 			assertThat(cluster.get(0).health().reason()).contains("keeps its data");
+			await("the choices").until(() -> cluster.status(0).warnings().toString(),
+					(text) -> text.matches(".*of app-0 \\(revision %d, last write at about \\S+, not serving\\), set "
+						.concat(".* of app-1, app-2 \\(revision \\d+, last write at about \\S+, serving\\).*")
+						.formatted(token)));
 			long last = cluster.get(1).status().revision();
 			discardWritesOf(losers, cluster);
 			assertThat(cluster.has(2, "key")).isEqualTo(kept);
@@ -135,7 +139,8 @@ class TwoHistoriesTests {
 
 	/** Waits until all replicas report the conflict, and follows their advice. */
 	private static void discardWritesOf(String names, PilotedCluster cluster) {
-		Pattern advice = Pattern.compile("of " + names + ", set 'kv.server.store.discard-history=([^']+)'");
+		Pattern advice = Pattern
+			.compile("of " + names + " \\(revision [^)]+\\), set 'kv.server.store.discard-history=([^']+)'");
 		for (int replica : List.of(0, 1, 2)) {
 			KvClusterStatus status = await("the advice").until(() -> cluster.status(replica),
 					(each) -> advice.matcher(each.warnings().toString()).find());

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -13,7 +14,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.TimelineHead;
@@ -21,7 +21,8 @@ import dev.kvserver.server.failure.HistoryConflictException;
 
 /**
  * Reads the backup location for a starting server, and finds out whether its owners run.
- * It compares no clocks: an owner is alive if its timeline changes after a probe.
+ * It compares no clocks: an owner is alive if its timeline changes after a probe. That
+ * finding never expires, or a refused server would take over when the owner is restarted.
  * Thread-safe. Methods do not block unless they say so.
  */
 public final class BackupLocationReader {
@@ -45,6 +46,9 @@ public final class BackupLocationReader {
 	private final Map<String, Probe> probes = new HashMap<>();
 
 	private BackupLocationView view = BackupLocationView.PENDING;
+
+	/** The last view with a living owner; none if there has never been one. */
+	private volatile @Nullable BackupLocationView owned;
 
 	private boolean reading;
 
@@ -126,13 +130,14 @@ public final class BackupLocationReader {
 			List<BackupLocationView.Owner> owners = new ArrayList<>();
 			long beginNanos = this.clock.nanoTime();
 			for (TimelineHead head : location.heads()) {
-				owners.add(new BackupLocationView.Owner(head.name(), head.history(),
-						presence(location, head, probing, beginNanos), head.damaged()));
+				owners.add(new BackupLocationView.Owner(head, (this.owned != null) ? BackupLocationView.Presence.ALIVE
+						: presence(location, head, probing, beginNanos)));
 			}
-			end(new BackupLocationView(false, owners, null));
-		}
-		catch (UnsupportedFormatException ex) {
-			end(new BackupLocationView(false, List.of(), ex));
+			BackupLocationView found = new BackupLocationView(false, owners);
+			if (owners.stream().anyMatch((each) -> each.presence() == BackupLocationView.Presence.ALIVE)) {
+				this.owned = found;
+			}
+			end(Objects.requireNonNullElse(this.owned, found));
 		}
 		catch (Throwable ex) {
 			this.probes.clear();
@@ -145,36 +150,45 @@ public final class BackupLocationReader {
 			return BackupLocationView.Presence.GONE;
 		}
 		Probe last = this.probes.get(head.name());
-		if (last != null && last.sequence == head.sequence()) {
-			return (nowNanos - last.nanos > head.responseTime().toNanos()) ? BackupLocationView.Presence.GONE
-					: last.presence;
+		if (last != null && last.sequence != head.sequence()) {
+			return BackupLocationView.Presence.ALIVE;
 		}
-		BackupLocationView.Presence presence = (last != null) ? BackupLocationView.Presence.ALIVE
-				: BackupLocationView.Presence.UNKNOWN;
-		if (probing) {
-			try {
-				location.probe(this.self);
-			}
-			catch (RuntimeException ex) {
-				// An owner that was not asked must not count as gone.
-				warnOnce("its owner cannot be asked whether it runs. " + ex.getMessage());
-				return presence;
-			}
-			this.probes.put(head.name(), new Probe(head.sequence(), this.clock.nanoTime(), presence));
+		if (last != null && nowNanos - last.nanos > head.responseTime().toNanos()) {
+			return BackupLocationView.Presence.GONE;
 		}
-		return presence;
+		if (probing && (last == null || !last.sent)) {
+			// A probe that is late gives the owner its whole time again.
+			boolean sent = probe(location);
+			if (last == null || sent) {
+				this.probes.put(head.name(), new Probe(head.sequence(), this.clock.nanoTime(), sent));
+			}
+		}
+		return BackupLocationView.Presence.UNKNOWN;
+	}
+
+	/** At a location that is read-only, an owner only shows itself if it has changes. */
+	private boolean probe(KvBackup location) {
+		try {
+			location.probe(this.self);
+			return true;
+		}
+		catch (RuntimeException ex) {
+			warnOnce("The owner of the backup location cannot be asked whether it runs, and counts as stopped unless "
+					+ "it archives a change: " + ex.getMessage());
+			return false;
+		}
 	}
 
 	/** Keeps the last known view if the backup location becomes unreachable. */
 	private synchronized BackupLocationView unreachable(String reason) {
-		warnOnce(reason);
-		return this.view.pending() ? BackupLocationView.NONE : this.view;
+		warnOnce("The data of this server cannot be compared with its backup location now: " + reason);
+		return this.view.pending() ? Objects.requireNonNullElse(this.owned, BackupLocationView.NONE) : this.view;
 	}
 
-	private synchronized void warnOnce(String reason) {
-		if (!reason.equals(this.warning)) {
-			this.warning = reason;
-			logger.warn("The data of this server cannot be compared with its backup location now: {}", reason);
+	private synchronized void warnOnce(String text) {
+		if (!text.equals(this.warning)) {
+			this.warning = text;
+			logger.warn(text);
 		}
 	}
 
@@ -185,7 +199,7 @@ public final class BackupLocationReader {
 		this.readNanos = this.clock.nanoTime();
 	}
 
-	private record Probe(long sequence, long nanos, BackupLocationView.Presence presence) {
+	private record Probe(long sequence, long nanos, boolean sent) {
 	}
 
 }

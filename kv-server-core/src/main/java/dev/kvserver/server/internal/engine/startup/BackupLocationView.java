@@ -2,10 +2,6 @@ package dev.kvserver.server.internal.engine.startup;
 
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.TimelineHead;
 
 /**
@@ -13,26 +9,29 @@ import dev.kvserver.server.backup.TimelineHead;
  *
  * @param pending whether the location has neither responded nor failed yet
  * @param owners its owners; none if it is empty, unreachable or not configured
- * @param unsupported why this build cannot read it, {@code null} if it can
  */
-public record BackupLocationView(boolean pending, List<Owner> owners,
-		@Nullable UnsupportedFormatException unsupported) {
+public record BackupLocationView(boolean pending, List<Owner> owners) {
 
 	/** There is nothing to compare with. */
-	public static final BackupLocationView NONE = new BackupLocationView(false, List.of(), null);
+	public static final BackupLocationView NONE = new BackupLocationView(false, List.of());
 
 	/** The location is being read. */
-	public static final BackupLocationView PENDING = new BackupLocationView(true, List.of(), null);
+	public static final BackupLocationView PENDING = new BackupLocationView(true, List.of());
 
 	/**
 	 * A server or cluster whose history ends at the location.
 	 *
-	 * @param timeline the name of its timeline
-	 * @param history its writes
+	 * @param head the end of its timeline
 	 * @param presence whether it still runs
-	 * @param damaged see {@link TimelineHead#damaged()}
 	 */
-	public record Owner(String timeline, EpochHistory history, Presence presence, boolean damaged) {
+	public record Owner(TimelineHead head, Presence presence) {
+
+		/** Names the timeline for the operator, with its state. */
+		String describe() {
+			return "the timeline " + this.head.name() + " " + this.head.history()
+				.describe(this.head.lastWrite(), (this.presence == Presence.ALIVE) ? "seen serving" : "not serving");
+		}
+
 	}
 
 	/** Whether an owner still runs. */
@@ -41,7 +40,7 @@ public record BackupLocationView(boolean pending, List<Owner> owners,
 		/** The owner has not been probed, or the probe has not timed out yet. */
 		UNKNOWN,
 
-		/** The owner has responded to the probe. */
+		/** An owner has responded to a probe of this process, at any time. */
 		ALIVE,
 
 		/** The owner has shut down cleanly, or has not responded in time. */

@@ -1,19 +1,26 @@
 package dev.kvserver.server.internal.engine.startup;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import com.google.common.collect.Iterables;
+
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.backup.TimelineHead;
 
 /**
  * The result of checking local data against the backup location, which happens at every
- * start. A server must not serve data that is older than its backups, nor take over a
- * location whose owner is still running.
+ * start. A server must not serve if the backups have writes of clients that it lacks.
+ * Data that is empty, restored or forced must not take the place of an owner that still
+ * runs.
  */
 public sealed interface StartAdmission {
+
+	/** How messages name the option for the backup location. */
+	String LOCATION = "'kv.backup.location' (etcd: --backup-location)";
 
 	/** How messages name the option that decides between two histories. */
 	static String discardOption(String branch) {
@@ -31,74 +38,93 @@ public sealed interface StartAdmission {
 	/**
 	 * Checks the local history against the backup location.
 	 * @param own the writes of the data
+	 * @param lastWrite the time of the last of them; {@link Instant#EPOCH} if unknown
 	 * @param recovering whether the data was forced or restored, and needs a recovery
 	 * @param discarded the branches whose loss the operator has accepted
 	 * @param location what is known of the location
 	 */
-	static StartAdmission of(EpochHistory own, boolean recovering, Collection<String> discarded,
+	static StartAdmission of(EpochHistory own, Instant lastWrite, boolean recovering, Collection<String> discarded,
 			BackupLocationView location) {
-		List<BackupLocationView.Owner> owners = location.owners();
-		List<EpochHistory> histories = owners.stream().map(BackupLocationView.Owner::history).toList();
-		boolean newcomer = recovering
-				|| histories.stream().noneMatch((each) -> each.id() == own.id() && own.contains(each));
-		StartAdmission takeOver = (newcomer || location.pending()) ? ofTakeOver(location) : new Granted();
-		if (!(takeOver instanceof Granted)) {
-			return takeOver;
+		List<TimelineHead> heads = location.owners().stream().map(BackupLocationView.Owner::head).toList();
+		if (recovering || heads.stream()
+			.map(TimelineHead::history)
+			.noneMatch((each) -> each.id() == own.id() && own.contains(each))) {
+			// The wait also lets a living owner archive its last writes.
+			StartAdmission takeOver = ofTakeOver(location);
+			boolean yields = recovering || !heads.stream().allMatch((each) -> outranks(own, each));
+			if (takeOver instanceof Pending || (takeOver instanceof Refused && yields)) {
+				return takeOver;
+			}
 		}
-		List<EpochHistory> replaced = histories.stream().filter((each) -> discards(discarded, each, own)).toList();
-		// With competing timelines, containing one suffices. Backups report the conflict.
-		if (!owners.isEmpty() && replaced.isEmpty() && histories.stream().noneMatch(own::contains)) {
-			return behind(own, owners.get(owners.size() - 1));
+		List<EpochHistory> replaced = new ArrayList<>();
+		// With competing timelines, having one suffices. Backups report the conflict.
+		boolean current = heads.isEmpty();
+		boolean loss = recovering;
+		for (TimelineHead head : heads) {
+			boolean ahead = head.isAheadOf(own);
+			boolean givenUp = ahead && discards(discarded, head.history(), own);
+			// Clients may have read the revisions of a timeline to which they never
+			// wrote.
+			if (givenUp || !(ahead || head.damaged() || own.contains(head.history()))) {
+				replaced.add(head.history());
+			}
+			current |= givenUp || !ahead;
+			loss |= givenUp;
 		}
-		long known = histories.stream().mapToLong(EpochHistory::revision).max().orElse(0);
-		return (recovering || !replaced.isEmpty()) ? new Recovery(replaced, known) : new Granted();
+		if (!current) {
+			return behind(own, lastWrite, Iterables.getLast(location.owners()));
+		}
+		long known = heads.stream().mapToLong((each) -> each.history().revision()).max().orElse(0);
+		return (recovering || !replaced.isEmpty()) ? new Recovery(replaced, known, loss) : new Granted();
+	}
+
+	/**
+	 * Whether data may serve beside a living owner, since no client has written to that.
+	 * A forced cluster is the operator's word that the older data must not serve.
+	 */
+	private static boolean outranks(EpochHistory own, TimelineHead head) {
+		EpochHistory theirs = head.history();
+		return !own.isBlank() && (theirs.isBlank()
+				|| !(head.isAheadOf(own) || own.contains(theirs) || theirs.forcedFrom(own) != null));
 	}
 
 	/** Decides whether a new history may begin at a location. */
 	static StartAdmission ofTakeOver(BackupLocationView location) {
-		UnsupportedFormatException unsupported = location.unsupported();
-		if (unsupported != null) {
-			return new Refused(unsupported.problem() + " It may have writes that this server lacks",
-					unsupported.remedy() + " To go on without that backup, set another 'kv.backup.location' "
-							+ "(etcd: --backup-location)");
-		}
 		for (BackupLocationView.Owner owner : location.owners()) {
 			if (owner.presence() == BackupLocationView.Presence.ALIVE) {
 				return new Refused(
-						"Another server or cluster is running, and writes the timeline " + owner.timeline()
-								+ " to the backup location",
-						"To start with a copy of its data, set 'kv.backup.restore=read-only' (etcd: --backup-restore). "
-								+ "Otherwise, give this one its own 'kv.backup.location' (etcd: --backup-location). "
-								+ "If it is to replace the other one, stop that first");
+						"Another server or cluster is running, or was when this one started. It writes "
+								+ owner.describe() + " to the backup location",
+						"To keep both, give this one its own " + LOCATION + ". To start with a copy of the other's "
+								+ "data, set 'kv.backup.restore=read-only' (etcd: --backup-restore). To replace the "
+								+ "other one, stop it, and then restart this one");
 			}
 			if (owner.presence() == BackupLocationView.Presence.UNKNOWN) {
-				return new Pending("Waiting to learn whether the owner of the timeline " + owner.timeline()
+				return new Pending("Waiting to learn whether the owner of the timeline " + owner.head().name()
 						+ " at the backup location still runs");
 			}
 		}
 		return location.pending() ? new Pending("Reading the backup location") : new Granted();
 	}
 
-	private static StartAdmission behind(EpochHistory own, BackupLocationView.Owner owner) {
-		if (owner.damaged()) {
-			return new Refused(
-					("The data at revision %d cannot be compared with the backup at revision %d, since the "
-							+ "manifest of the timeline %s is missing or damaged")
-						.formatted(own.revision(), owner.history().revision(), owner.timeline()),
-					"If this is the current data, set " + discardOption(owner.history().branch(own))
-							+ ". Otherwise, restore that timeline by hand");
+	private static StartAdmission behind(EpochHistory own, Instant lastWrite, BackupLocationView.Owner owner) {
+		EpochHistory theirs = owner.head().history();
+		String problem = "The backup has writes that this server lacks: " + owner.describe()
+				+ (own.isBlank() ? ", and this server has no data"
+						: " is ahead of the data here " + own.describe(lastWrite, "not serving"));
+		String restore = "move the data directories of all members away, remove the options that force a cluster or "
+				+ "restore a file, and set 'kv.backup.restore=if-empty' (etcd: --backup-restore)";
+		String discard = ". To give up the writes of the backup, set " + discardOption(theirs.branch(own));
+		String keepBoth = "To keep both, give this server its own " + LOCATION;
+		if (owner.head().damaged()) {
+			return new Refused(problem + ". Its manifest is missing, damaged, or from another release",
+					keepBoth + ". To continue with the backup, restore that timeline by hand" + discard);
 		}
-		String problem = "The backup has writes that this server lacks: the timeline " + owner.timeline()
-				+ " ends at revision " + owner.history().revision() + (own.isBlank() ? ", and this server has no data"
-						: ", and the data here at revision " + own.revision());
-		if (!owner.history().contains(own)) {
-			problem += ". The backup lacks writes of this server, too";
+		if (theirs.lacksClientWritesOf(own)) {
+			return new Refused(problem + ". The backup lacks writes of this server, too",
+					keepBoth + ". To give up the writes of this server, " + restore + discard);
 		}
-		return new Refused(problem,
-				"To continue with the backup, move the data directories of all members away, remove "
-						+ "the options that force a cluster or restore a file, and set 'kv.backup.restore=if-empty' "
-						+ "(etcd: --backup-restore). To give those writes up, set "
-						+ discardOption(owner.history().branch(own)));
+		return new Refused(problem, "To continue with the backup, which loses nothing, " + restore + discard);
 	}
 
 	/** The data may be served. */
@@ -132,8 +158,9 @@ public sealed interface StartAdmission {
 	 *
 	 * @param replaced the histories whose loss was accepted
 	 * @param knownRevision the highest revision of any other history
+	 * @param loss whether the data may lack writes of clients
 	 */
-	record Recovery(List<EpochHistory> replaced, long knownRevision) implements StartAdmission {
+	record Recovery(List<EpochHistory> replaced, long knownRevision, boolean loss) implements StartAdmission {
 
 		/** Returns the entry of the log, which begins the epoch with a random id. */
 		public RecoveryRequest request(EpochHistory own, boolean forced, long id, Instant now) {

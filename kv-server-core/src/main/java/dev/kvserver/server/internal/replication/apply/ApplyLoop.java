@@ -254,6 +254,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 			long putsBefore = this.store.puts();
 			long bytesBefore = stagedSpace();
 			Object response = this.applier.apply(entry.request(), reply);
+			this.epochs.applied(entry.request());
 			count(entry, true, begin);
 			if (entry.completion() == null && (this.store.puts() > putsBefore || entry.request().hasLeaseGrant())) {
 				this.unreportedBytes += stagedSpace() - bytesBefore;

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.replication.apply;
 
 import java.util.function.Consumer;
 
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.proto.replicapb.EpochState;
 import dev.kvserver.server.backup.EpochHistory;
@@ -25,6 +26,9 @@ public final class EpochStore {
 	private EpochState state;
 
 	private long term;
+
+	/** The sum of the revision and the other writes before the current entry. */
+	private long endBefore;
 
 	private volatile EpochPosition published;
 
@@ -59,6 +63,22 @@ public final class EpochStore {
 	}
 
 	void applying(LogEntry entry) {
+		beginTerm(entry);
+		this.endBefore = this.store.revision() + this.otherWrites;
+	}
+
+	/** Notes the first write of a client after a recovery. */
+	void applied(InternalRaftRequest request) {
+		if (this.state.getEnded().hasLastClientWrite() && this.store.revision() + this.otherWrites != this.endBefore
+				&& !(request.hasLeaseExpire() || request.hasDeclarationNote() || request.hasRecovery())) {
+			this.state = this.state.toBuilder()
+				.setEnded(this.state.getEnded().toBuilder().clearLastClientWrite())
+				.build();
+			StoredEpochs.put(this.store.batch(), this.state);
+		}
+	}
+
+	private void beginTerm(LogEntry entry) {
 		if (entry.term() == this.term) {
 			return;
 		}

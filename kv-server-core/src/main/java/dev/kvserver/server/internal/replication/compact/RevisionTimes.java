@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.replication.compact;
 
 import java.nio.LongBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -123,6 +124,13 @@ public final class RevisionTimes implements Agent {
 		int found = Collections.binarySearch(Lists.transform(this.rows, (each) -> each.revision), revision);
 		Row row = this.rows.get((found >= 0) ? found : -found - 1);
 		return period(row.fromMillis, row.endMillis());
+	}
+
+	/**
+	 * Returns the latest time that is not after the last change; 1970 if none is known.
+	 */
+	public synchronized Instant lastWrite() {
+		return Instant.ofEpochMilli(last().fromMillis);
 	}
 
 	private static Period period(long fromMillis, long toMillis) {

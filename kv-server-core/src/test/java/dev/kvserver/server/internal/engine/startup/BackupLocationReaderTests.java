@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.engine.startup;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -27,19 +28,38 @@ class BackupLocationReaderTests {
 			new BackupOwner(1, "token", "name", true, null, Clock.system()), () -> this.nanos, Runnable::run);
 
 	@Test
-	void anOwnerThatCouldNotBeAskedIsNotGone() {
-		this.location.writable = false;
-		assertThat(presenceAfter(60)).isEqualTo(BackupLocationView.Presence.UNKNOWN);
-		this.location.writable = true;
-		assertThat(presenceAfter(2)).isEqualTo(BackupLocationView.Presence.ALIVE);
+	void anOwnerIsGoneWhenItsTimeToRespondHasPassed() {
+		this.location.running = false;
+		assertThat(presenceAfter(22)).isEqualTo(BackupLocationView.Presence.UNKNOWN);
+		assertThat(presenceAfter(1)).isEqualTo(BackupLocationView.Presence.GONE);
 	}
 
 	@Test
-	void anOwnerIsGoneWhenItsTimeToRespondHasPassed() {
-		assertThat(presenceAfter(60)).isEqualTo(BackupLocationView.Presence.ALIVE);
+	void anOwnerThatIsAskedLateHasItsWholeTimeToRespond() {
 		this.location.running = false;
-		assertThat(presenceAfter(20)).isEqualTo(BackupLocationView.Presence.ALIVE);
-		assertThat(presenceAfter(2)).isEqualTo(BackupLocationView.Presence.GONE);
+		this.location.writable = false;
+		presenceAfter(15);
+		this.location.writable = true;
+		assertThat(presenceAfter(21)).isEqualTo(BackupLocationView.Presence.UNKNOWN);
+		assertThat(presenceAfter(1)).isEqualTo(BackupLocationView.Presence.GONE);
+	}
+
+	@Test
+	void anOwnerThatCannotBeAskedIsGoneUnlessItArchives() {
+		this.location.writable = false;
+		assertThat(presenceAfter(23)).isEqualTo(BackupLocationView.Presence.GONE);
+		this.location.sequence++;
+		assertThat(presenceAfter(1)).isEqualTo(BackupLocationView.Presence.ALIVE);
+	}
+
+	@Test
+	void anOwnerThatWasSeenNeverExpires() {
+		assertThat(presenceAfter(3)).isEqualTo(BackupLocationView.Presence.ALIVE);
+		this.location.running = false;
+		assertThat(presenceAfter(600)).isEqualTo(BackupLocationView.Presence.ALIVE);
+		this.location.readable = false;
+		this.reader.forget();
+		assertThat(presenceAfter(60)).isEqualTo(BackupLocationView.Presence.ALIVE);
 	}
 
 	private BackupLocationView.Presence presenceAfter(int seconds) {
@@ -55,14 +75,19 @@ class BackupLocationReaderTests {
 
 		private boolean writable = true;
 
+		private boolean readable = true;
+
 		private boolean running = true;
 
 		private long sequence;
 
 		@Override
 		public List<TimelineHead> heads() {
-			return List
-				.of(new TimelineHead("timeline", EpochHistory.BLANK, this.sequence, Duration.ofSeconds(20), false));
+			if (!this.readable) {
+				throw new RestoreException("The location does not respond", null);
+			}
+			return List.of(new TimelineHead("timeline", EpochHistory.BLANK, Instant.EPOCH, this.sequence,
+					Duration.ofSeconds(20), false));
 		}
 
 		@Override

@@ -92,30 +92,43 @@ final class ClusterReport {
 				StatusReader.report(requireNonNull(Build.decode(this.view.self().getBuild()))), Map.copyOf(builds));
 	}
 
-	/** Describes the first two replicas whose histories have diverged, or nothing. */
+	/**
+	 * Describes two histories that have diverged, or nothing. The first choice gives up
+	 * least: no writes of clients, or else the side that does not serve or is older.
+	 */
 	private String conflict() {
 		List<ReplicaState> holders = this.view.replicas()
 			.stream()
 			.filter((each) -> !each.getReleased() && !each.getDiscarding())
-			.sorted(Comparator.comparing((each) -> each.getPlace().getName()))
+			.sorted(Comparator.comparing(ReplicaState::getCurrent)
+				.thenComparing(ReplicaState::getLastWriteMillis)
+				.thenComparing((each) -> each.getPlace().getName())
+				.reversed())
 			.toList();
-		for (ReplicaState first : holders) {
-			for (ReplicaState second : holders) {
-				if (ClusterView.history(first).divergesFrom(ClusterView.history(second))) {
-					return ("Two histories have diverged, and neither is replaced. To give up the writes of %s. To "
-							+ "give up those of %s. Restart all replicas with one of the two")
-						.formatted(choice(first, second), choice(second, first));
+		for (ReplicaState better : holders) {
+			for (ReplicaState worse : holders) {
+				if (ClusterView.history(better).divergesFrom(ClusterView.history(worse))) {
+					return "Two histories have diverged. Nothing is lost while you wait, and what you give up is set aside. "
+							+ (loses(better, worse) || !loses(worse, better)
+									? choice(worse, better) + choice(better, worse)
+									: choice(better, worse) + choice(worse, better))
+							+ "Restart all replicas with one of the two";
 				}
 			}
 		}
 		return "";
 	}
 
+	private static boolean loses(ReplicaState discarded, ReplicaState kept) {
+		return ClusterView.history(kept).lacksClientWritesOf(ClusterView.history(discarded));
+	}
+
 	private String choice(ReplicaState discarded, ReplicaState kept) {
 		String branch = ClusterView.history(discarded).branch(ClusterView.history(kept));
-		return ClusterView
-			.names(this.view.replicas().stream().filter((each) -> ClusterView.history(each).hasBranch(branch)))
-				+ ", set " + StartAdmission.discardOption(branch);
+		return "To give up the writes of %s %s, set %s. ".formatted(
+				ClusterView
+					.names(this.view.replicas().stream().filter((each) -> ClusterView.history(each).hasBranch(branch))),
+				ClusterView.describe(discarded), StartAdmission.discardOption(branch));
 	}
 
 	/** Reports missing members, at INFO level if all of them are just joining. */

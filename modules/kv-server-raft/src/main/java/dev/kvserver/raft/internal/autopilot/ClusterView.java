@@ -1,6 +1,7 @@
 package dev.kvserver.raft.internal.autopilot;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +40,15 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 
 	static EpochHistory history(ReplicaState replica) {
 		return new EpochHistory(replica.getHistory());
+	}
+
+	static Instant lastWrite(ReplicaState replica) {
+		return Instant.ofEpochMilli(replica.getLastWriteMillis());
+	}
+
+	/** Describes the data of a replica for a choice of the operator. */
+	static String describe(ReplicaState replica) {
+		return history(replica).describe(lastWrite(replica), replica.getCurrent() ? "serving" : "not serving");
 	}
 
 	static String names(Stream<ReplicaState> replicas) {

@@ -21,19 +21,19 @@ final class ClusterWarningLog {
 
 	private static final long INTERVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-	private final Map<ClusterWarning, NextWarning> due = new HashMap<>();
+	private final Map<String, NextWarning> due = new HashMap<>();
 
 	private boolean warned;
 
 	void update(KvClusterStatus status, List<ClusterWarning> warnings, long nowNanos) {
-		this.due.keySet().retainAll(warnings);
+		this.due.keySet().retainAll(warnings.stream().map(ClusterWarning::subject).toList());
 		for (ClusterWarning warning : warnings) {
-			NextWarning next = this.due.computeIfAbsent(warning,
+			NextWarning next = this.due.computeIfAbsent(warning.subject(),
 					(absent) -> NextWarning.after(INTERVAL_MIN_NANOS, nowNanos));
 			if (nowNanos - next.nanos >= 0) {
 				logger.atLevel(warning.level()).log(warning.text());
 				this.warned |= !status.complete();
-				this.due.put(warning,
+				this.due.put(warning.subject(),
 						NextWarning.after(Math.min(INTERVAL_MAX_NANOS, 4 * next.intervalNanos), nowNanos));
 			}
 		}

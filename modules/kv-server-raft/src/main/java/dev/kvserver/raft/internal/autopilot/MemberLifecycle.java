@@ -90,6 +90,7 @@ final class MemberLifecycle {
 			.setForcing(now.open() && (now.directory().forcing() || action instanceof StartAction.Force))
 			.setReleased(action instanceof StartAction.Release || action instanceof StartAction.SetAside)
 			.setDiscarding(action instanceof StartAction.Yield)
+			.setLastWriteMillis(now.directory().lastWrite().toEpochMilli())
 			.setHistory((now.hasData() ? now.directory().history() : EpochHistory.BLANK).epochs());
 		MemberIdentity identity = now.directory().identity();
 		if (identity != null) {

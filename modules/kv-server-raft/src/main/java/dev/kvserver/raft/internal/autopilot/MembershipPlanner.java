@@ -77,7 +77,7 @@ final class MembershipPlanner {
 	/** Returns the recovery for a replica of {@link #lostWrites()}. */
 	static StartAdmission.Recovery recovery(ReplicaState replica) {
 		EpochHistory lost = ClusterView.history(replica);
-		return new StartAdmission.Recovery(replica.getDiscarding() ? List.of(lost) : List.of(), lost.revision());
+		return new StartAdmission.Recovery(replica.getDiscarding() ? List.of(lost) : List.of(), lost.revision(), true);
 	}
 
 	/** Returns the next step, if there is one that can be taken now. */

@@ -115,6 +115,7 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 		state.setRunning(true)
 			.setHistory((state.getHasData() || led) ? ((RaftConsensus) engine.consensus()).history().epochs()
 					: state.getHistory())
+			.setLastWriteMillis(engine.revisionTimes().lastWrite().toEpochMilli())
 			.setHasData(state.getHasData() || led)
 			.setCurrent(led && isCurrent(engine))
 			.setServing(this.calls.isServing())

@@ -38,8 +38,8 @@ record StartContext(KvServerOptions options, LocalData own, ClusterView view, Ba
 	}
 
 	StartAdmission admission(boolean recovering) {
-		return StartAdmission.of(ClusterView.history(this.view.self()), recovering,
-				this.options.store().discardedBranches(), this.location);
+		return StartAdmission.of(ClusterView.history(this.view.self()), ClusterView.lastWrite(this.view.self()),
+				recovering, this.options.store().discardedBranches(), this.location);
 	}
 
 }

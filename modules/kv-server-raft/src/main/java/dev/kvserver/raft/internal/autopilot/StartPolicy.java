@@ -195,12 +195,16 @@ final class StartPolicy {
 						&& this.now.own().directory().lastWrite().isBefore(forced));
 	}
 
+	/**
+	 * The choice between histories that have diverged is in the {@link ClusterReport}.
+	 */
 	private StartAction keep(ReplicaState other) {
-		return new StartAction.Refuse(
-				("This member keeps its data at revision %d, and stays out of the cluster, since the "
-						+ "leader lacks writes that it has committed. To give them up, set %s")
-					.formatted(this.history.revision(),
-							StartAdmission.discardOption(this.history.branch(ClusterView.history(other)))),
+		EpochHistory theirs = ClusterView.history(other);
+		return new StartAction.Refuse(("This member keeps its data %s, and stays out of the cluster, since the "
+				+ "leader %s lacks writes that it has committed")
+			.formatted(ClusterView.describe(this.self), ClusterView.describe(other))
+				+ (this.history.divergesFrom(theirs) ? "" : ". To keep them, stop the others and move their data away. "
+						+ "To give them up, set " + StartAdmission.discardOption(this.history.branch(theirs))),
 				false);
 	}
 

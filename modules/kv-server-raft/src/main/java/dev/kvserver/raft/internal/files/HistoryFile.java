@@ -19,8 +19,9 @@ import dev.kvserver.server.internal.store.storage.EpochPosition;
  * Keeps the furthest {@link EpochHistory} that a member has applied. Its store lacks the
  * last writes after a crash, and cannot be read while the member is closed or damaged.
  * <p>
- * The file is replaced when an epoch begins. Each batch of writes overwrites its head,
- * without a sync. So after a power failure it can be behind, but never ahead.
+ * The file is replaced when an epoch begins, or is first used by a client. Each batch of
+ * writes overwrites its head, without a sync. So after a power failure it can be behind,
+ * but never ahead.
  * <p>
  * One thread writes, and blocks on the disk. Any thread can call {@link #history()}.
  */
@@ -84,7 +85,7 @@ public final class HistoryFile implements AutoCloseable {
 			return;
 		}
 		this.content = new Content(position, this.clock.now());
-		if (this.file != null && position.state().getOpenId() == last.state().getOpenId()) {
+		if (this.file != null && position.state().equals(last.state())) {
 			this.file.write(head(0).flip(), 0);
 			return;
 		}

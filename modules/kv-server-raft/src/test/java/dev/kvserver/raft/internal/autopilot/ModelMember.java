@@ -1,6 +1,7 @@
 package dev.kvserver.raft.internal.autopilot;
 
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -217,7 +218,7 @@ final class ModelMember {
 		BackupLocationReader location = this.replica.location();
 		location.refresh();
 		StartAdmission admission = this.startParameters.admitted() ? new StartAdmission.Granted()
-				: StartAdmission.of(last().history(), this.startParameters.force(),
+				: StartAdmission.of(last().history(), Instant.EPOCH, this.startParameters.force(),
 						this.replica.options().store().discardedBranches(), location.view());
 		this.heldBack = (admission instanceof StartAdmission.Refused refused)
 				? new ClusterWarning(Level.ERROR, refused.message()) : ClusterWarning.warning("");

@@ -2,6 +2,7 @@ package dev.kvserver.raft.internal.autopilot;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -80,7 +81,7 @@ final class SimulatedLocation implements KvBackup {
 		}
 		return this.timelines.entrySet()
 			.stream()
-			.map((each) -> new TimelineHead(each.getKey(), each.getValue().history(),
+			.map((each) -> new TimelineHead(each.getKey(), each.getValue().history(), Instant.EPOCH,
 					this.sequences.getOrDefault(each.getKey(), 0L), RESPONSE_TIME, false))
 			.toList();
 	}
