@@ -203,8 +203,8 @@ final class StartPolicy {
 		return new StartAction.Refuse(("This member keeps its data %s, and stays out of the cluster, since the "
 				+ "leader %s lacks writes that it has committed")
 			.formatted(ClusterView.describe(this.self), ClusterView.describe(other))
-				+ (this.history.divergesFrom(theirs) ? "" : ". To keep them, stop the others and move their data away. "
-						+ "To give them up, set " + StartAdmission.discardOption(this.history.branch(theirs))),
+				+ (this.history.divergesFrom(theirs) ? "" : ". Nothing is lost while you wait. To give them up, set "
+						+ StartAdmission.discardOption(this.history.branch(theirs))),
 				false);
 	}
 
