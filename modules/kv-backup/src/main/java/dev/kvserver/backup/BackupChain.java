@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,9 @@ final class BackupChain {
 
 	private static final Logger logger = LoggerFactory.getLogger(BackupChain.class);
 
+	/** By how much the times of two members may differ. */
+	private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofSeconds(1);
+
 	private final Repository repository;
 
 	private final Timeline timeline;
@@ -53,8 +57,11 @@ final class BackupChain {
 	/** The newest state that was downloaded and is not after the target. */
 	private TimedPosition reached;
 
-	/** Whether a later state was seen, so that nothing before the target is missing. */
-	private boolean passed;
+	/** The state after that, which shows that nothing before the target is missing. */
+	private @Nullable TimedPosition next;
+
+	/** The states of the downloaded segments. */
+	private final List<TimedPosition> positions = new ArrayList<>();
 
 	private long contentBytes;
 
@@ -156,8 +163,9 @@ final class BackupChain {
 	private void downloadSegments(RestorePoint point) throws IOException {
 		List<BackupObject> needed = new ArrayList<>();
 		for (BackupObject segment : this.timeline.segmentsAfter(this.snapshot)) {
-			if (needed.isEmpty() || !isAfter(needed.get(needed.size() - 1).end(), point)) {
-				needed.add(segment);
+			needed.add(segment);
+			if (isAfter(segment.end(), point) && (point.time() == null || !isFuture(segment.end().time()))) {
+				break;
 			}
 		}
 		long totalBytes = needed.stream().mapToLong(this.timeline::sizeBytes).sum();
@@ -174,6 +182,13 @@ final class BackupChain {
 		catch (BackupException ex) {
 			reason = String.valueOf(ex.requireDamage().getMessage());
 		}
+		if (point.time() != null) {
+			requireKnownTimes(point);
+		}
+		else if (this.next != null) {
+			this.reached = new TimedPosition(new StorePosition(this.next.position().index(), point.revision()),
+					this.next.time());
+		}
 		requireComplete(point, reason);
 	}
 
@@ -182,25 +197,53 @@ final class BackupChain {
 				+ (long) ((change.value() != null) ? change.value().length : 0));
 		this.segments.add(segment);
 		this.formatLevel = Math.max(this.formatLevel, header.format().level());
+		this.positions.addAll(header.positions());
 		for (TimedPosition timedPosition : header.positions()) {
-			if (timedPosition.position().index() <= this.reached.position().index() || this.passed) {
+			if (timedPosition.position().index() <= this.reached.position().index()) {
 				continue;
 			}
-			this.passed = isAfter(timedPosition, point);
-			if (!this.passed) {
+			if (!isAfter(timedPosition, point)) {
 				this.reached = timedPosition;
+				this.next = null;
 			}
-			else if (point.revision() > 0) {
-				this.reached = new TimedPosition(new StorePosition(timedPosition.position().index(), point.revision()),
-						timedPosition.time());
-			}
-			else if (!timedPosition.exact()
-					&& timedPosition.position().revision() > this.reached.position().revision()) {
-				throw BackupException.invalid(("No backup has %s: the revisions after %d up to %d were archived late, "
-						+ "so their times are not known. Use --revision")
-					.formatted(point, this.reached.position().revision(), timedPosition.position().revision()));
+			else if (this.next == null) {
+				this.next = timedPosition;
 			}
 		}
+	}
+
+	/**
+	 * Refuses a time unless the states on both sides of it have times that are in order
+	 * with all others. A time in the future is wrong for sure, and discredits no other.
+	 */
+	private void requireKnownTimes(RestorePoint point) {
+		TimedPosition after = this.next;
+		StorePosition position = this.reached.position();
+		if (after != null && !after.exact() && after.position().revision() > position.revision()) {
+			throw BackupException.invalid(("No backup has %s: the revisions after %d up to %d were archived late, "
+					+ "so their times are not known. Use --revision")
+				.formatted(point, position.revision(), after.position().revision()));
+		}
+		List<TimedPosition> all = new ArrayList<>(this.positions);
+		all.add(new TimedPosition(new StorePosition(0, 0), Manifest.start(this.timeline.name())));
+		this.timeline.segments().forEach((segment) -> all.add(segment.end()));
+		for (TimedPosition each : all) {
+			if ((each.position().index() <= position.index())
+					? isLater(each.time(), this.reached.time()) && !isFuture(each.time())
+					: after != null && (isLater(after.time(), each.time()) || isFuture(after.time()))) {
+				throw BackupException.invalid(("%s is ambiguous: the clock of a server has jumped, so the times "
+						+ "around revision %d are not in order. Use --revision")
+					.formatted(point.time(), position.revision()));
+			}
+		}
+	}
+
+	private static boolean isLater(Instant time, Instant other) {
+		return time.isAfter(other.plus(CLOCK_DIFFERENCE_MAX));
+	}
+
+	private static boolean isFuture(Instant time) {
+		return isLater(time, Instant.now());
 	}
 
 	private SegmentFormat.Header read(Repository.Packed segment, Consumer<StoredChange> consumer) {
@@ -215,7 +258,7 @@ final class BackupChain {
 	private void requireComplete(RestorePoint point, String damage) {
 		StorePosition end = requireNonNull(this.timeline.end()).position();
 		StorePosition position = this.reached.position();
-		if (this.passed || position.revision() == point.revision() || this.reached.time().equals(point.time())) {
+		if (this.next != null || position.revision() == point.revision() || this.reached.time().equals(point.time())) {
 			return;
 		}
 		if (position.index() >= end.index() && point.revision() == 0) {
@@ -241,8 +284,8 @@ final class BackupChain {
 	/** Rejects a time after the last archived state: later changes may be missing. */
 	private void requireArchived(@Nullable Instant time) {
 		Manifest manifest = this.timeline.manifest();
-		Instant complete = (manifest != null) ? Comparators.max(manifest.head().complete(), this.reached.time())
-				: this.reached.time();
+		Instant complete = (manifest != null && !isFuture(manifest.head().complete()))
+				? Comparators.max(manifest.head().complete(), this.reached.time()) : this.reached.time();
 		if (time != null && time.isAfter(complete)) {
 			throw BackupException.invalid(("No backup has the state at %s: the timeline %s is only known to be "
 					+ "complete up to %s. To restore its last state, use --revision=%d")

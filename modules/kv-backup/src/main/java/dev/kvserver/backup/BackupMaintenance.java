@@ -36,6 +36,8 @@ final class BackupMaintenance {
 	/** How often a verification without any change is written to the manifest. */
 	private static final Duration IDLE_NOTE = Duration.ofDays(1);
 
+	private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofMinutes(1);
+
 	private final BackupOptions options;
 
 	private final Repository repository;
@@ -60,6 +62,8 @@ final class BackupMaintenance {
 
 	private boolean retentionDue = true;
 
+	private volatile String clockProblem = "";
+
 	BackupMaintenance(BackupOptions options, Repository repository, BackupSource source, Archiver archiver) {
 		this.options = options;
 		this.repository = repository;
@@ -83,6 +87,7 @@ final class BackupMaintenance {
 		if (manifest == null) {
 			return;
 		}
+		checkClock(manifest);
 		BackupObject newest = manifest.newestSnapshot();
 		boolean unusable = newest == null || this.snapshotNeeded
 				|| !newest.keyId().equals(this.repository.keys().currentId());
@@ -96,8 +101,7 @@ final class BackupMaintenance {
 		}
 		if (this.retentionDue) {
 			this.retentionDue = false;
-			Instant now = now();
-			new Retention(this.repository, this.archiver, now, now.minus(this.options.retention())).apply(manifest);
+			new Retention(this.repository, this.archiver, now(), this.options.retention()).apply(manifest);
 		}
 	}
 
@@ -115,10 +119,32 @@ final class BackupMaintenance {
 		return this.damage;
 	}
 
+	/** Describes a stored time in the future, or nothing. Any thread; does not block. */
+	String clockProblem() {
+		return this.clockProblem;
+	}
+
+	private void checkClock(Manifest manifest) {
+		Instant latest = manifest.snapshots()
+			.stream()
+			.map((snapshot) -> snapshot.end().time())
+			.reduce(manifest.head().end().time(), Comparators::max);
+		String found = !latest.isAfter(now().plus(CLOCK_DIFFERENCE_MAX)) ? ""
+				: ("The backups at %s have the time %s, which is in the future. Check the clocks of all members. "
+						+ "Backups continue, but a restore may need --revision instead of --time")
+					.formatted(this.repository.location(), latest);
+		if (!found.isEmpty() && this.clockProblem.isEmpty()) {
+			logger.error(found);
+		}
+		this.clockProblem = found;
+	}
+
+	/** An idle store needs snapshots, too: the retention measures time by them. */
 	private boolean isSnapshotDue(Manifest manifest) {
 		BackupObject newest = requireNonNull(manifest.newestSnapshot());
-		return manifest.head().position().index() > newest.index() && (manifest.head().bytesUntilSnapshot() <= 0
-				|| hasPassed(newest.end().time(), this.options.snapshotInterval()));
+		boolean due = hasPassed(newest.end().time(), this.options.snapshotInterval());
+		return (manifest.head().position().index() > newest.index()) ? due || manifest.head().bytesUntilSnapshot() <= 0
+				: due && hasPassed(newest.end().time(), this.options.retention());
 	}
 
 	private Manifest takeSnapshot(String timeline) throws IOException {
@@ -192,7 +218,8 @@ final class BackupMaintenance {
 
 	private boolean isRecorded(Manifest manifest, BackupObject snapshot) {
 		Manifest.Verified noted = manifest.verified();
-		return noted != null && noted.snapshotIndex() == snapshot.index() && !hasPassed(noted.time(), IDLE_NOTE);
+		return noted != null && noted.snapshotIndex() == snapshot.index() && !hasPassed(noted.time(), IDLE_NOTE)
+				&& !noted.time().isAfter(now());
 	}
 
 	private void compare(Manifest manifest, BackupObject snapshot, StorePosition position, StateHash live)
@@ -208,8 +235,9 @@ final class BackupMaintenance {
 		}
 	}
 
+	/** A time in the future counts, too, or a wrong clock would stop the tasks. */
 	private boolean hasPassed(Instant since, Duration duration) {
-		return !since.plus(duration).isAfter(now());
+		return Duration.between(since, now()).abs().compareTo(duration) >= 0;
 	}
 
 	private Instant now() {

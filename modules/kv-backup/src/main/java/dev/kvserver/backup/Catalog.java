@@ -96,10 +96,10 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		if (timeline.snapshots().isEmpty()) {
 			return false;
 		}
-		BackupObject first = timeline.snapshots().get(0);
 		if (point.time() != null) {
-			return !first.end().time().isAfter(point.time());
+			return timeline.snapshots().stream().anyMatch((each) -> !each.end().time().isAfter(point.time()));
 		}
+		BackupObject first = timeline.snapshots().get(0);
 		return point.revision() == 0 || (first.revision() <= point.revision()
 				&& point.revision() <= requireNonNull(timeline.end()).position().revision());
 	}

@@ -215,8 +215,7 @@ final class RunningBackups implements KvBackup.Running {
 		// Segments cannot be restored before the first snapshot.
 		Instant since = (manifest != null && snapshot == null) ? manifest.start()
 				: (backlog != null) ? backlog.since() : null;
-		Duration unarchived = (since != null)
-				? Comparators.max(Duration.ZERO, Duration.between(since, this.source.owner().clock().now()))
+		Duration unarchived = (since != null) ? Duration.between(since, this.source.owner().clock().now()).abs()
 				: Duration.ZERO;
 		return new Reports.KvBackupStatus(this.options.location().toString(), this.source.leadingTerm() != 0,
 				(manifest != null) ? manifest.name() : "",
@@ -230,9 +229,10 @@ final class RunningBackups implements KvBackup.Running {
 
 	private List<String> problems(@Nullable Parts open, Duration unarchived) {
 		List<String> problems = new ArrayList<>(List.of(this.archiving.problem(), this.maintenanceLoop.problem()));
-		if (open != null && this.source.leadingTerm() != 0
-				&& !this.maintenanceLoop.problem().contains(open.maintenance().damage())) {
-			problems.add(open.maintenance().damage());
+		if (open != null && this.source.leadingTerm() != 0) {
+			String damage = open.maintenance().damage();
+			problems.add(this.maintenanceLoop.problem().contains(damage) ? "" : damage);
+			problems.add(open.maintenance().clockProblem());
 		}
 		problems.removeIf(String::isEmpty);
 		Duration late = Comparators.max(Duration.ofSeconds(30), this.options.interval().multipliedBy(3));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
+import ch.qos.logback.classic.Level;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,8 @@ class RetentionTests extends BackupFixture {
 			.forEach((time,
 					revision) -> assertThat(backups().restore(RestorePoints.at(revision), newFile(), true).revision())
 						.isEqualTo(revision));
-		assertThat(backups().list().get(0).snapshots()).isBetween(6, 9);
+		assertThat(backups().list().get(0).snapshots()).isBetween(6, 10);
+		assertThat(logged(Level.INFO)).anyMatch((line) -> line.contains("old objects of the timeline"));
 		assertThat(backups().verify(null).revision()).isEqualTo(25);
 	}
 
@@ -111,6 +113,8 @@ class RetentionTests extends BackupFixture {
 		for (String name : List.of(unrelated, Manifest.FOLDER + unrelated)) {
 			copy("other/" + name, "bucket/" + name);
 		}
+		assertThat(backups().list()).hasSize(4);
+		verifyAfter(server, Duration.ofDays(2));
 		assertThat(backups().list()).hasSize(4);
 		verifyAfter(server, Duration.ofDays(2));
 		await("the deletion").until(() -> backups().list().stream().map(TimelineSummary::name).toList(),

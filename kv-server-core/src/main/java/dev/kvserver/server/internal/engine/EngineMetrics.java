@@ -242,9 +242,12 @@ public final class EngineMetrics {
 		});
 	}
 
-	/** A missing time counts from 1970, since some registries drop infinite values. */
+	/**
+	 * A missing time counts from 1970, since some registries drop infinite values. One in
+	 * the future must not look recent.
+	 */
 	private double ageSeconds(@Nullable Instant time) {
-		return seconds(Duration.between((time != null) ? time : Instant.EPOCH, this.engine.clock().now()));
+		return seconds(Duration.between((time != null) ? time : Instant.EPOCH, this.engine.clock().now()).abs());
 	}
 
 	private static double seconds(Duration duration) {

@@ -34,6 +34,12 @@ public final class RevisionTimes implements Agent {
 
 	private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+	/**
+	 * How much of the time between the last saved row and a start counts. Only the time
+	 * of day tells it, and that can be far ahead.
+	 */
+	private static final long PAUSE_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
+
 	private final Clock clock;
 
 	private final @Nullable TimesFile file;
@@ -67,8 +73,9 @@ public final class RevisionTimes implements Agent {
 		long nowNanos = clock.nanoTime();
 		this.extendUntilNanos = nowNanos;
 		this.nextSaveNanos = nowNanos;
+		long trustedMillis = (saved.length > 0) ? Math.min(nowMillis, saved[saved.length - 1] + PAUSE_MILLIS_MAX) : 0;
 		for (int at = 0; at < saved.length && saved[at] <= revision; at += COLUMNS) {
-			long ageNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, nowMillis - saved[at + 3]));
+			long ageNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, trustedMillis - saved[at + 3]));
 			this.rows.add(new Row(saved[at], saved[at + 1], saved[at + 2], nowNanos - ageNanos));
 		}
 		this.savedMillis = this.rows.isEmpty() ? 0 : last().toMillis;

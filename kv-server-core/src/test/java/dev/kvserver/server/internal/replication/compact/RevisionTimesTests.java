@@ -159,6 +159,18 @@ class RevisionTimesTests implements Clock {
 	}
 
 	@Test
+	void startWithAClockThatIsAheadAddsAtMostTenMinutesToAnAge() {
+		RevisionTimes before = open(1);
+		apply(before, 2, 2000);
+		apply(before, 3, 62_000);
+		before.onClose();
+		this.aheadMillis = Duration.ofDays(30).toMillis();
+		RevisionTimes times = open(3);
+		assertThat(times.newestOfAge(Duration.ofHours(1))).isZero();
+		assertThat(times.newestOfAge(Duration.ofMinutes(11))).isEqualTo(2);
+	}
+
+	@Test
 	void rowIsAsOldAsItsLastRevisionAlsoIfTheTimeOfDayIsSetAhead() {
 		RevisionTimes times = open(1);
 		apply(times, 2, 2000);
