@@ -10,6 +10,9 @@ public enum PrefixOption {
 	DRY_RUN,
 
 	/** Only creates keys that do not exist. Changes and deletes none. */
-	ONLY_MISSING
+	ONLY_MISSING,
+
+	/** Also restores counters and queues, which can give out ids and items again. */
+	COUNTERS_AND_QUEUES
 
 }

@@ -48,9 +48,7 @@ final class PrefixRestore {
 
 	private final ByteString prefix;
 
-	private final boolean dryRun;
-
-	private final boolean onlyMissing;
+	private final Set<PrefixOption> options;
 
 	private final BackupProgress progress;
 
@@ -75,8 +73,7 @@ final class PrefixRestore {
 	PrefixRestore(KvStore store, ByteString prefix, Set<PrefixOption> options, BackupProgress progress) {
 		this.store = store;
 		this.prefix = prefix;
-		this.dryRun = options.contains(PrefixOption.DRY_RUN);
-		this.onlyMissing = options.contains(PrefixOption.ONLY_MISSING);
+		this.options = options;
 		this.progress = progress;
 	}
 
@@ -92,7 +89,9 @@ final class PrefixRestore {
 			}
 		});
 		readCurrent();
-		RestoreRule rule = new RestoreRule(this.earlier::get, this.current::get, this::leaseExists, this.onlyMissing);
+		RestoreRule rule = new RestoreRule(this.earlier::get, this.current::get, this::leaseExists,
+				this.options.contains(PrefixOption.ONLY_MISSING),
+				this.options.contains(PrefixOption.COUNTERS_AND_QUEUES));
 		KvSnapshotFiles.readKeys(file, (key) -> {
 			if (key.getKey().startsWith(this.prefix)) {
 				follow(rule, key.getKey(), Requests.putOp(key.getKey(), key.getValue(), key.getLease()));
@@ -167,8 +166,8 @@ final class PrefixRestore {
 	private void follow(RestoreRule rule, ByteString key, RequestOp operation) {
 		RestoreRule.Step step = rule.decide(key, Instant.now());
 		if (step instanceof RestoreRule.Write write) {
-			this.pending.add(new Pending(key,
-					this.dryRun ? CompletableFuture.completedFuture(true) : send(key, operation, write)));
+			this.pending.add(new Pending(key, this.options.contains(PrefixOption.DRY_RUN)
+					? CompletableFuture.completedFuture(true) : send(key, operation, write)));
 			awaitUntil(WRITES_PENDING_MAX);
 		}
 		else if (step instanceof RestoreRule.Skip skip) {
@@ -195,7 +194,8 @@ final class PrefixRestore {
 
 	private CompletableFuture<Boolean> commit(TxnRequest txn) {
 		CompletableFuture<Boolean> succeeded = this.store.txn(txn).thenApply(TxnResponse::getSucceeded);
-		if (this.onlyMissing || txn.getSuccessCount() > 1 || !txn.getSuccess(0).hasRequestPut()) {
+		if (this.options.contains(PrefixOption.ONLY_MISSING) || txn.getSuccessCount() > 1
+				|| !txn.getSuccess(0).hasRequestPut()) {
 			return succeeded;
 		}
 		// The largest values leave no room for the comparison.

@@ -3,6 +3,7 @@ package dev.kvserver.api.internal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -21,7 +22,8 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * Clients are not rolled back with the keys. Deleting the key of a lock's holder, or
  * restoring that of an earlier holder, would give the lock two holders. Lock queues are
  * recognized by their key names, but any single key with a lease can be a lock, too. So a
- * key is never detached from a lease that a client can renew.
+ * key is never detached from a lease that a client can renew. Likewise, an earlier state
+ * of a counter or a queue would give out its ids or items a second time.
  */
 public final class RestoreRule {
 
@@ -37,6 +39,16 @@ public final class RestoreRule {
 
 	private static final Pattern INSTANT = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}Z");
 
+	private static final Pattern COUNTER_NAME = Pattern.compile("counters/|/cell-\\d\\d\\z");
+
+	private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}");
+
+	private static final Pattern PADDED_NUMBER = Pattern.compile("[-0]0\\d{19}");
+
+	/** Any key of a queue with the default prefix, or an item with a generated id. */
+	private static final Pattern QUEUE = Pattern.compile("queues/[^/]+/(format\\z|(queued|delayed|failed)/)"
+			+ "|/(queued|delayed/\\w{12}/\\d+|failed)/[0-9a-f]{16}-[0-9a-f]{12}-[0-9a-f]{16}\\z");
+
 	/** The v2 API has no deeper directories, even with the slashes of its prefix. */
 	private static final int DIRECTORIES_MAX = 100;
 
@@ -48,18 +60,35 @@ public final class RestoreRule {
 
 	private final boolean onlyMissing;
 
+	private final boolean countersAndQueues;
+
 	/**
 	 * Creates the rule for two states.
 	 * @param earlier the state to return to
 	 * @param current the present state
 	 * @param leaseExists whether the lease of an earlier key still exists
 	 * @param onlyMissing whether no existing key is changed or deleted
+	 * @param countersAndQueues whether these return like other keys
 	 */
-	public RestoreRule(State earlier, State current, Predicate<KeyValue> leaseExists, boolean onlyMissing) {
+	public RestoreRule(State earlier, State current, Predicate<KeyValue> leaseExists, boolean onlyMissing,
+			boolean countersAndQueues) {
 		this.earlier = earlier;
 		this.current = current;
 		this.leaseExists = leaseExists;
 		this.onlyMissing = onlyMissing;
+		this.countersAndQueues = countersAndQueues;
+	}
+
+	/**
+	 * Returns the value of a counter. If its key does not show what it is, leading zeros
+	 * distinguish it from other numbers.
+	 * @param key the key
+	 * @param value the number
+	 * @return a decimal number
+	 */
+	public static ByteString counterValue(ByteString key, long value) {
+		return ByteString.copyFromUtf8(
+				contains(key, COUNTER_NAME) ? Long.toString(value) : String.format(Locale.ROOT, "%021d", value));
 	}
 
 	/**
@@ -84,6 +113,10 @@ public final class RestoreRule {
 		if (this.onlyMissing && found.stored() != null) {
 			return new Skip(SkipReason.EXISTS);
 		}
+		if (!this.countersAndQueues
+				&& (isCounter(wanted.stored()) || isCounter(found.stored()) || contains(key, QUEUE))) {
+			return new Skip(SkipReason.COUNTER_OR_QUEUE);
+		}
 		if (isRenewable(found.lease()) && found.lease() != wanted.lease()) {
 			return new Skip(SkipReason.HELD);
 		}
@@ -103,8 +136,17 @@ public final class RestoreRule {
 	/** Matches a ShedLock key: a lease ID as suffix and an expiration time as value. */
 	private static boolean isShedLock(KeyValue key) {
 		return isRenewable(key.getLease()) && key.getValue().size() < OPAQUE_VALUE_BYTES
-				&& INSTANT.matcher(key.getValue().toStringUtf8()).matches()
-				&& ENDS_WITH_LEASE.matcher(key.getKey().toString(StandardCharsets.ISO_8859_1)).find();
+				&& INSTANT.matcher(key.getValue().toStringUtf8()).matches() && contains(key.getKey(), ENDS_WITH_LEASE);
+	}
+
+	private static boolean isCounter(@Nullable KeyValue key) {
+		String value = (key != null && key.getValue().size() < OPAQUE_VALUE_BYTES) ? key.getValue().toStringUtf8() : "";
+		return PADDED_NUMBER.matcher(value).matches()
+				|| (key != null && NUMBER.matcher(value).matches() && contains(key.getKey(), COUNTER_NAME));
+	}
+
+	private static boolean contains(ByteString key, Pattern pattern) {
+		return pattern.matcher(key.toString(StandardCharsets.ISO_8859_1)).find();
 	}
 
 	private static boolean isRenewable(long lease) {

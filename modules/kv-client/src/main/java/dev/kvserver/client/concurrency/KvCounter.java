@@ -9,6 +9,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.internal.update.KeyUpdates;
@@ -77,7 +78,7 @@ public final class KvCounter {
 			if ((delta > 0) ? value > Long.MAX_VALUE - delta : value < Long.MIN_VALUE - delta) {
 				throw overflow(value, delta);
 			}
-			return changeTo(value + delta);
+			return changeTo(this.key, value + delta);
 		});
 	}
 
@@ -95,8 +96,8 @@ public final class KvCounter {
 			.formatted(this.key.toStringUtf8(), value, delta), null);
 	}
 
-	static Change<Long> changeTo(long value) {
-		return Change.replace(ByteString.copyFromUtf8(Long.toString(value)), value);
+	static Change<Long> changeTo(ByteString key, long value) {
+		return Change.replace(RestoreRule.counterValue(key, value), value);
 	}
 
 	static long parse(@Nullable KvEntry entry) {

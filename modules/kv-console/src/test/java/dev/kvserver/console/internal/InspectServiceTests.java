@@ -67,6 +67,19 @@ class InspectServiceTests {
 	}
 
 	@Test
+	void anUndoSkipsCountersAndQueuesUnlessItNamesTheKey() {
+		try (InspectedServer server = open()) {
+			List.of("counters/ids", "number", "queues/mail/queued/1").forEach((key) -> server.put(key, "1", 0));
+			DifferenceRequest.Builder undo = SINCE_START.toBuilder().setUndo(true);
+			assertThat(server.anonymous().difference(undo.build()).getDifferencesList())
+				.extracting((each) -> each.getUndo().getSkipped())
+				.containsExactly("counter or queue", "", "counter or queue");
+			undo.setPrefix(ByteString.copyFromUtf8("counters/ids")).setExact(true);
+			assertThat(server.anonymous().difference(undo.build()).getDifferences(0).getUndo().getSkipped()).isEmpty();
+		}
+	}
+
+	@Test
 	void allMethodsNeedALoginAndLoadNeedsRoot() {
 		try (InspectedServer server = open()) {
 			server.put("a", "", 0);

@@ -44,8 +44,9 @@ final class BackupArguments extends SubcommandArguments {
 			  --data-dir DIR          A new or empty data directory, for a single server.
 
 			  --prefix PREFIX         The keys with this prefix in a running cluster. Newer keys there are deleted.
-			                          Locks, elections and expired values are left alone and listed.
+			                          Locks, counters, queues and expired values are left alone and listed.
 			    --only-missing        Only create the keys that do not exist. Change and delete none.
+			    --counters-and-queues Restore these, too. Ids are then given out again, and items delivered again.
 			    --dry-run             Only report what would happen.
 			    --endpoints URLS      The cluster, separated by commas. Default: $ETCDCTL_ENDPOINTS
 			    --user NAME:PASSWORD  The user. Default: $ETCDCTL_USER
@@ -61,10 +62,11 @@ final class BackupArguments extends SubcommandArguments {
 			"restore", Set.of("timeline", "revision", "time", "output", "data-dir", "prefix"));
 
 	private static final Map<String, Set<String>> OF_TARGET = Map.of("output", Set.of("keep-revision"), "data-dir",
-			Set.of(), "prefix",
-			Set.of("dry-run", "only-missing", "endpoints", "user", "password", "cacert", "cert", "key"));
+			Set.of(), "prefix", Set.of("dry-run", "only-missing", "counters-and-queues", "endpoints", "user",
+					"password", "cacert", "cert", "key"));
 
-	private static final Set<String> WITHOUT_VALUE = Set.of("keep-revision", "dry-run", "only-missing");
+	private static final Set<String> WITHOUT_VALUE = Set.of("keep-revision", "dry-run", "only-missing",
+			"counters-and-queues");
 
 	BackupArguments(List<String> arguments, Map<String, String> environment) throws UsageException {
 		super("backup", arguments, environment);

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -63,13 +64,8 @@ record BackupCommand(BackupArguments arguments, CommandProgress progress) {
 		}
 		String prefix = this.arguments.text("prefix");
 		boolean dryRun = this.arguments.has("dry-run");
-		Set<PrefixOption> options = EnumSet.noneOf(PrefixOption.class);
-		if (dryRun) {
-			options.add(PrefixOption.DRY_RUN);
-		}
-		if (this.arguments.has("only-missing")) {
-			options.add(PrefixOption.ONLY_MISSING);
-		}
+		Set<PrefixOption> options = EnumSet.allOf(PrefixOption.class);
+		options.removeIf((option) -> !this.arguments.has(option.name().toLowerCase(Locale.ROOT).replace('_', '-')));
 		try (GrpcKvStore store = connect()) {
 			return BackupOutput.prefix(backups.restore(point, ByteString.copyFromUtf8(prefix), store, options), prefix,
 					dryRun);

@@ -17,6 +17,7 @@ import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -116,8 +119,41 @@ class PrefixRestoreTests {
 			assertThat(this.server.status().revision()).isEqualTo(with);
 		}
 		this.client.deleteAll("/");
-		assertThat(restore(with, "")).contains("6 (lock or election)");
+		assertThat(restore(with, " --counters-and-queues")).contains("6 (lock or election)");
 		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("item");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "/app/counters/, /app/queues/", "/ids/, /jobs/" })
+	void countersAndQueuesOnlyReturnIfAsked(String counterPrefix, String queuePrefix) throws Exception {
+		KvCounters counters = new KvCounters(this.client, counterPrefix);
+		KvQueue<String> queue = new KvQueues(this.client, queuePrefix, HOUR).queue("mail", KvCodec.text());
+		List<String> others = List.of("/size", "/orders/failed/17");
+		others.forEach((key) -> this.client.put(key, "10"));
+		counters.counter("order").idGenerator(1).next();
+		queue.add("done");
+		long revision = archive();
+		long id = counters.counter("order").idGenerator(1).next();
+		counters.counter("newer").addAndGet(-5);
+		counters.adder("views").increment();
+		queue.take().acknowledge();
+		queue.add("waiting");
+		queue.add("delayed", HOUR);
+		others.forEach((key) -> this.client.put(key, "20"));
+
+		assertThat(restore(revision, " --only-missing")).contains("1 (counter or queue)");
+		assertThat(restore(revision, "")).contains("6 (counter or queue)", counterPrefix + "order",
+				queuePrefix + "mail/queued/", "--counters-and-queues");
+		assertThat(counters.counter("order").idGenerator(1).next()).isGreaterThan(id);
+		assertThat(counters.counter("newer").get()).isEqualTo(-5);
+		assertThat(counters.adder("views").sum()).isOne();
+		assertThat(this.client.getAll("/")).extracting(KvEntry::text)
+			.contains("waiting", "delayed", "10")
+			.doesNotContain("done", "20");
+
+		assertThat(restore(revision, " --counters-and-queues")).doesNotContain("Left alone");
+		assertThat(counters.counter("order").get()).isOne();
+		assertThat(this.client.getAll(queuePrefix)).extracting(KvEntry::text).containsExactly("done");
 	}
 
 	@Test

@@ -54,8 +54,9 @@ public final class UndoReader {
 
 	private DifferenceResponse page(DifferenceRequest request, Predicate<KeyValue> leaseExists, Instant now) {
 		DifferenceResponse all = new ChangeReader(this.keys).difference(request);
+		// Who names a single key asks for it, even if it is a counter or an item.
 		RestoreRule rule = new RestoreRule((key) -> get(key, request.getFromRevision()),
-				(key) -> get(key, this.keys.revision()), leaseExists, request.getOnlyMissing());
+				(key) -> get(key, this.keys.revision()), leaseExists, request.getOnlyMissing(), request.getExact());
 		DifferenceResponse.Builder response = all.toBuilder().clearDifferences();
 		KeyPage page = new KeyPage(request.getLimit());
 		for (KeyDifference difference : all.getDifferencesList()) {
