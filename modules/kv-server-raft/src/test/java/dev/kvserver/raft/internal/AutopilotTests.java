@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,24 +46,33 @@ class AutopilotTests {
 			assertThat(cluster.has(0, "key")).isTrue();
 			assertThat(cluster.status(3).role()).isEqualTo(Role.CLIENT);
 			assertThat(cluster.directory(3)).doesNotExist();
-			await().until(() -> probe(cluster.get(3), "/readyz") == 200);
+			await().until(() -> probe(cluster.get(3), "/readyz").startsWith("200"));
 			cluster.stop(0);
 			cluster.awaitWarning(3, "The cluster can bear no further failure. Missing: app-0");
 			assertThat(cluster.has(3, "key")).isTrue();
-			assertThat(probe(cluster.get(3), "/readyz/fault_tolerance")).isEqualTo(503);
+			assertThat(probe(cluster.get(3), "/readyz/fault_tolerance")).startsWith("503");
 			cluster.stop(1);
 			await().until(() -> cluster.status(3).failuresTolerated() == -1);
-			assertThat(probe(cluster.get(3), "/readyz")).isEqualTo(503);
-			assertThat(probe(cluster.get(3), "/livez")).isEqualTo(200);
+			cluster.awaitWarning(3, "has no majority");
+			cluster.awaitWarning(2, "has no majority");
+			for (String path : List.of("/readyz", "/health")) {
+				assertThat(probe(cluster.get(3), path)).startsWith("503")
+					.contains("has no majority. Waiting for app-0");
+			}
+			assertThat(probe(cluster.get(2), "/health")).startsWith("503")
+				.contains("has no majority. Waiting for app-0");
+			assertThat(probe(cluster.get(3), "/livez")).startsWith("200");
 		}
 	}
 
-	private static int probe(KvServer server, String path) throws IOException {
+	private static String probe(KvServer server, String path) throws IOException {
 		InetSocketAddress address = server.addresses().get(0);
 		URI uri = URI.create("http://" + address.getHostString() + ":" + address.getPort() + path);
 		HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
 		try {
-			return connection.getResponseCode();
+			int status = connection.getResponseCode();
+			return status + " " + ((status == 200) ? ""
+					: new String(connection.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
 		}
 		finally {
 			connection.disconnect();

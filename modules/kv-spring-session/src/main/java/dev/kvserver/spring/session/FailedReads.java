@@ -1,12 +1,13 @@
 package dev.kvserver.spring.session;
 
 import org.jspecify.annotations.Nullable;
-import org.springframework.session.web.http.SessionRepositoryFilter;
-import org.springframework.web.context.request.RequestAttributes;
-import org.springframework.web.context.request.RequestContextHolder;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.client.internal.call.CallFailures;
+
+import org.springframework.session.web.http.SessionRepositoryFilter;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
 
 /**
  * Lets a servlet request wait only once for an unavailable store. Spring MVC, Spring
@@ -14,6 +15,9 @@ import dev.kvserver.client.internal.call.CallFailures;
  * remember a failure.
  */
 final class FailedReads {
+
+	/** The attribute of a request for one of the {@link ActuatorPaths}. */
+	static final String ACTUATOR = FailedReads.class.getName() + ".ACTUATOR";
 
 	private static final String FAILURE = FailedReads.class.getName();
 
@@ -37,6 +41,10 @@ final class FailedReads {
 	/** Whether the thread serves a request that has passed Spring Session's filter. */
 	static boolean isInRequest() {
 		return attribute(SessionRepositoryFilter.SESSION_REPOSITORY_ATTR) != null;
+	}
+
+	static boolean isForActuator() {
+		return attribute(ACTUATOR) != null;
 	}
 
 	private static @Nullable Object attribute(String name) {

@@ -11,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.BlockingCall;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
@@ -50,6 +51,8 @@ public final class KvSession implements Session {
 	private volatile FailedSaves.@Nullable Failure saveFailure;
 
 	private boolean missedAttribute;
+
+	private boolean readByActuator;
 
 	private SessionStanding standing;
 
@@ -238,6 +241,16 @@ public final class KvSession implements Session {
 		}
 		Object unchanged = this.store.decodeAttribute(name, before);
 		return unchanged != null && encode(name, unchanged).equals(now);
+	}
+
+	synchronized void markAsReadByActuator() {
+		this.readByActuator = true;
+	}
+
+	/** Whether a request for the Actuator has read the session, and changed nothing. */
+	synchronized boolean isOnlyProlongedByActuator() {
+		return this.readByActuator && this.assigned.isEmpty() && this.id.equals(this.first.id())
+				&& this.timeout.equals(this.first.timeout()) && this.encoded.equals(this.first.attributes());
 	}
 
 	FailedSaves.@Nullable Failure saveFailure() {

@@ -13,6 +13,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import io.micrometer.core.instrument.binder.MeterBinder;
+
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -46,6 +47,7 @@ import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
 import org.springframework.util.StringUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that keeps the HTTP sessions of a
@@ -60,6 +62,8 @@ import org.springframework.util.StringUtils;
 @ConditionalOnMissingBean({ SessionRepository.class, ReactiveSessionRepository.class })
 @EnableConfigurationProperties(KvSessionProperties.class)
 public final class KvSessionAutoConfiguration {
+
+	private static final String ACTUATOR = "org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints";
 
 	/** Not injected by its type, since it is unsafe for values without encryption. */
 	@Bean(defaultCandidate = false)
@@ -139,6 +143,12 @@ public final class KvSessionAutoConfiguration {
 			return new KvSessionRepository(store, properties.getFlushMode());
 		}
 
+		@Bean
+		@ConditionalOnClass(name = ACTUATOR)
+		ActuatorSessionFilter kvSessionActuatorFilter(BeanFactory beans) {
+			return new ActuatorSessionFilter(SingletonSupplier.of(() -> new ActuatorPaths(beans)));
+		}
+
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -158,6 +168,12 @@ public final class KvSessionAutoConfiguration {
 		@Bean
 		EarlyCommitFilter kvSessionCommitFilter() {
 			return new EarlyCommitFilter();
+		}
+
+		@Bean
+		@ConditionalOnClass(name = ACTUATOR)
+		ReactiveActuatorSessionFilter kvSessionActuatorFilter(BeanFactory beans) {
+			return new ReactiveActuatorSessionFilter(SingletonSupplier.of(() -> new ActuatorPaths(beans)));
 		}
 
 	}

@@ -3,12 +3,16 @@ package dev.kvserver.spring.session;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.KvClient;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.FlushMode;
 
@@ -42,20 +46,39 @@ public final class KvSessionRepository implements FindByIndexNameSessionReposito
 
 	@Override
 	public void save(KvSession session) {
-		FailedSaves.attempt(session, () -> await(session::save));
+		if (session.isOnlyProlongedByActuator()) {
+			// The Actuator must also answer if the store can only be read.
+			var unused = session.save();
+		}
+		else {
+			FailedSaves.attempt(session, () -> await(session::save));
+		}
 	}
 
 	@Override
 	public @Nullable KvSession findById(String id) {
 		FailedReads.rethrow();
+		boolean actuator = FailedReads.isForActuator();
 		try {
-			StoredSession stored = await(() -> this.store.find(id));
-			return (stored != null) ? new KvSession(this.store, stored, this.flushMode) : null;
+			StoredSession stored = await(() -> actuator ? briefly(this.store.find(id)) : this.store.find(id));
+			KvSession session = (stored != null) ? new KvSession(this.store, stored, this.flushMode) : null;
+			if (session != null && actuator) {
+				session.markAsReadByActuator();
+			}
+			return session;
 		}
 		catch (KvException ex) {
 			FailedReads.remember(ex);
 			throw ex;
 		}
+	}
+
+	private static <T extends @Nullable Object> CompletableFuture<T> briefly(CompletableFuture<T> read) {
+		CompletableFuture<T> limited = read.copy();
+		CompletableFuture
+			.delayedExecutor(ActuatorPaths.SESSION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, DaemonThreads.ASYNC)
+			.execute(() -> limited.completeExceptionally(new KvTimeoutException("The session was not read in time")));
+		return limited;
 	}
 
 	@Override

@@ -10,6 +10,7 @@ import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
@@ -38,7 +39,8 @@ import static dev.kvserver.testing.Waiting.await;
  * is repeated if a call in the background has taken its fault.
  */
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
-		properties = { "spring.main.web-application-type=reactive", "server.address=127.0.0.1" })
+		properties = { "spring.main.web-application-type=reactive", "server.address=127.0.0.1",
+				"management.endpoints.web.exposure.include=health,kv" })
 @AutoConfigureTestKv
 @Tag("integration")
 class ReactiveApplicationTests {
@@ -62,6 +64,21 @@ class ReactiveApplicationTests {
 			this.kv.failNext(KvMethod.RANGE, EtcdError.TIMEOUT);
 			assertUnavailable(this.browser.get().uri("/visit").cookie("SESSION", "any").exchange());
 		});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "/actuator/health, 200", "/actuator/kv, 302" })
+	void actuatorAnswersWithoutTheSessionAndKeepsTheCookie(String path, int status) {
+		this.kv.failNext(KvMethod.RANGE, EtcdError.TIMEOUT);
+		this.browser.get()
+			.uri(path)
+			.accept(MediaType.TEXT_HTML, MediaType.ALL)
+			.cookie("SESSION", "any")
+			.exchange()
+			.expectStatus()
+			.isEqualTo(status)
+			.expectHeader()
+			.doesNotExist("Set-Cookie");
 	}
 
 	@Test
@@ -98,7 +115,8 @@ class ReactiveApplicationTests {
 		@Bean
 		SecurityWebFilterChain security(ServerHttpSecurity http) {
 			return http
-				.authorizeExchange((all) -> all.pathMatchers("/private").authenticated().anyExchange().permitAll())
+				.authorizeExchange(
+						(all) -> all.pathMatchers("/private", "/actuator/kv").authenticated().anyExchange().permitAll())
 				.formLogin(Customizer.withDefaults())
 				.build();
 		}

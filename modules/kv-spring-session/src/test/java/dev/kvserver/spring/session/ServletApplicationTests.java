@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,6 +28,7 @@ import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKv;
 import jakarta.annotation.PreDestroy;
@@ -34,10 +36,12 @@ import jakarta.servlet.http.HttpSession;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -67,7 +71,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
 		properties = { "server.address=127.0.0.1", "server.servlet.session.timeout=10m",
 				"server.servlet.session.cookie.name=SID", "spring.security.user.name=ann",
-				"spring.security.user.password=secret", "kv.session.created-events=true" })
+				"spring.security.user.password=secret", "kv.session.created-events=true",
+				"management.endpoints.web.exposure.include=health,kv",
+				"management.endpoint.health.probes.add-additional-paths=true", "kv.client.request-timeout=10m" })
 @AutoConfigureTestKv(transport = AutoConfigureTestKv.Transport.RANDOM_PORT)
 class ServletApplicationTests {
 
@@ -157,6 +163,59 @@ class ServletApplicationTests {
 			assertThat(unavailable(path)).isEqualTo("The service is temporarily unavailable");
 		});
 		assertThat(get("/cart")).startsWith("ann has");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "/actuator/health", "/actuator/health/liveness", "/livez" })
+	void publicEndpointAnswersWithoutTheSessionAndKeepsTheCookie(String path) throws Exception {
+		logIn();
+		whileSessionIsUnreadable(request(path).setHeader("Accept", "*/*"),
+				(response) -> assertThat(response.body()).contains("UP"));
+		assertThat(get("/cart")).startsWith("ann has");
+	}
+
+	@Test
+	@Tag("integration")
+	void protectedEndpointNeedsAPasswordWhileTheSessionIsUnreadable() throws Exception {
+		logIn();
+		assertThat(send(request("/actuator/kv").setHeader("Accept", "*/*"))).contains("revision");
+		await().untilAsserted(() -> whileSessionIsUnreadable(request("/actuator/kv"),
+				(response) -> assertThat(response.body()).isEqualTo("The service is temporarily unavailable")));
+		whileSessionIsUnreadable(
+				request("/actuator/kv").setHeader("Accept", "*/*")
+					.header("Authorization", "Basic " + base64(ByteString.copyFromUtf8("ann:secret"))),
+				(response) -> assertThat(response.body()).contains("revision"));
+		assertThat(get("/cart")).startsWith("ann has");
+	}
+
+	/** The end of the previous request can take the first fault. */
+	private void whileSessionIsUnreadable(HttpRequest.Builder request, Consumer<HttpResponse<String>> check)
+			throws Exception {
+		for (int i = 0; i < 2; i++) {
+			this.kv.failNext(KvMethod.RANGE, EtcdError.TIMEOUT);
+			HttpResponse<String> response = this.browser.send(request.build(), HttpResponse.BodyHandlers.ofString());
+			assertThat(response.headers().allValues("Set-Cookie")).isEmpty();
+			check.accept(response);
+		}
+	}
+
+	@Test
+	@Tag("integration")
+	void actuatorWaitsNeitherForASilentStoreNorForProlongingTheSession() throws Exception {
+		KvSession session = this.sessions.createSession();
+		this.sessions.save(session);
+		HttpRequest.Builder health = request("/actuator/health").setHeader("Accept", "*/*")
+			.header("Cookie", "SID=" + base64(ByteString.copyFromUtf8(session.getId())))
+			.timeout(Duration.ofMinutes(1));
+		try (HeldCall read = this.kv.delay(KvMethod.RANGE)) {
+			assertThat(send(health)).contains("UP");
+			read.awaitArrival();
+		}
+		this.kv.advance(Duration.ofMinutes(9));
+		try (HeldCall write = this.kv.delay(KvMethod.TXN)) {
+			assertThat(send(health)).contains("UP");
+			write.awaitArrival();
+		}
 	}
 
 	@Test

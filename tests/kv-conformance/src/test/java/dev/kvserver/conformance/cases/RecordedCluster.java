@@ -190,7 +190,8 @@ final class RecordedCluster implements AutoCloseable {
 
 	/**
 	 * Keeps the status and the content of the pages about the health of a member. The
-	 * checks are in no order, since etcd walks a hash map.
+	 * checks are in no order, since etcd walks a hash map. The explanation that only this
+	 * server adds is left out.
 	 */
 	void health(int member) {
 		for (String path : List.of("/health", "/health?serializable=true", "/livez?verbose", "/readyz?verbose",
@@ -199,7 +200,11 @@ final class RecordedCluster implements AutoCloseable {
 				.newBuilder(URI.create("http://127.0.0.1:" + this.members.get(member).port() + path))
 				.build();
 			HttpResponse<String> response = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
-			String body = response.body().lines().sorted().collect(Collectors.joining("\n"));
+			String body = response.body()
+				.replaceAll("\\[-]server failed: .*\n|,\"detail\":\".*\"", "")
+				.lines()
+				.sorted()
+				.collect(Collectors.joining("\n"));
 			keep(path, List.of(StringValue.of(response.statusCode() + " " + body)));
 		}
 	}

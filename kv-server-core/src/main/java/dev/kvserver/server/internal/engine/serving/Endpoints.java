@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.engine.serving;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -10,6 +9,7 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.transport.http.DebugVarsRoute;
+import dev.kvserver.server.internal.transport.http.HealthCheck;
 import dev.kvserver.server.internal.transport.http.HealthRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.LogLevelRoute;
@@ -25,9 +25,9 @@ import dev.kvserver.server.options.KvServerOptions;
  *
  * @param options the options
  * @param engine the engine
- * @param starting whether the application is still starting
+ * @param health the state behind the probes
  */
-record Endpoints(KvServerOptions options, Engine engine, BooleanSupplier starting) {
+record Endpoints(KvServerOptions options, Engine engine, HealthCheck health) {
 
 	List<HttpRoute> routes() {
 		List<HttpRoute> routes = new ArrayList<>();
@@ -36,9 +36,8 @@ record Endpoints(KvServerOptions options, Engine engine, BooleanSupplier startin
 			routes.add(VersionRoute.of(this::versions));
 		}
 		if (wanted.health()) {
-			EngineHealth health = new EngineHealth(this.engine, this.starting);
-			routes.addAll(ProbeRoutes.of(health, this.engine.metrics().health()));
-			routes.add(HealthRoute.of(health, this.engine.metrics().health()));
+			routes.addAll(ProbeRoutes.of(this.health, this.engine.metrics().health()));
+			routes.add(HealthRoute.of(this.health, this.engine.metrics().health()));
 		}
 		if (wanted.metrics()) {
 			routes.add(MetricsRoute.of(this.engine.metrics().registry(), this.engine.metrics().scrapes(),

@@ -63,7 +63,13 @@ public class EngineBackend implements PortBackend {
 
 	@Override
 	public List<HttpRoute> routes(BooleanSupplier starting) {
-		return new Endpoints(this.options, this.engine, starting).routes();
+		return new Endpoints(this.options, this.engine, new EngineHealth(this.engine, starting, this::explain))
+			.routes();
+	}
+
+	/** Adds what is known about the other servers to the reason of a failed probe. */
+	protected String explain(String reason) {
+		return reason;
 	}
 
 	@Override

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -22,8 +23,10 @@ import dev.kvserver.server.internal.transport.http.HealthCheck;
  *
  * @param engine the engine
  * @param starting whether the application is still starting
+ * @param explain adds what is known about other servers to the reason of the engine
  */
-public record EngineHealth(Engine engine, BooleanSupplier starting) implements HealthCheck {
+public record EngineHealth(Engine engine, BooleanSupplier starting,
+		UnaryOperator<String> explain) implements HealthCheck {
 
 	public static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder()
 		.setKey(ByteString.copyFromUtf8("health"))
@@ -53,6 +56,15 @@ public record EngineHealth(Engine engine, BooleanSupplier starting) implements H
 		return this.engine.membership().isLearner();
 	}
 
+	@Override
+	public String reason() {
+		if (!this.engine.isUp()) {
+			return this.engine.failure().toString();
+		}
+		String stallReason = this.engine.consensus().stallReason();
+		return this.explain.apply(stallReason.isEmpty() ? this.engine.waitingReason() : stallReason);
+	}
+
 	/**
 	 * A server that rejects writes is not healthy, even if reads still work. It is live
 	 * unless the application should be restarted, or its work hangs.
@@ -65,6 +77,10 @@ public record EngineHealth(Engine engine, BooleanSupplier starting) implements H
 		String stallReason = this.engine.consensus().stallReason();
 		if (!stallReason.isEmpty()) {
 			return CompletableFuture.completedFuture(stallReason);
+		}
+		if (!serializable && this.engine.isRefused() && !this.engine.gate().isOpen()) {
+			// Waiting would only outlast the timeout of the probe.
+			return CompletableFuture.completedFuture(this.engine.heldBack());
 		}
 		CompletableFuture<String> error = new CompletableFuture<>();
 		Reader outcome = Reader.of(() -> error.complete(""),

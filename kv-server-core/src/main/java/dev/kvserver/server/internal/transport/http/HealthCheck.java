@@ -29,6 +29,9 @@ public interface HealthCheck {
 	/** Whether the application of an embedded server is still starting. */
 	boolean isStarting();
 
+	/** Returns what the server knows about why it does not serve; empty if nothing. */
+	String reason();
+
 	/**
 	 * Tries to read a key, giving up before the server's request timeout.
 	 * @param serializable whether the read may return stale data

@@ -24,14 +24,16 @@ public final class ProbeRoutes {
 	private static final CompletionStage<String> PASSED = CompletableFuture.completedFuture("");
 
 	/** Not a check of etcd, so it is only mentioned when it fails. */
-	private static final KvHttpResponse STARTING = KvHttpResponse.error(503,
-			"[-]application failed: the application is starting\n");
+	private static final Outcome STARTING = new Outcome("", false).and("application", "the application is starting");
 
 	private final List<HttpRoute> routes = new ArrayList<>();
 
 	private final HealthMetrics metrics;
 
-	private ProbeRoutes(HealthMetrics metrics) {
+	private final HealthCheck health;
+
+	private ProbeRoutes(HealthCheck health, HealthMetrics metrics) {
+		this.health = health;
 		this.metrics = metrics;
 	}
 
@@ -42,7 +44,7 @@ public final class ProbeRoutes {
 	 * @return the routes
 	 */
 	public static List<HttpRoute> of(HealthCheck health, HealthMetrics metrics) {
-		ProbeRoutes probes = new ProbeRoutes(metrics);
+		ProbeRoutes probes = new ProbeRoutes(health, metrics);
 		probes.add("/livez", Map.of(SERIALIZABLE_READ, () -> health.readError(true)), () -> false);
 		Map<String, Check> ready = new LinkedHashMap<>();
 		ready.put("data_corruption", () -> corruption(health));
@@ -70,7 +72,7 @@ public final class ProbeRoutes {
 		})));
 		this.routes.add(HttpRoute.get(path, (request) -> {
 			if (starting.getAsBoolean() && !request.all("exclude").contains("application")) {
-				return CompletableFuture.completedFuture(STARTING);
+				return CompletableFuture.completedFuture(STARTING.respond(false, this.health));
 			}
 			Map<String, Check> included = new LinkedHashMap<>(counted);
 			request.all("exclude").forEach(included::remove);
@@ -80,14 +82,14 @@ public final class ProbeRoutes {
 			.add(HttpRoute.get(path + '/' + name, (request) -> respond(Map.of(name, check), request))));
 	}
 
-	private static CompletionStage<KvHttpResponse> respond(Map<String, Check> checks, KvHttpRequest request) {
+	private CompletionStage<KvHttpResponse> respond(Map<String, Check> checks, KvHttpRequest request) {
 		boolean verbose = request.parameters().containsKey("verbose");
 		CompletionStage<Outcome> outcome = CompletableFuture.completedFuture(new Outcome("", false));
 		for (Map.Entry<String, Check> check : checks.entrySet()) {
 			outcome = outcome.thenCompose(
 					(before) -> check.getValue().error().thenApply((error) -> before.and(check.getKey(), error)));
 		}
-		return outcome.thenApply((all) -> all.respond(verbose));
+		return outcome.thenApply((all) -> all.respond(verbose, this.health));
 	}
 
 	/** One check. */
@@ -106,9 +108,12 @@ public final class ProbeRoutes {
 			return new Outcome(this.lines + line, this.failed || !error.isEmpty());
 		}
 
-		KvHttpResponse respond(boolean verbose) {
+		KvHttpResponse respond(boolean verbose, HealthCheck health) {
 			if (this.failed) {
-				return KvHttpResponse.error(503, this.lines);
+				// The texts of etcd's checks do not say what to do, so a line is added.
+				String reason = health.reason();
+				return KvHttpResponse.error(503,
+						this.lines.contains(reason) ? this.lines : and("server", reason).lines);
 			}
 			// Go's http.Error writes plain text with a newline, for any status.
 			return KvHttpResponse.error(200, (verbose ? this.lines : "") + "ok");

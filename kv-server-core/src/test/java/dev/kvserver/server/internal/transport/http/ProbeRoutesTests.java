@@ -40,6 +40,8 @@ class ProbeRoutesTests {
 			.endsWith("[-]application failed: the application is starting\n\n");
 		assertThat(get("/livez")).startsWith("HTTP/1.1 200 ");
 		assertThat(get("/readyz?exclude=application")).startsWith("HTTP/1.1 200 ");
+		this.state.reason = "The backup is ahead";
+		assertThat(get("/readyz")).endsWith("is starting\n[-]server failed: The backup is ahead\n\n");
 	}
 
 	@ParameterizedTest

@@ -17,6 +17,8 @@ public final class TestHealth implements HealthCheck {
 
 	boolean starting;
 
+	String reason = "";
+
 	/** The error of linearizable reads. */
 	String error = "";
 
@@ -38,6 +40,11 @@ public final class TestHealth implements HealthCheck {
 	@Override
 	public boolean isStarting() {
 		return this.starting;
+	}
+
+	@Override
+	public String reason() {
+		return this.reason;
 	}
 
 	@Override

@@ -293,6 +293,7 @@ public final class Autopilot implements AutoCloseable {
 	/** Adds the warnings to the reason why a replica is not ready. */
 	public String explain(String reason) {
 		return Stream.concat(Stream.of(reason), this.status.warnings().stream())
+			.filter((each) -> !each.isEmpty())
 			.distinct()
 			.collect(Collectors.joining(". "));
 	}

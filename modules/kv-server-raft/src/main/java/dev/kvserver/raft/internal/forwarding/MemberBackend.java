@@ -41,6 +41,11 @@ public final class MemberBackend extends EngineBackend {
 	}
 
 	@Override
+	protected String explain(String reason) {
+		return this.autopilot.explain(reason);
+	}
+
+	@Override
 	public List<ServerInterceptor> interceptors(List<ServerInterceptor> more) {
 		return this.forwarder.before(Stream.concat(this.added.stream(), more.stream()).toList(),
 				super.interceptors(more));

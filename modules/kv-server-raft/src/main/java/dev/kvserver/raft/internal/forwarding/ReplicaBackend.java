@@ -15,6 +15,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import org.slf4j.Logger;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
@@ -249,10 +250,14 @@ public final class ReplicaBackend implements PortBackend {
 		}
 
 		@Override
+		public String reason() {
+			return ReplicaBackend.this.autopilot.reason();
+		}
+
+		@Override
 		public CompletionStage<String> readError(boolean serializable) {
 			if (serializable || !hasLeader()) {
-				return CompletableFuture.completedFuture(
-						serializable ? "" : String.join(". ", ReplicaBackend.this.autopilot.status().warnings()));
+				return CompletableFuture.completedFuture(serializable ? "" : EtcdError.NO_LEADER.text());
 			}
 			return ReplicaBackend.this.autopilot.store()
 				.range(EngineHealth.LINEARIZABLE)
