@@ -55,12 +55,10 @@ class AutopilotTests {
 			await().until(() -> cluster.status(3).failuresTolerated() == -1);
 			cluster.awaitWarning(3, "has no majority");
 			cluster.awaitWarning(2, "has no majority");
-			for (String path : List.of("/readyz", "/health")) {
-				assertThat(probe(cluster.get(3), path)).startsWith("503")
+			for (int replica : List.of(2, 3)) {
+				assertThat(probe(cluster.get(replica), "/readyz")).startsWith("503")
 					.contains("has no majority. Waiting for app-0");
 			}
-			assertThat(probe(cluster.get(2), "/health")).startsWith("503")
-				.contains("has no majority. Waiting for app-0");
 			assertThat(probe(cluster.get(3), "/livez")).startsWith("200");
 		}
 	}

@@ -226,10 +226,7 @@ class ClusterTests {
 		assertThat(status.getErrorsList()).containsExactly("etcdserver: no leader");
 		channel.shutdownNow();
 		assertThat(metric(0, "etcd_server_has_leader")).isZero();
-		assertThat(httpGet(0, "/health"))
-			.startsWith(
-					"503 {\"health\":\"false\",\"reason\":\"RAFT NO LEADER\",\"detail\":\"The cluster has no leader")
-			.contains("Waiting for");
+		assertThat(httpGet(0, "/health")).isEqualTo("503 {\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}");
 		assertThat(httpGet(0, "/health?serializable=true")).isEqualTo("200 {\"health\":\"true\",\"reason\":\"\"}");
 		assertThat(httpGet(0, "/livez")).isEqualTo("200 ok");
 		assertThat(httpGet(0, "/readyz")).startsWith("503 ")

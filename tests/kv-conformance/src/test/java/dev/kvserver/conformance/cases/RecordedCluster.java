@@ -201,7 +201,7 @@ final class RecordedCluster implements AutoCloseable {
 				.build();
 			HttpResponse<String> response = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
 			String body = response.body()
-				.replaceAll("\\[-]server failed: .*\n|,\"detail\":\".*\"", "")
+				.replaceAll("\\[-]server failed: .*\n", "")
 				.lines()
 				.sorted()
 				.collect(Collectors.joining("\n"));

@@ -34,16 +34,16 @@ public final class HealthRoute {
 		List<String> excluded = request.all("exclude");
 		for (AlarmType alarm : check.alarms()) {
 			if (!excluded.contains(alarm.name())) {
-				return CompletableFuture.completedFuture(unhealthy(reason(alarm), ""));
+				return CompletableFuture.completedFuture(unhealthy(reason(alarm)));
 			}
 		}
 		boolean serializable = request.first("serializable").equals("true");
 		if (!serializable && !check.hasLeader()) {
-			return CompletableFuture.completedFuture(unhealthy("RAFT NO LEADER", check.reason()));
+			return CompletableFuture.completedFuture(unhealthy("RAFT NO LEADER"));
 		}
 		return check.readError(serializable)
-			.thenApply((error) -> error.isEmpty() ? KvHttpResponse.text(200, "{\"health\":\"true\",\"reason\":\"\"}")
-					: unhealthy("RANGE ERROR:" + error, check.reason()));
+			.thenApply((error) -> error.isEmpty() ? KvHttpResponse.text(200, body("true", ""))
+					: unhealthy("RANGE ERROR:" + error));
 	}
 
 	private static String reason(AlarmType alarm) {
@@ -54,10 +54,12 @@ public final class HealthRoute {
 		};
 	}
 
-	/** The reason is etcd's. The field "detail" is only present if it says more. */
-	private static KvHttpResponse unhealthy(String reason, String detail) {
-		return KvHttpResponse.error(503, "{\"health\":\"false\",\"reason\":" + Json.quote(reason)
-				+ (reason.contains(detail) ? "" : ",\"detail\":" + Json.quote(detail)) + '}');
+	private static KvHttpResponse unhealthy(String reason) {
+		return KvHttpResponse.error(503, body("false", reason));
+	}
+
+	private static String body(String health, String reason) {
+		return "{\"health\":\"" + health + "\",\"reason\":" + Json.quote(reason) + '}';
 	}
 
 }

@@ -108,11 +108,11 @@ final class ClusterReport {
 		for (ReplicaState better : holders) {
 			for (ReplicaState worse : holders) {
 				if (ClusterView.history(better).divergesFrom(ClusterView.history(worse))) {
-					return "Two histories have diverged. Nothing is lost while you wait, and what you give up is set aside. "
-							+ (loses(better, worse) || !loses(worse, better)
-									? choice(worse, better) + choice(better, worse)
-									: choice(better, worse) + choice(worse, better))
-							+ "Restart all replicas with one of the two";
+					String choices = (loses(worse, better) && !loses(better, worse))
+							? choice(better, worse) + choice(worse, better)
+							: choice(worse, better) + choice(better, worse);
+					return "Two histories have diverged. Nothing is lost while you wait, and what you give up is set "
+							+ "aside. " + choices + "Restart all replicas with one of the two";
 				}
 			}
 		}
