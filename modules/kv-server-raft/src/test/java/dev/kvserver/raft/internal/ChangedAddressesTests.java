@@ -17,8 +17,8 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Members that keep their data, and get other peer URLs. */
 @Timeout(300)
@@ -42,6 +42,7 @@ class ChangedAddressesTests {
 			cluster.forced = "app-0";
 			cluster.startAll();
 			assertThat(awaitConfiguredUrls(cluster)).isEqualTo(ids);
+			cluster.awaitWarning(0, "has no further effect, since the cluster has had a leader");
 			assertThat(log.count("have changed from " + before + " to " + cluster.urls(0))).isOne();
 
 			// Each gets the address of another one.

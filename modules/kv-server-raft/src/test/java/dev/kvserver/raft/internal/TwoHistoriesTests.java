@@ -152,8 +152,12 @@ class TwoHistoriesTests {
 		}
 		assertNothingIsSetAside(cluster);
 		cluster.stop(0, 1, 2);
-		cluster.startAll();
-		cluster.awaitVoters(3);
+		try (LogMessages log = new LogMessages("dev.kvserver")) {
+			cluster.startAll();
+			cluster.awaitVoters(3);
+			await("the advice to remove the setting").until(() -> log.count("those writes have been given up") == 3);
+			assertThat(log.contain("no conflict")).isFalse();
+		}
 	}
 
 	private static void assertNothingIsSetAside(PilotedCluster cluster) {

@@ -42,9 +42,6 @@ public enum OwnLog implements LogSource {
 		log.append(entries);
 		parts.apply().apply(entries);
 		raiseFormat(log, parts, fresh);
-		if (parts.options().cluster().hasPeers()) {
-			parts.state().membership().reportMove(parts.options().cluster().peerUrls(), false);
-		}
 		Agent retention = parts.data().durable() ? new LogRetention(log, parts.data().storage(), parts::appliedIndex,
 				parts.disk().segmentBytes(), parts.options()) : null;
 		return new StandaloneConsensus(log, parts.apply(), parts.data().memberId(), parts.limits(),

@@ -101,13 +101,18 @@ public final class CurrentEngine implements AutoCloseable {
 		this.supervisor = new Supervisor(this, this.topology, first.onFailure(), this.liveness, Clock.system());
 		Agent agents = this.topology.monitors().stream().reduce(this.supervisor, CompositeAgent::new);
 		Agent warnings = new MetricWarnings(() -> read((current) -> current.metrics().registry().gather(), List.of()));
-		this.supervision = new LoopThread("kv-supervisor", new CompositeAgent(agents, warnings), (failure) -> {
-		});
+		SettingNotices notices = new SettingNotices(this);
+		this.supervision = new LoopThread("kv-supervisor",
+				new CompositeAgent(agents, new CompositeAgent(warnings, notices)), (failure) -> {
+				});
 		try {
 			this.topology.start();
 			this.supervision.start();
 		}
 		catch (Throwable ex) {
+			if (ex instanceof HistoryConflictException conflict) {
+				notices.compareBranches(null, String.valueOf(conflict.getMessage()));
+			}
 			synchronized (lock) {
 				closeEngine();
 			}

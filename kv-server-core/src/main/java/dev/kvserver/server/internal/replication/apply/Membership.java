@@ -25,8 +25,6 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.metrics.MemberMetrics;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The members of the cluster (etcd-contract section 2.11). The apply thread changes them,
@@ -37,8 +35,6 @@ import org.slf4j.LoggerFactory;
  * checked by the leader before a change is proposed.
  */
 public final class Membership {
-
-	private static final Logger logger = LoggerFactory.getLogger(Membership.class);
 
 	private static final byte[] REMOVED = {};
 
@@ -293,26 +289,6 @@ public final class Membership {
 						"A data directory must not be copied to another member. Start this member with its own data");
 			}
 		}
-	}
-
-	/**
-	 * Logs it if this member is configured with other peer URLs than the list has.
-	 * @param configured the configured peer URLs of this member
-	 * @param autopilot whether the autopilot updates the list
-	 * @return whether they differ
-	 */
-	public boolean reportMove(List<String> configured, boolean autopilot) {
-		boolean moved = !peerUrls().isEmpty() && !Set.copyOf(peerUrls()).equals(Set.copyOf(configured));
-		if (moved) {
-			logger.warn(
-					"The peer URLs of this member have changed from {} to {}. Keep its data. Start all members with the "
-							+ "new URLs in 'kv.cluster.members' (etcd: --initial-cluster). {}",
-					peerUrls(), configured,
-					autopilot ? "The autopilot then updates the list of members"
-							: "Then run 'etcdctl member update %x --peer-urls=%s'".formatted(this.memberId,
-									String.join(",", configured)));
-		}
-		return moved;
 	}
 
 	/**

@@ -126,8 +126,8 @@ public final class FormatLevel {
 			this.reported = true;
 			logger
 				.warn("The format level stays at {}, so that you can go back to the previous deployment. To raise it, "
-						+ "set 'kv.server.max-format-level={}' (etcd: --max-format-level). A later release can need that",
-						this.stored, wanted);
+						+ "set 'kv.server.max-format-level={}' (etcd: --max-format-level). "
+						+ "A later release can need that", this.stored, wanted);
 		}
 		return null;
 	}

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.backup.EpochHistory;
 
@@ -57,6 +59,25 @@ final class ForceNewClusterPolicy {
 		}
 		return StartPolicy.admitted(now.admission(true), new StartAction.Force(
 				now.isNamedToForce() ? OPTION + " names it" : "the history of the majority was discarded"));
+	}
+
+	/**
+	 * Returns why the request to force a cluster does nothing. That is empty without a
+	 * request, and while it is up to the named replica, which reports its decision.
+	 * @param done whether this member has had a leader since the request was made
+	 */
+	static String withoutEffect(@Nullable String named, boolean done, ClusterView view) {
+		if (named == null) {
+			return "";
+		}
+		if (done || view.leader() != null) {
+			return OPTION + " has no further effect, since the cluster has had a leader while it was set. "
+					+ "Remove it. It only works again after a start without it";
+		}
+		if (view.replicas().stream().noneMatch((each) -> each.getPlace().getName().equals(named))) {
+			return OPTION + " has no effect now, since no replica with the name " + named + " responds";
+		}
+		return view.hasMajority() ? OPTION + " has no effect now, since a majority runs and can elect a leader" : "";
 	}
 
 	private static StartAction refuse(String reason) {

@@ -56,6 +56,9 @@ final class MemberLifecycle {
 
 	private volatile StartAction last = StartAction.NONE;
 
+	/** Why the request to force a cluster does nothing, or nothing. */
+	private volatile String notForced = "";
+
 	private long retryNanos;
 
 	/** Whether the member needs another release, so that nothing is tried any more. */
@@ -107,10 +110,7 @@ final class MemberLifecycle {
 			clusterWarnings.add(new ClusterWarning((action instanceof StartAction.Refuse) ? Level.ERROR : Level.WARN,
 					action.reason()));
 		}
-		if (this.own.directory().forceDone().equals(forcedMember())) {
-			clusterWarnings.add(ClusterWarning.warning(ForceNewClusterPolicy.OPTION
-					+ " has no further effect. Remove it. It only works again after a start without it"));
-		}
+		clusterWarnings.add(ClusterWarning.warning(this.notForced));
 		return clusterWarnings;
 	}
 
@@ -132,11 +132,6 @@ final class MemberLifecycle {
 			this.data.setForceDone(null);
 		}
 		inspect("");
-		if (this.host.options().store().restore() != null && this.own.hasData()) {
-			logger.warn("The snapshot is not restored, since this member has data. It only applies while no replica "
-					+ "has any. Remove 'kv.server.store.restore-from' (etcd: --restore-from) when the cluster "
-					+ "has formed");
-		}
 	}
 
 	/** Reads the directory while no member runs, and completes what was interrupted. */
@@ -164,6 +159,7 @@ final class MemberLifecycle {
 	 * replacement would not remove
 	 */
 	StartAction act(ClusterView view) {
+		this.notForced = ForceNewClusterPolicy.withoutEffect(forcedMember(), !isForcePending(), view);
 		long nowNanos = this.clock.nanoTime();
 		if (this.unsupported || nowNanos - this.retryNanos < 0
 				|| view.self().getGeneration() != this.own.generation()) {

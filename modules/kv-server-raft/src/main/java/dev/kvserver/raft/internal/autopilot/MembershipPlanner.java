@@ -129,7 +129,8 @@ final class MembershipPlanner {
 		List<String> urls = taken ? List.of("http://%x.invalid:2380".formatted(member.getID())) : configured;
 		return Set.copyOf(urls).equals(Set.copyOf(member.getPeerURLsList())) ? Stream.empty()
 				: Stream.of(new Step(Action.UPDATE, member.toBuilder().clearPeerURLs().addAllPeerURLs(urls).build(),
-						taken ? "until another member has left " + configured : "as it is configured"));
+						taken ? "until another member has left " + configured
+								: "as it is configured, from " + member.getPeerURLsList()));
 	}
 
 	/** As in etcd, a majority must be left if the new member never runs. */

@@ -16,7 +16,6 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
-import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import org.slf4j.Logger;
 
@@ -49,9 +48,6 @@ public final class MemberEntries implements Agent {
 
 	private long retryAtNanos;
 
-	/** Whether a change of the peer URLs was logged. */
-	private boolean moved;
-
 	/**
 	 * Creates the agent.
 	 * @param options the options of this member
@@ -77,8 +73,6 @@ public final class MemberEntries implements Agent {
 	@Override
 	public int doWork() {
 		this.membership.requireMember();
-		ClusterOptions cluster = this.options.cluster();
-		this.moved = this.moved || this.membership.reportMove(cluster.peerUrls(), cluster.autopilot() != null);
 		List<InternalRaftRequest> due = due();
 		long nowNanos = this.clock.nanoTime();
 		if (due.isEmpty() || (due.equals(this.proposed) && nowNanos - this.retryAtNanos < 0)) {

@@ -76,14 +76,9 @@ public final class RaftLogSource implements LogSource {
 		MemberDirectory files = RaftProvider.directory(requireNonNull(data.files()));
 		if (isForced(data.start())) {
 			force(members, files);
-			return members;
 		}
-		files.endForce();
-		if (this.peers.autopilot() == null && !this.peers.existing() && this.peers.initialMembers().size() > 1
-				&& members.members().size() == 1) {
-			logger.warn("The data directory belongs to a cluster of one member, so this one continues alone, and "
-					+ "'kv.cluster.members' (etcd: --initial-cluster) is ignored. To keep the data, run "
-					+ "'etcdctl member add' for the others. For a new cluster, delete the data directory");
+		else {
+			files.endForce();
 		}
 		return members;
 	}
@@ -98,7 +93,8 @@ public final class RaftLogSource implements LogSource {
 		else {
 			others.removeIf((id) -> !before.contains(id) || members.member(id) == null);
 			if (others.isEmpty()) {
-				logger.warn("A new cluster was already forced. Remove the option, which is ignored from now on");
+				logger.warn("A new cluster was already forced, so the option has no effect now. "
+						+ "Remove it. It only works again after a start without it");
 				return;
 			}
 		}

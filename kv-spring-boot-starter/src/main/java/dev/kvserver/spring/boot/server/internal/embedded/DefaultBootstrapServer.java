@@ -221,10 +221,6 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		open.replaceOptions(options);
 		confirmBackups();
 		this.server = null;
-		if (!this.fresh && open.cluster() != null && options.store().restore() != null) {
-			logger.warn("The snapshot is not restored, since this member has data. Remove "
-					+ "'kv.server.store.restore-from' when the cluster has formed");
-		}
 		logLeader(open);
 		return true;
 	}

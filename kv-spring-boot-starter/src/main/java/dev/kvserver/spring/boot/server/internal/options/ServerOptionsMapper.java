@@ -3,11 +3,13 @@ package dev.kvserver.spring.boot.server.internal.options;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
@@ -19,6 +21,7 @@ import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Binder;
@@ -86,8 +89,27 @@ public final class ServerOptionsMapper {
 		TlsOptions tls = TlsOptionsMapper.ofClients(properties.getTls(), bundles, known.store().dataDirectory(),
 				known.port(), known.advertisedUrls());
 		known = server.port(port.tls(tls).build()).build();
-		return server.cluster((store.database() != null) ? ClusterOptionsMapper.ofDatabase(cluster, defaultName)
-				: cluster(cluster, known, bundles));
+		ClusterOptions options = (store.database() != null) ? ClusterOptionsMapper.ofDatabase(cluster, defaultName)
+				: cluster(cluster, known, bundles);
+		PeerOptions peers = options.peers();
+		reportIf(peers == null && Objects.requireNonNullElse(cluster.getSize(), 1) > 1, "kv.cluster.size",
+				"this server forms no cluster");
+		reportIf(
+				cluster.getForceNewCluster() != null && peers != null && peers.autopilot() == null
+						&& !peers.forceNewCluster(),
+				"kv.cluster.force-new-cluster", "it names another member, and there is no autopilot");
+		reportIf(properties.getStore().getRestoreFrom() != null && store.restore() == null,
+				"kv.server.store.restore-from", "the store is in memory");
+		return server.cluster(options);
+	}
+
+	/**
+	 * Reports a property that does not reach the options. The server reports the others.
+	 */
+	private static void reportIf(boolean dropped, String property, String reason) {
+		if (dropped) {
+			LogFactory.getLog(ServerOptionsMapper.class).warn("'" + property + "' has no effect now, since " + reason);
+		}
 	}
 
 	/**

@@ -11,13 +11,17 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,6 +45,18 @@ class ReplicaPropertiesTests {
 		assertThat(peers(options).initialMembers()).containsOnlyKeys("c", "a");
 		assertThat(autopilot(options).spares()).containsOnlyKeys("b");
 		assertThat(options.cluster().port().addresses()).hasSize(1);
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void propertiesThatDoNotReachTheServerAreReported(CapturedOutput output) {
+		options("machine", LIST, DATA, "cluster.name=a", "cluster.size=3", "cluster.force-new-cluster=b");
+		assertThat(output).doesNotContain("has no effect");
+		options("machine", LIST, DATA, "cluster.name=a", "cluster.autopilot=false", "cluster.force-new-cluster=b");
+		options("machine", "cluster.size=3", "server.store.type=memory", "server.store.restore-from=a.db");
+		assertThat(output).contains("force-new-cluster' has no effect now, since it names another member",
+				"size' has no effect now, since this server forms no cluster",
+				"restore-from' has no effect now, since the store is in memory");
 	}
 
 	@Test
