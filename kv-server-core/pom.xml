@@ -135,7 +135,7 @@
 				<artifactId>build-helper-maven-plugin</artifactId>
 				<executions>
 					<execution>
-						<!-- kv-server-raft and kv-console compile these, too. -->
+						<!-- Other modules compile these, too. -->
 						<id>test-fixtures</id>
 						<goals>
 							<goal>add-test-source</goal>

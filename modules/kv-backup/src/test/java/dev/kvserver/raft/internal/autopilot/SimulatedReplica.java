@@ -3,17 +3,29 @@ package dev.kvserver.raft.internal.autopilot;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.Clock;
+import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.autopilot.BackupFetch;
+import dev.kvserver.raft.internal.autopilot.ClusterReport;
+import dev.kvserver.raft.internal.autopilot.ClusterView;
+import dev.kvserver.raft.internal.autopilot.ClusterWarning;
+import dev.kvserver.raft.internal.autopilot.MemberLifecycle;
+import dev.kvserver.raft.internal.autopilot.ReplicaStateService;
+import dev.kvserver.raft.internal.autopilot.StartAction;
+import dev.kvserver.raft.internal.autopilot.StartParameters;
 import dev.kvserver.raft.internal.files.MemberDirectory;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.MembershipException;
@@ -23,27 +35,28 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.SimulatedCrash;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.internal.store.storage.SimulatedMemberFiles;
-import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 
 import static java.util.Objects.requireNonNull;
 
 /**
- * A process with the real {@link MemberLifecycle} and files, around a
+ * A process with the real {@link MemberLifecycle}, files and a clock of its own, around a
  * {@link ModelMember}.
  */
-final class SimulatedReplica implements MemberLifecycle.Host {
+final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 
 	static final DataLayout LAYOUT = DataLayout.of(Path.of("/data"), null);
+
+	static final Duration SKEW_MAX = Duration.ofSeconds(1);
 
 	private static final KvServerOptions DEFAULTS = KvServerOptions.builder().dataDirectory(LAYOUT.root()).build();
 
 	final String name;
-
-	final String url;
 
 	private final ClusterSimulation world;
 
@@ -51,6 +64,15 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 	int network;
 
 	int secret;
+
+	String url;
+
+	/** How far the time of day is wrong, in addition to its constant skew. */
+	Duration clockError = Duration.ZERO;
+
+	private final Duration skew;
+
+	private final long nanosOffset;
 
 	/* The volume. */
 
@@ -63,7 +85,16 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 	/** The writes that the member knows to be committed. */
 	BigInteger applied = BigInteger.ZERO;
 
+	/** The index after which the member has the changes for its backups. */
+	long journalStart;
+
 	/* The process. */
+
+	/** When it has started, by the clock of the simulation. */
+	long startNanos;
+
+	/** Whether it was refused because the location has a living owner. */
+	boolean sawOwner;
 
 	@Nullable ModelMember member;
 
@@ -76,6 +107,24 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 		this.name = name;
 		this.url = "http://" + name + ":2380";
 		this.network = network;
+		this.skew = Duration.ofMillis(world.random.nextLong(-SKEW_MAX.toMillis(), SKEW_MAX.toMillis()));
+		this.nanosOffset = world.random.nextLong();
+	}
+
+	@Override
+	public long nanoTime() {
+		return this.world.nanoTime() + this.nanosOffset;
+	}
+
+	@Override
+	public Instant now() {
+		return this.world.now().plus(this.skew).plus(this.clockError);
+	}
+
+	/** Ends the process, and gives the next one another address. */
+	void move() {
+		stop();
+		this.url = this.url.replace(":2380", ".new:2380");
 	}
 
 	Member asMember(long id) {
@@ -86,32 +135,25 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 		return this.running != null;
 	}
 
-	/** Whether it has a leader, and votes if it should. */
-	boolean isReady() {
-		KvClusterStatus status = isUp() ? status() : null;
-		return status != null && status.leaderId() != 0 && status.role() != KvClusterStatus.Role.JOINING
-				&& (this.member == null || this.member.serving);
+	/** Returns the writes that a replica which runs knows to be committed. */
+	BigInteger writes() {
+		return requireNonNull(this.running).lifecycle.own().isEmpty() ? BigInteger.ZERO : this.applied;
+	}
+
+	long clusterId() {
+		return state().getClusterId();
 	}
 
 	boolean reaches(SimulatedReplica other) {
 		return other.isUp() && other.network == this.network;
 	}
 
-	void start(List<SimulatedReplica> all, int size, @Nullable String forced, List<String> discarded) {
-		Map<String, List<String>> voters = new TreeMap<>();
-		Map<String, List<String>> spares = new TreeMap<>();
-		all.forEach((each) -> ((voters.size() < size) ? voters : spares).put(each.name, List.of(each.url)));
-		PeerOptions peers = PeerOptions.builder(voters)
-			.autopilot(AutopilotOptions.builder().spares(spares).forcedMember(forced).build())
-			.build();
-		SimulatedLocation backup = this.world.location;
+	void start(PeerOptions peers, StoreOptions.Builder store) {
+		SimulatedLocation backups = this.world.location;
+		BackupOptions backup = backups.options(this);
 		this.options = KvServerOptions.builder()
 			.name(this.name)
-			.store(DEFAULTS.store()
-				.toBuilder()
-				.backup(backup.used ? backup : null)
-				.discardedBranches(discarded)
-				.build())
+			.store(store.dataDirectory(LAYOUT.root()).backup(backups.used ? backup : null).build())
 			.cluster(ClusterOptions.builder()
 				.peerUrls(List.of(this.url))
 				.token("test")
@@ -119,15 +161,29 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 				.peers(peers)
 				.build())
 			.build();
-		BackupOwner self = new BackupOwner(1, "test", this.name, false, null, this.world);
+		BackupOwner self = owner();
 		MemberDirectory files = new MemberDirectory(this.disk, LAYOUT, (directory) -> true);
-		BackupLocationReader location = new BackupLocationReader(this.options.store().backup(), self, this.world,
+		BackupLocationReader location = new BackupLocationReader(this.options.store().backup(), self, this,
 				Runnable::run);
 		MemberLifecycle lifecycle = new MemberLifecycle(this, files, location,
-				new BackupFetch(() -> backup.fetch(self), this.world, Runnable::run), this.world);
+				new BackupFetch(() -> backups.fetch(backup, self), this, Runnable::run), this);
 		this.running = new Running(lifecycle, files, location, ReplicaStateService.configured(this.options, 0),
 				new HashMap<>());
+		this.startNanos = this.world.nanoTime();
+		this.sawOwner = false;
 		run(lifecycle::begin);
+	}
+
+	BackupOwner owner() {
+		return new BackupOwner(1, "test", this.name, false, null, this);
+	}
+
+	/** Ends the process in order. */
+	void stop() {
+		if (this.member != null) {
+			this.member.stop();
+		}
+		kill();
 	}
 
 	void kill() {
@@ -142,12 +198,14 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 		ModelEntry oldLog = this.log;
 		long oldTerm = this.term;
 		BigInteger oldApplied = this.applied;
+		long oldJournalStart = this.journalStart;
 		return () -> {
 			kill();
 			this.disk = copy.copy();
 			this.log = oldLog;
 			this.term = oldTerm;
 			this.applied = oldApplied;
+			this.journalStart = oldJournalStart;
 		};
 	}
 
@@ -196,6 +254,9 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 		}
 		ClusterView view = view();
 		StartAction action = this.running.lifecycle.act(view);
+		if (action instanceof StartAction.Refuse) {
+			this.world.rules.onRefusal(this, action.reason());
+		}
 		if (!(action instanceof StartAction.Wait || action instanceof StartAction.Refuse)) {
 			this.world.trace(this.name + " " + action.getClass().getSimpleName() + ": " + action.reason());
 			this.world.rules.onAction(this, action);
@@ -223,6 +284,7 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 		Map<String, ClusterView.PollFailure> silent = new TreeMap<>();
 		Map<String, Long> heard = requireNonNull(this.running).heardNanos;
 		long nowNanos = this.world.nanoTime();
+		Set<String> former = new TreeSet<>();
 		for (SimulatedReplica other : this.world.clusterOf(this)) {
 			long heardNanos = reaches(other) ? nowNanos : heard.getOrDefault(other.url, nowNanos);
 			heard.put(other.url, heardNanos);
@@ -235,6 +297,13 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 			else if (!other.equals(this)) {
 				states.add(other.state());
 			}
+		}
+		new ClusterView(states, silent, true).members().forEach((each) -> former.addAll(each.getPeerURLsList()));
+		states.get(0).getMembersList().forEach((each) -> former.addAll(each.getPeerURLsList()));
+		this.world.clusterOf(this).forEach((each) -> former.remove(each.url));
+		for (String address : former) {
+			silent.put(address, new ClusterView.PollFailure("no address", ClusterView.Cause.UNKNOWN_HOST,
+					Duration.ofNanos(nowNanos - heard.computeIfAbsent(address, (absent) -> nowNanos))));
 		}
 		return new ClusterView(states, silent, true);
 	}
@@ -271,9 +340,12 @@ final class SimulatedReplica implements MemberLifecycle.Host {
 		}
 		location().forget();
 		this.member = new ModelMember(this.world, this, identity, startParameters);
-		if (startParameters.restore() != null) {
-			this.world.rules.onRestore();
-			this.member.apply(this.world.location.restore(asMember(identity.memberId())));
+		RestoreOptions restore = startParameters.restore();
+		if (restore != null && restore.backup() != null) {
+			SimulatedLocation.SnapshotFile file = this.world.location.file(restore.from());
+			this.world.rules.onRestore(this, file);
+			this.member
+				.apply(ModelEntry.restored(this.world.random.nextLong(), file, List.of(asMember(identity.memberId()))));
 		}
 	}
 

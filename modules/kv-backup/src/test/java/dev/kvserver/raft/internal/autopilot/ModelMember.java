@@ -1,19 +1,24 @@
 package dev.kvserver.raft.internal.autopilot;
 
-import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
+import dev.kvserver.backup.BackupOptions;
+import dev.kvserver.backup.SteppedBackups;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.MemberLists;
+import dev.kvserver.raft.internal.autopilot.ClusterView;
+import dev.kvserver.raft.internal.autopilot.ClusterWarning;
+import dev.kvserver.raft.internal.autopilot.MembershipPlanner;
+import dev.kvserver.raft.internal.autopilot.StartParameters;
 import dev.kvserver.raft.internal.files.HistoryFile;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
@@ -21,6 +26,7 @@ import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.SimulatedMemberFiles;
 import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.RestoreOptions;
 
 import static java.util.Objects.requireNonNull;
 
@@ -49,8 +55,7 @@ final class ModelMember {
 	/** Why it has not passed. */
 	ClusterWarning heldBack = ClusterWarning.warning("");
 
-	/** Whether it has written to the backup location. */
-	boolean archiving;
+	private final @Nullable SteppedBackups backups;
 
 	ModelMember(ClusterSimulation world, SimulatedReplica replica, MemberIdentity identity,
 			StartParameters startParameters) {
@@ -58,7 +63,10 @@ final class ModelMember {
 		this.replica = replica;
 		this.identity = identity;
 		this.startParameters = startParameters;
-		this.file = new HistoryFile(replica.disk, SimulatedReplica.LAYOUT.path(DataFile.HISTORY), world);
+		this.file = new HistoryFile(replica.disk, SimulatedReplica.LAYOUT.path(DataFile.HISTORY), replica);
+		RestoreOptions restore = startParameters.restore();
+		this.backups = (replica.options().store().backup() instanceof BackupOptions options) ? new SteppedBackups(
+				options, new ModelJournal(this, replica.owner(), (restore != null) ? restore.backup() : null)) : null;
 	}
 
 	long id() {
@@ -67,6 +75,14 @@ final class ModelMember {
 
 	ModelEntry last() {
 		return requireNonNull(this.replica.log);
+	}
+
+	boolean isForced() {
+		return this.startParameters.force();
+	}
+
+	boolean isRestored() {
+		return this.startParameters.restore() != null;
 	}
 
 	boolean leads() {
@@ -79,11 +95,19 @@ final class ModelMember {
 		for (SimulatedReplica other : this.world.replicas) {
 			ModelMember peer = other.member;
 			if (peer != null && this.replica.reaches(other) && other.secret == this.replica.secret
-					&& peer.identity.clusterId() == this.identity.clusterId()) {
+					&& peer.identity.clusterId() == this.identity.clusterId() && knowsAddressOf(peer)) {
 				peers.add(peer);
 			}
 		}
 		return peers;
+	}
+
+	/** A member tries the listed address of another one, and the one for its name. */
+	private boolean knowsAddressOf(ModelMember peer) {
+		Member listed = (this.replica.log != null) ? last().member(peer.id()) : null;
+		return equals(peer) || listed == null || listed.getPeerURLsList().contains(peer.replica.url)
+				|| requireNonNull(this.replica.options().cluster().peers()).initialMembers()
+					.containsKey(listed.getName());
 	}
 
 	private boolean hasLeader() {
@@ -116,12 +140,16 @@ final class ModelMember {
 		if (this.replica.log == null) {
 			ClusterOptions configured = this.replica.options().cluster();
 			List<Member> initial = MemberLists.initial(requireNonNull(configured.peers()), configured.token());
-			if (this.startParameters.existing() != null
-					|| peers.stream().filter((each) -> each.replica.log == null).count() < initial.size()) {
+			RestoreOptions restore = this.startParameters.restore();
+			if (this.startParameters.existing() != null || peers.stream()
+				.filter((each) -> each.replica.log == null && Objects.equals(each.startParameters.restore(), restore))
+				.count() < initial.size()) {
 				return;
 			}
-			apply(ModelEntry.first(this.world.random.nextLong(), EpochHistory.BLANK, 1, BigInteger.ZERO,
-					initial.stream().map((each) -> each.toBuilder().clearName().build()).toList()));
+			long id = this.world.random.nextLong();
+			List<Member> members = initial.stream().map((each) -> each.toBuilder().clearName().build()).toList();
+			apply((restore != null) ? ModelEntry.restored(id, this.world.location.file(restore.from()), members)
+					: ModelEntry.first(id, members));
 		}
 		if (this.startParameters.force() && !this.serving) {
 			apply(last().inTerm(++this.replica.term, this.world.random.nextLong(), true)
@@ -154,7 +182,7 @@ final class ModelMember {
 	}
 
 	/** Returns whether this member still leads a majority. */
-	private boolean replicate() {
+	boolean replicate() {
 		if (!leads()) {
 			return false;
 		}
@@ -206,6 +234,10 @@ final class ModelMember {
 		boolean first = this.replica.log == null;
 		this.replica.log = entry;
 		if (first) {
+			if (entry.previous() == null) {
+				this.world.rules.onImport(entry);
+			}
+			this.replica.journalStart = entry.lastChange().index();
 			SimulatedMemberFiles.promise(this.replica.disk, SimulatedReplica.LAYOUT, this.identity);
 		}
 		this.replica.term = Math.max(this.replica.term, entry.term());
@@ -217,21 +249,66 @@ final class ModelMember {
 	private void admit(ModelMember current) {
 		BackupLocationReader location = this.replica.location();
 		location.refresh();
+		boolean recovering = isForced() || last().isRecoveryDue();
 		StartAdmission admission = this.startParameters.admitted() ? new StartAdmission.Granted()
-				: StartAdmission.of(last().history(), Instant.EPOCH, this.startParameters.force(),
+				: StartAdmission.of(last().history(), Instant.EPOCH, recovering,
 						this.replica.options().store().discardedBranches(), location.view());
-		this.heldBack = (admission instanceof StartAdmission.Refused refused)
-				? new ClusterWarning(Level.ERROR, refused.message()) : ClusterWarning.warning("");
-		this.serving = (admission instanceof StartAdmission.Recovery recovery)
-				? current.recover(recovery, this.startParameters.force()) : admission instanceof StartAdmission.Granted;
+		this.heldBack = ClusterWarning.warning("");
+		if (admission instanceof StartAdmission.Refused refused) {
+			this.heldBack = new ClusterWarning(Level.ERROR, refused.message());
+			this.world.rules.onRefusal(this.replica, refused.message());
+		}
+		this.serving = (admission instanceof StartAdmission.Recovery recovery) ? current.recover(recovery, isForced())
+				: admission instanceof StartAdmission.Granted;
 		if (this.serving && !this.startParameters.admitted()) {
-			this.world.rules.onAdmission(this, this.startParameters.force());
+			this.world.trace(this.replica.name + " serves " + last().writes().toString(2));
+			this.world.rules.onAdmission(this, recovering);
+		}
+	}
+
+	/** Runs what is due of the backups. Returns whether it answers for a timeline. */
+	boolean backUp() {
+		if (this.backups == null || !this.serving) {
+			return false;
+		}
+		String before = this.backups.timeline();
+		if (this.world.random.nextInt(4) < (leads() ? 3 : 1) && this.backups.archive() && leads()) {
+			this.world.rules.onRound(this, this.backups);
+			if (this.world.random.nextInt(4) != 0) {
+				this.backups.snapshot();
+			}
+		}
+		boolean answers = leads() && this.backups.answerProbe() && ownsTimeline();
+		if (!before.equals(this.backups.timeline())) {
+			this.world.trace(this.replica.name + " is in the timeline " + this.backups.timeline());
+		}
+		return answers;
+	}
+
+	/** Returns the name of its timeline, or nothing. */
+	String timeline() {
+		return (this.backups != null) ? this.backups.timeline() : "";
+	}
+
+	/** Whether others can see that it runs. */
+	boolean ownsTimeline() {
+		return leads() && this.world.location.access == SimulatedLocation.Access.FULL
+				&& this.world.location.timelines().contains(timeline());
+	}
+
+	/** A leader hands over before its backups close, unless it is alone. */
+	void stop() {
+		if (this.replica.log != null && last().members().size() > 1) {
+			this.leader = null;
+		}
+		if (this.backups != null && this.serving && this.backups.stop()) {
+			this.world.rules.onStop(this);
 		}
 	}
 
 	boolean recover(StartAdmission.Recovery recovery, boolean forced) {
 		return commit((entry) -> entry
-			.recover(recovery.request(entry.history(), forced, this.world.random.nextLong(), this.world.now())));
+			.recover(recovery.request(entry.history(), forced, this.world.random.nextLong(), this.replica.now())));
 	}
 
 	/** Does what the autopilot of a leader does. */
@@ -248,7 +325,8 @@ final class ModelMember {
 				.build());
 			case PROMOTE -> entry.with(step.member().toBuilder().setIsLearner(false).build());
 			case REMOVE -> entry.without((id) -> id == step.member().getID());
-			case UPDATE, DISARM -> throw new AssertionError(step);
+			case UPDATE -> entry.with(step.member());
+			case DISARM -> throw new AssertionError(step);
 		}));
 	}
 

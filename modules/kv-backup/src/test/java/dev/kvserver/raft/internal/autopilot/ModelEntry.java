@@ -3,6 +3,7 @@ package dev.kvserver.raft.internal.autopilot;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
@@ -12,6 +13,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.proto.replicapb.EpochState;
 import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.internal.store.storage.EpochPosition;
 
 /**
@@ -29,12 +31,40 @@ import dev.kvserver.server.internal.store.storage.EpochPosition;
 record ModelEntry(@Nullable ModelEntry previous, long logId, long term, long index, EpochPosition position,
 		BigInteger writes, List<Member> members, List<Long> removed) {
 
-	static ModelEntry first(long id, EpochHistory history, long revision, BigInteger writes, List<Member> members) {
-		return new ModelEntry(null, id, 1, 1, at(history.withId(id), id, revision), writes, members, List.of());
+	static ModelEntry first(long id, List<Member> members) {
+		return new ModelEntry(null, id, 1, 1, at(EpochHistory.BLANK.withId(id), id, 1, false), BigInteger.ZERO, members,
+				List.of());
 	}
 
-	private static EpochPosition at(EpochHistory ended, long id, long revision) {
-		return new EpochPosition(EpochState.newBuilder().setEnded(ended.epochs()).setOpenId(id).build(), revision, 0);
+	/** Returns the state after an import and the first entry of its first term. */
+	static ModelEntry restored(long id, SimulatedLocation.SnapshotFile file, List<Member> members) {
+		EpochHistory imported = Objects.requireNonNullElse(file.history(), EpochHistory.BLANK)
+			.then(file.hash(), file.revision(), 1);
+		return new ModelEntry(null, id, 1, 1, at(imported.withId(id), id, file.revision(), file.history() == null),
+				file.writes(), members, List.of());
+	}
+
+	private static EpochPosition at(EpochHistory ended, long id, long revision, boolean recoveryDue) {
+		return new EpochPosition(
+				EpochState.newBuilder().setEnded(ended.epochs()).setOpenId(id).setRecoveryDue(recoveryDue).build(),
+				revision, 0);
+	}
+
+	ModelEntry beginning() {
+		return (this.previous != null) ? this.previous.beginning() : this;
+	}
+
+	boolean isRecoveryDue() {
+		return this.position.state().getRecoveryDue();
+	}
+
+	/** Returns the position of the last entry that has changed the store. */
+	StorePosition lastChange() {
+		ModelEntry entry = this;
+		while (entry.previous != null && entry.previous.position.revision() == this.position.revision()) {
+			entry = entry.previous;
+		}
+		return new StorePosition(entry.index, this.position.revision());
 	}
 
 	EpochHistory history() {
@@ -55,17 +85,19 @@ record ModelEntry(@Nullable ModelEntry previous, long logId, long term, long ind
 
 	ModelEntry inTerm(long next, long epochId, boolean forced) {
 		return new ModelEntry(this, forced ? epochId : this.logId, next, this.index + 1,
-				at(history(), epochId, this.position.revision()), this.writes, this.members, this.removed);
+				at(history(), epochId, this.position.revision(), isRecoveryDue()), this.writes, this.members,
+				this.removed);
 	}
 
 	ModelEntry write(int number) {
-		return then(new EpochPosition(this.position.state(), this.position.revision() + 1, 0),
-				this.writes.setBit(number), this.members);
+		EpochState state = this.position.state();
+		EpochState used = state.toBuilder().setEnded(state.getEnded().toBuilder().clearLastClientWrite()).build();
+		return then(new EpochPosition(used, this.position.revision() + 1, 0), this.writes.setBit(number), this.members);
 	}
 
 	ModelEntry recover(RecoveryRequest request) {
 		EpochHistory after = history().after(request);
-		return then(at(after, after.id(), after.revision()), this.writes, this.members);
+		return then(at(after, after.id(), after.revision(), false), this.writes, this.members);
 	}
 
 	ModelEntry with(Member member) {
