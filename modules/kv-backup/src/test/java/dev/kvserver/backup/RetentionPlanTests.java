@@ -47,6 +47,7 @@ class RetentionPlanTests {
 		assertThat(plan(ancestors, verified("d", 5), 6, 3).timelines()).isEmpty();
 		assertThat(plan(ancestors, verified("d", 5), 6, 2).timelines()).isEqualTo(ancestors.subList(0, 2));
 		assertThat(plan(ancestors, verified("d", 5), MONTH, WEEK).timelines()).isEmpty();
+		assertThat(plan(ancestors.subList(1, 2), verified("d", 5, 6), 7, 1).timelines()).hasSize(1);
 	}
 
 	@Test
