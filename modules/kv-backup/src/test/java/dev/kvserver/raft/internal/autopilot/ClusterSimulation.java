@@ -84,7 +84,7 @@ final class ClusterSimulation implements Clock {
 		this.harmless = this.random.nextInt(3) == 0;
 		this.load = any(List.of(0.05, 0.5, 0.5));
 		this.location = new SimulatedLocation(this, this.random.nextInt(3) != 0);
-		this.production = IntStream.rangeClosed(1, (this.random.nextInt(5) == 0) ? 5 : 3)
+		this.production = IntStream.rangeClosed(1, (this.random.nextInt(4) == 0) ? 5 : 3)
 			.mapToObj((number) -> new SimulatedReplica(this, "m" + number, 0))
 			.toList();
 		this.staging = new SimulatedReplica(this, "staging", -1);

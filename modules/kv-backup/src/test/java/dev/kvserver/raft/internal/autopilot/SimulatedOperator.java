@@ -47,7 +47,7 @@ final class SimulatedOperator {
 	SimulatedOperator(ClusterSimulation world, List<SimulatedReplica> replicas) {
 		this.world = world;
 		this.replicas = replicas;
-		this.size = Math.min(3, replicas.size());
+		this.size = (replicas.size() > 3 && world.random.nextBoolean()) ? 3 : replicas.size();
 	}
 
 	/** Starts a replica with the current configuration. The new process can crash. */
