@@ -17,7 +17,7 @@ public final class ConsoleInspectProvider implements InspectProvider {
 	@Override
 	public BindableService create(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
 			Supplier<@Nullable KvClusterStatus> cluster) {
-		return new InspectService(options, engine, clientUrls, cluster);
+		return new InspectService(engine, new MemberInspection(options, engine, clientUrls, cluster));
 	}
 
 }

@@ -1,9 +1,7 @@
 package dev.kvserver.console.internal;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
@@ -20,11 +18,14 @@ import dev.kvserver.proto.inspectpb.LeasesRequest;
 import dev.kvserver.proto.inspectpb.LeasesResponse;
 import dev.kvserver.proto.inspectpb.LoadRequest;
 import dev.kvserver.proto.inspectpb.LoadResponse;
+import dev.kvserver.proto.inspectpb.OverviewRequest;
+import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.proto.inspectpb.QueuesRequest;
 import dev.kvserver.proto.inspectpb.QueuesResponse;
 import dev.kvserver.proto.inspectpb.SearchRequest;
 import dev.kvserver.proto.inspectpb.SearchResponse;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.serving.BackUpService;
 import dev.kvserver.server.internal.service.auth.CallerRanges;
 import dev.kvserver.server.internal.store.key.KeyRanges;
 import dev.kvserver.server.internal.store.mvcc.ChangeReader;
@@ -32,27 +33,50 @@ import dev.kvserver.server.internal.store.mvcc.FolderReader;
 import dev.kvserver.server.internal.store.mvcc.KeySearch;
 import dev.kvserver.server.internal.store.mvcc.UndoReader;
 import dev.kvserver.server.internal.store.mvcc.VisibleKeys;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvBackupStatus;
 
 /**
  * {@code inspectpb.Inspect}. It checks a request on the calling thread, and reads the
  * latest view on another one.
  */
-final class InspectService extends MemberInspection {
+final class InspectService extends BackUpService {
 
 	private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-	InspectService(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
-			Supplier<@Nullable KvClusterStatus> cluster) {
-		super(options, engine, clientUrls, cluster);
+	private final Engine engine;
+
+	private final MemberInspection member;
+
+	/** Identifies callers and executes their requests. */
+	private final LimitedReads reads;
+
+	private final LimitedReads overviews;
+
+	InspectService(Engine engine, MemberInspection member) {
+		super(engine);
+		this.engine = engine;
+		this.member = member;
+		this.reads = new LimitedReads(engine.auth().authorizer(), engine.workers().inspection(), engine.memory());
+		this.overviews = new LimitedReads(engine.auth().authorizer(), engine.workers().overviews(), engine.memory());
 	}
 
+	/**
+	 * Each open page repeats this call once a second. It has its own thread, so that it
+	 * does not wait behind searches, and cannot keep the metrics from being scraped.
+	 */
+	@Override
+	public void overview(OverviewRequest request, StreamObserver<OverviewResponse> observer) {
+		this.overviews.respond(observer, (caller) -> {
+			OverviewResponse.Builder response = this.member.overview(caller);
+			KvBackupStatus backups = caller.root() ? this.engine.backupStatus() : null;
+			return ((backups != null) ? response.setBackup(backup(backups)) : response).build();
+		});
+	}
+
+	/** The interceptor has checked that the caller has the role root. */
 	@Override
 	public void load(LoadRequest request, StreamObserver<LoadResponse> observer) {
-		if (accept(InspectChecks.fault(request), observer)) {
-			super.load(request, observer);
-		}
+		respond(InspectChecks.fault(request), observer, (caller) -> this.member.load(request));
 	}
 
 	@Override
@@ -102,19 +126,14 @@ final class InspectService extends MemberInspection {
 		return new VisibleKeys(this.engine.store().view(), new KeyRanges(caller.readable()));
 	}
 
+	/** Ends the call at once if its request has a fault. */
 	private <T extends Message> void respond(@Nullable String fault, StreamObserver<T> observer,
 			Function<CallerRanges, T> read) {
-		if (accept(fault, observer)) {
-			this.reads.respond(observer, read);
-		}
-	}
-
-	/** Ends the call if its request has a fault. */
-	private static boolean accept(@Nullable String fault, StreamObserver<?> observer) {
 		if (fault != null) {
 			observer.onError(Status.INVALID_ARGUMENT.withDescription("kvserver: " + fault).asRuntimeException());
+			return;
 		}
-		return fault == null;
+		this.reads.respond(observer, read);
 	}
 
 }

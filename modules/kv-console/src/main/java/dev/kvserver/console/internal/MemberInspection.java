@@ -9,14 +9,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.inspectpb.Activity;
 import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.LoadRequest;
 import dev.kvserver.proto.inspectpb.LoadResponse;
-import dev.kvserver.proto.inspectpb.OverviewRequest;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.proto.inspectpb.Resources;
 import dev.kvserver.proto.inspectpb.SlowRequest;
@@ -24,7 +22,6 @@ import dev.kvserver.proto.inspectpb.Viewer;
 import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.StatusReader;
-import dev.kvserver.server.internal.engine.serving.BackUpService;
 import dev.kvserver.server.internal.service.auth.CallerRanges;
 import dev.kvserver.server.internal.service.kv.TrafficReport;
 import dev.kvserver.server.internal.store.auth.DeclarationMetadata;
@@ -40,11 +37,16 @@ import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 
 /**
- * The methods of the service Inspect that concern a member instead of keys. Each open
- * page repeats Overview once a second. It has its own thread, so that it does not wait
- * behind searches, and cannot keep the metrics from being scraped.
+ * The responses of the service Inspect that concern a member instead of keys. The service
+ * adds the state of the backups.
+ *
+ * @param options the options of the server
+ * @param engine the engine of the member
+ * @param clientUrls returns the URLs that the member advertises
+ * @param cluster returns {@code null} without autopilot
  */
-abstract class MemberInspection extends BackUpService {
+record MemberInspection(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
+		Supplier<@Nullable KvClusterStatus> cluster) {
 
 	private static final int BUSY_MAX = 50;
 
@@ -52,43 +54,7 @@ abstract class MemberInspection extends BackUpService {
 
 	private static final int WATCHERS_MAX = 200;
 
-	final Engine engine;
-
-	/** Identifies callers and executes their requests. */
-	final LimitedReads reads;
-
-	private final KvServerOptions options;
-
-	private final Supplier<List<String>> clientUrls;
-
-	/** Returns {@code null} without autopilot. */
-	private final Supplier<@Nullable KvClusterStatus> cluster;
-
-	private final LimitedReads overviews;
-
-	MemberInspection(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
-			Supplier<@Nullable KvClusterStatus> cluster) {
-		super(engine);
-		this.options = options;
-		this.engine = engine;
-		this.clientUrls = clientUrls;
-		this.cluster = cluster;
-		this.reads = new LimitedReads(engine.auth().authorizer(), engine.workers().inspection(), engine.memory());
-		this.overviews = new LimitedReads(engine.auth().authorizer(), engine.workers().overviews(), engine.memory());
-	}
-
-	@Override
-	public void overview(OverviewRequest request, StreamObserver<OverviewResponse> observer) {
-		this.overviews.respond(observer, this::overview);
-	}
-
-	/** The interceptor has checked that the caller has the role root. */
-	@Override
-	public void load(LoadRequest request, StreamObserver<LoadResponse> observer) {
-		this.reads.respond(observer, (caller) -> load(request));
-	}
-
-	private OverviewResponse overview(CallerRanges caller) {
+	OverviewResponse.Builder overview(CallerRanges caller) {
 		KvServerStatus status = StatusReader.read(this.engine, this.options, this.clientUrls.get());
 		KvClusterStatus hasAutopilot = this.cluster.get();
 		KvDatabase database = this.options.store().database();
@@ -114,11 +80,8 @@ abstract class MemberInspection extends BackUpService {
 					this.engine.membership().ids());
 			response.addAllDeclaredUsers(declared.protectedUsers()).addAllDeclaredRoles(declared.protectedRoles());
 			response.setResources(resources(status)).setActivity(activity(status));
-			Optional.ofNullable(this.engine.backupStatus())
-				.map((backups) -> backup(backups))
-				.ifPresent(response::setBackup);
 		}
-		return response.build();
+		return response;
 	}
 
 	private static Viewer viewer(CallerRanges caller) {
@@ -197,7 +160,7 @@ abstract class MemberInspection extends BackUpService {
 	}
 
 	/** Waits for the watch thread. */
-	private LoadResponse load(LoadRequest request) {
+	LoadResponse load(LoadRequest request) {
 		List<WatcherState> watchers = this.engine.watches().watchers(WATCHERS_MAX).join();
 		TrafficReport traffic = this.engine.requests().traffic().sampleAndReport();
 		List<SlowRequest> slow = Stream
