@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -29,6 +28,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Status;
+
+import dev.kvserver.server.internal.support.loop.Closer;
 
 /**
  * An open database with its native resources, which are freed together in the right
@@ -65,7 +66,7 @@ final class RocksFiles implements AutoCloseable {
 
 	private static final int INFO_LOG_BYTES_MAX = 1 << 20;
 
-	private final List<AbstractNativeReference> closeables = new ArrayList<>();
+	private final Closer closer = new Closer();
 
 	private final List<ColumnFamilyHandle> families = new ArrayList<>();
 
@@ -75,17 +76,18 @@ final class RocksFiles implements AutoCloseable {
 
 	private RocksFiles(Path directory, RocksOptions options, boolean readOnly) throws RocksDBException {
 		try {
-			Cache cache = own(new LRUCache(options.blockCacheBytes()));
-			this.limiter = own(new RateLimiter(RocksCompactionThrottle.UNLIMITED, REFILL_MICROS));
-			DBOptions dbOptions = own(dbOptions(options)).setRateLimiter(this.limiter);
-			ColumnFamilyOptions keyOptions = own(familyOptions(cache, options.writeBufferBytes()));
-			ColumnFamilyOptions metaOptions = own(familyOptions(cache, META_WRITE_BUFFER_BYTES));
+			Cache cache = this.closer.add(new LRUCache(options.blockCacheBytes()));
+			this.limiter = this.closer.add(new RateLimiter(RocksCompactionThrottle.UNLIMITED, REFILL_MICROS));
+			DBOptions dbOptions = this.closer.add(dbOptions(options)).setRateLimiter(this.limiter);
+			ColumnFamilyOptions keyOptions = this.closer.add(familyOptions(cache, options.writeBufferBytes()));
+			ColumnFamilyOptions metaOptions = this.closer.add(familyOptions(cache, META_WRITE_BUFFER_BYTES));
 			List<ColumnFamilyDescriptor> descriptors = List.of(
 					new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, keyOptions),
 					new ColumnFamilyDescriptor(META_FAMILY, metaOptions));
-			this.db = own(readOnly ? RocksDB.openReadOnly(dbOptions, directory.toString(), descriptors, this.families)
-					: RocksDB.open(dbOptions, directory.toString(), descriptors, this.families));
-			this.closeables.addAll(this.families);
+			this.db = this.closer
+				.add(readOnly ? RocksDB.openReadOnly(dbOptions, directory.toString(), descriptors, this.families)
+						: RocksDB.open(dbOptions, directory.toString(), descriptors, this.families));
+			this.families.forEach(this.closer::add);
 		}
 		catch (Throwable ex) {
 			close();
@@ -183,7 +185,7 @@ final class RocksFiles implements AutoCloseable {
 			.setNumLevels(LEVELS)
 			.setTableFormatConfig(tableFormat().setBlockSize(BLOCK_BYTES)
 				.setBlockCache(cache)
-				.setFilterPolicy(own(new BloomFilter())));
+				.setFilterPolicy(this.closer.add(new BloomFilter())));
 	}
 
 	private static BlockBasedTableConfig tableFormat() {
@@ -209,11 +211,6 @@ final class RocksFiles implements AutoCloseable {
 		}
 	}
 
-	private <T extends AbstractNativeReference> T own(T reference) {
-		this.closeables.add(reference);
-		return reference;
-	}
-
 	RocksDB db() {
 		return this.db;
 	}
@@ -232,9 +229,7 @@ final class RocksFiles implements AutoCloseable {
 
 	@Override
 	public void close() {
-		for (int i = this.closeables.size() - 1; i >= 0; i--) {
-			this.closeables.get(i).close();
-		}
+		this.closer.close();
 	}
 
 }

@@ -17,6 +17,7 @@ import org.rocksdb.Holder;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Snapshot;
 import org.rocksdb.WriteOptions;
 
 import dev.kvserver.api.Clock;
@@ -72,7 +73,7 @@ public final class RocksStorage implements Storage {
 
 	private final Set<RocksScan> scans = ConcurrentHashMap.newKeySet();
 
-	private final Set<RocksPin> pins = ConcurrentHashMap.newKeySet();
+	private final Set<Snapshot> pins = ConcurrentHashMap.newKeySet();
 
 	/** Tracked to be freed on close, since a failed engine does not clear its batch. */
 	private final Set<org.rocksdb.WriteBatch> nativeBatches = ConcurrentHashMap.newKeySet();
@@ -166,14 +167,13 @@ public final class RocksStorage implements Storage {
 	}
 
 	/** Scans the present state, or a pinned one. */
-	Scan scan(Bucket bucket, byte[] from, byte @Nullable [] end, @Nullable RocksPin pin) {
+	Scan scan(Bucket bucket, byte[] from, byte @Nullable [] end, @Nullable Snapshot pin) {
 		long stamp = holdOpen();
 		try {
 			if (pin != null && !this.pins.contains(pin)) {
 				throw new IllegalStateException("the pinned state is closed");
 			}
-			RocksScan scan = new RocksScan(this, this.db, family(bucket), bucket, from, end,
-					(pin != null) ? pin.snapshot() : null);
+			RocksScan scan = new RocksScan(this, this.db, family(bucket), bucket, from, end, pin);
 			this.scans.add(scan);
 			return scan;
 		}
@@ -186,9 +186,9 @@ public final class RocksStorage implements Storage {
 	public Pinned pin() {
 		long stamp = holdOpen();
 		try {
-			RocksPin pin = new RocksPin(this, this.db);
+			Snapshot pin = this.db.getSnapshot();
 			this.pins.add(pin);
-			return pin;
+			return new RocksPin(this, pin);
 		}
 		finally {
 			release(stamp);
@@ -196,11 +196,11 @@ public final class RocksStorage implements Storage {
 	}
 
 	/** Releases a pinned state, unless the store was closed before. */
-	void closePin(RocksPin pin) {
+	void closePin(Snapshot pin) {
 		long stamp = this.closeLock.readLock();
 		try {
 			if (this.pins.remove(pin)) {
-				pin.free();
+				this.db.releaseSnapshot(pin);
 			}
 		}
 		finally {
@@ -459,7 +459,7 @@ public final class RocksStorage implements Storage {
 			this.closed = true;
 			this.scans.forEach(RocksScan::free);
 			this.scans.clear();
-			this.pins.forEach(RocksPin::free);
+			this.pins.forEach(this.db::releaseSnapshot);
 			this.pins.clear();
 			this.nativeBatches.forEach(this::free);
 			this.withoutLog.close();
