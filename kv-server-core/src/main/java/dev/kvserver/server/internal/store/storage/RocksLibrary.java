@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.store.storage;
 
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,12 +43,12 @@ public final class RocksLibrary {
 	public static void requireFor(Path database) {
 		MissingLibraryException.requireRocksDb();
 		load();
-		RocksVersion writer = RocksVersion.writerOf(database);
-		if (writer != null && RocksVersion.running().isBefore(writer) && RocksFiles.hasUnknownFormat(database)) {
+		Version writer = RocksVersion.writerOf(database);
+		if (writer != null && RocksVersion.running().compareTo(writer) < 0 && RocksFiles.hasUnknownFormat(database)) {
 			throw new UnsupportedFormatException(
 					"RocksDB %s has written %s in a format that RocksDB %s on the class path cannot read."
 						.formatted(writer, database, RocksVersion.running()),
-					writer.remedy());
+					RocksVersion.remedy(writer));
 		}
 	}
 
@@ -71,7 +72,7 @@ public final class RocksLibrary {
 			throw exception(ex);
 		}
 		try {
-			if (RocksVersion.running().isBefore(RocksVersion.OLDEST)) {
+			if (RocksVersion.running().compareTo(RocksVersion.OLDEST) < 0) {
 				throw tooOld("RocksDB " + RocksVersion.running());
 			}
 		}
@@ -82,7 +83,7 @@ public final class RocksLibrary {
 
 	private static UnsupportedFormatException tooOld(String found) {
 		return new UnsupportedFormatException("KV Server %s needs RocksDB %s or later, but the class path has %s."
-			.formatted(Build.CURRENT.version(), RocksVersion.OLDEST, found), RocksVersion.OLDEST.remedy());
+			.formatted(Build.CURRENT.version(), RocksVersion.OLDEST, found), RocksVersion.remedy(RocksVersion.OLDEST));
 	}
 
 	private static NativeLibraryException exception(Throwable cause) {
