@@ -20,6 +20,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -63,12 +64,7 @@ public final class FileDisk implements Disk {
 	}
 
 	static FileChannel channel(Path file, OpenOption... options) {
-		try {
-			return FileChannel.open(file, Set.of(options), OWNER_ONLY_FILE);
-		}
-		catch (IOException ex) {
-			throw failed("opening " + file, ex);
-		}
+		return call("opening " + file, () -> FileChannel.open(file, Set.of(options), OWNER_ONLY_FILE));
 	}
 
 	/** Creates the directories one by one, syncing the parent of each. */
@@ -114,22 +110,13 @@ public final class FileDisk implements Disk {
 
 	@Override
 	public void rename(Path from, Path to) {
-		try {
-			Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-		}
-		catch (IOException ex) {
-			throw failed("renaming " + from + " to " + to, ex);
-		}
+		call("renaming " + from + " to " + to,
+				() -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
 	}
 
 	@Override
 	public void delete(Path file) {
-		try {
-			Files.deleteIfExists(file);
-		}
-		catch (IOException ex) {
-			throw failed("deleting " + file, ex);
-		}
+		call("deleting " + file, () -> Files.deleteIfExists(file));
 	}
 
 	@Override
@@ -171,6 +158,16 @@ public final class FileDisk implements Disk {
 		}
 	}
 
+	/** Runs an operation, and names it if it fails. */
+	private static <T> T call(String what, FileOperation<T> operation) {
+		try {
+			return operation.run();
+		}
+		catch (IOException ex) {
+			throw failed(what, ex);
+		}
+	}
+
 	/** In common cases, the message of the JDK's exception is only the file. */
 	static StorageException failed(String what, IOException ex) {
 		String why = ex.getMessage();
@@ -187,6 +184,12 @@ public final class FileDisk implements Disk {
 			why = "permission denied";
 		}
 		return new StorageException(what + " failed: " + why, ex);
+	}
+
+	private interface FileOperation<T> {
+
+		T run() throws IOException;
+
 	}
 
 	/** A file behind a channel. */
@@ -235,12 +238,7 @@ public final class FileDisk implements Disk {
 
 		@Override
 		public long size() {
-			try {
-				return this.channel.size();
-			}
-			catch (IOException ex) {
-				throw failed("reading the size of " + this.file, ex);
-			}
+			return call("reading the size of " + this.file, this.channel::size);
 		}
 
 		@Override
