@@ -7,7 +7,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.StorageException;
 
 /**
@@ -56,18 +55,10 @@ final class MetaFile {
 	 */
 	static void requireSupport(Disk disk, Path file, Build build) {
 		String content = contentOrNothing(disk, file);
-		if (!isIntact(content)) {
-			return;
-		}
-		String what = "The data directory " + file.getParent();
 		Matcher head = HEAD.matcher(content);
-		if (head.lookingAt()) {
-			build.requireSupport(what, Integer.parseInt(head.group(1)), head.group(2));
-		}
-		else if (content.startsWith(FIRST_LINE + "format ")) {
-			throw new UnsupportedFormatException(
-					what + " is from a build before the first release, which " + build + " cannot read.",
-					"Save a snapshot with that build, and restore it into an empty directory.");
+		if (isIntact(content) && head.lookingAt()) {
+			build.requireSupport("The data directory " + file.getParent(), Integer.parseInt(head.group(1)),
+					head.group(2));
 		}
 	}
 

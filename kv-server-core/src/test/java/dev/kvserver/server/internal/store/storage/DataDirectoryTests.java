@@ -12,6 +12,8 @@ import java.util.zip.CRC32C;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.SimulatedCrash;
+import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.options.ClusterOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -216,14 +218,6 @@ class DataDirectoryTests {
 		disk.damage(META, withChecksum("kv-server data directory\nlevel 99\nwriter 9.1.0\nsomething new\n"));
 		assertThatThrownBy(() -> open(disk, IDENTITY)).isInstanceOf(UnsupportedFormatException.class)
 			.hasMessageContainingAll(DIRECTORY + " has format level 99", "9.1.0", Build.CURRENT + " is too old");
-	}
-
-	@Test
-	void directoryFromBeforeTheFirstReleaseIsNotDamage() {
-		SimulatedDisk disk = complete();
-		disk.damage(META, withChecksum("kv-server data directory\nformat 3\n"));
-		assertThatThrownBy(() -> open(disk, IDENTITY)).isInstanceOf(UnsupportedFormatException.class)
-			.hasMessageContaining("before the first release");
 	}
 
 	@Test
