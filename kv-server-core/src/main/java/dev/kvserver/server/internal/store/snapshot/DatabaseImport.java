@@ -101,8 +101,6 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private long written;
 
-	private long batchBytes;
-
 	private DatabaseImport(Path path, BoltReader reader, long bumpRevision, int formatLevel) {
 		this.formatLevel = formatLevel;
 		this.path = path;
@@ -349,7 +347,6 @@ public final class DatabaseImport implements AutoCloseable {
 			batch.put(stored, key, withoutUnknownFields(bucket, value));
 			this.content.putInt(key.length).putBytes(key).putInt(value.length).putBytes(value);
 		}
-		this.batchBytes += key.length + (long) value.length;
 		this.written++;
 		logProgress();
 	}
@@ -374,10 +371,9 @@ public final class DatabaseImport implements AutoCloseable {
 	}
 
 	private void writeIfLarge(Storage storage, WriteBatch batch) {
-		if (batch.count() >= BATCH_ENTRIES || this.batchBytes >= BATCH_BYTES) {
+		if (batch.count() >= BATCH_ENTRIES || batch.sizeBytes() >= BATCH_BYTES) {
 			storage.write(batch);
 			batch.clear();
-			this.batchBytes = 0;
 		}
 	}
 
