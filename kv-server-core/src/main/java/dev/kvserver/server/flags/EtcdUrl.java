@@ -2,10 +2,11 @@ package dev.kvserver.server.flags;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,11 +62,11 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 	 * Parses a comma-separated list of members, each as {@code name=URL}. A member with
 	 * several URLs occurs several times. As in etcd, empty entries are ignored.
 	 * @param text the list
-	 * @return the sorted URLs by name. The name is empty if it is missing
+	 * @return the sorted URLs by name, in the order of the list. A missing name is empty
 	 * @throws FlagException if etcd rejects one of the URLs
 	 */
-	public static SortedMap<String, List<String>> parseMembers(String text) throws FlagException {
-		SortedMap<String, List<String>> members = new TreeMap<>();
+	public static Map<String, List<String>> parseMembers(String text) throws FlagException {
+		Map<String, List<String>> members = new LinkedHashMap<>();
 		for (String part : text.split(",", -1)) {
 			if (part.isBlank()) {
 				continue;

@@ -1,7 +1,6 @@
 package dev.kvserver.etcd.internal;
 
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -81,13 +80,7 @@ final class AutopilotFlags {
 
 	/** Returns the peer URLs by name, in the order of the flag. */
 	private static Map<String, List<String>> replicas(FlagValues values) throws FlagException {
-		String text = values.text(EtcdFlag.INITIAL_CLUSTER);
-		Map<String, List<String>> urls = EtcdUrl.parseMembers(text);
-		Map<String, List<String>> ordered = new LinkedHashMap<>();
-		for (String entry : text.split(",", -1)) {
-			EtcdUrl.parseMembers(entry).keySet().forEach((name) -> ordered.put(name, urls.get(name)));
-		}
-		return ordered;
+		return EtcdUrl.parseMembers(values.text(EtcdFlag.INITIAL_CLUSTER));
 	}
 
 	private static @Nullable String forcedMember(FlagValues values, Map<String, List<String>> replicas)

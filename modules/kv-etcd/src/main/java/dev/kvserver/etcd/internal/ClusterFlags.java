@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
@@ -43,7 +41,7 @@ final class ClusterFlags {
 		if (!values.isSet(EtcdFlag.INITIAL_CLUSTER) && !name.isEmpty() && !name.equals(EtcdFlag.NAME.defaultText())) {
 			return;
 		}
-		SortedMap<String, List<String>> members = EtcdUrl.parseMembers(values.text(EtcdFlag.INITIAL_CLUSTER));
+		Map<String, List<String>> members = EtcdUrl.parseMembers(values.text(EtcdFlag.INITIAL_CLUSTER));
 		List<String> own = members.get(name);
 		if (own == null) {
 			throw new FlagException(
@@ -110,9 +108,8 @@ final class ClusterFlags {
 	 * @throws FlagException if the members cannot be parsed
 	 */
 	static @Nullable PeerOptions peers(FlagValues values, boolean clustered) throws FlagException {
-		String text = values.text(EtcdFlag.INITIAL_CLUSTER);
-		SortedMap<String, List<String>> members = (values.isSet(EtcdFlag.INITIAL_CLUSTER) && !text.isEmpty())
-				? EtcdUrl.parseMembers(text) : new TreeMap<>();
+		Map<String, List<String>> members = values.isSet(EtcdFlag.INITIAL_CLUSTER)
+				? EtcdUrl.parseMembers(values.text(EtcdFlag.INITIAL_CLUSTER)) : Map.of();
 		boolean existing = values.text(EtcdFlag.INITIAL_CLUSTER_STATE).equals("existing");
 		boolean alone = values.bool(EtcdFlag.FORCE_NEW_CLUSTER);
 		if (members.size() <= 1 && !existing && !alone && !clustered) {
@@ -163,8 +160,7 @@ final class ClusterFlags {
 	 * @throws FlagException if they contain other members
 	 */
 	static void requireStandalone(FlagValues values) throws FlagException {
-		String text = values.text(EtcdFlag.INITIAL_CLUSTER);
-		int members = text.isEmpty() ? 0 : EtcdUrl.parseMembers(text).size();
+		int members = EtcdUrl.parseMembers(values.text(EtcdFlag.INITIAL_CLUSTER)).size();
 		if (members > 1) {
 			throw new FlagException(
 					"--initial-cluster names " + members + " members, but this server is a cluster of one");

@@ -16,6 +16,7 @@ import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.DnsMembers;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.StringUtils;
 
@@ -173,11 +174,7 @@ final class InitialMembers {
 			if (members.containsKey("")) {
 				throw new IllegalArgumentException(members.get("") + " is not of the form 'name=URL'");
 			}
-			Map<String, List<String>> ordered = new LinkedHashMap<>();
-			for (String entry : this.listed) {
-				EtcdUrl.parseMembers(entry).keySet().forEach((name) -> ordered.put(name, members.get(name)));
-			}
-			return ordered;
+			return members;
 		}
 		catch (FlagException ex) {
 			throw new IllegalArgumentException(ex.getMessage(), ex);
