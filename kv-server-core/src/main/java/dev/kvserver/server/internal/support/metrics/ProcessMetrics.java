@@ -41,14 +41,11 @@ final class ProcessMetrics {
 				"Number of bytes sent by the process over the network.", () -> ProcessFiles.network("OutOctets"));
 
 		if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-			registry.addIfKnown("process_open_fds", MetricType.GAUGE, "Number of open file descriptors.",
-					() -> (double) system.getOpenFileDescriptorCount());
-			registry.addIfKnown("process_max_fds", MetricType.GAUGE, "Maximum number of open file descriptors.",
-					() -> (double) system.getMaxFileDescriptorCount());
-			registry.addIfKnown("os_fd_used", MetricType.GAUGE, "The number of used file descriptors.",
-					() -> (double) system.getOpenFileDescriptorCount());
-			registry.addIfKnown("os_fd_limit", MetricType.GAUGE, "The file descriptor limit.",
-					() -> (double) system.getMaxFileDescriptorCount());
+			registry.gauge("process_open_fds", "Number of open file descriptors.", system::getOpenFileDescriptorCount);
+			registry.gauge("process_max_fds", "Maximum number of open file descriptors.",
+					system::getMaxFileDescriptorCount);
+			registry.gauge("os_fd_used", "The number of used file descriptors.", system::getOpenFileDescriptorCount);
+			registry.gauge("os_fd_limit", "The file descriptor limit.", system::getMaxFileDescriptorCount);
 		}
 	}
 
