@@ -37,7 +37,8 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 
 	private final transient Map<String, LogLimit> limits = new ConcurrentHashMap<>();
 
-	LimitedLogger(Logger target, LongSupplier nanos) {
+	/** Limits a logger, given the time in nanoseconds since an arbitrary moment. */
+	public LimitedLogger(Logger target, LongSupplier nanos) {
 		this.name = target.getName();
 		this.target = target;
 		this.nanos = nanos;

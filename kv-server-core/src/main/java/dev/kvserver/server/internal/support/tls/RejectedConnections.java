@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 import javax.net.ssl.SSLException;
 
-import dev.kvserver.server.internal.support.metrics.LogLimit;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -21,15 +21,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class RejectedConnections {
 
-	private static final Logger logger = LoggerFactory.getLogger(RejectedConnections.class);
-
 	private static final int REASON_CHARS_MAX = 200;
 
 	private static final int CAUSES_MAX = 20;
 
 	private final String endpoint;
 
-	private final LogLimit limit;
+	private final Logger logger;
 
 	/**
 	 * Creates an instance for a port.
@@ -38,7 +36,7 @@ public final class RejectedConnections {
 	 */
 	public RejectedConnections(String endpoint, LongSupplier nanos) {
 		this.endpoint = endpoint;
-		this.limit = new LogLimit(LogLimit.LINES_MAX, nanos);
+		this.logger = new LimitedLogger(LoggerFactory.getLogger(RejectedConnections.class), nanos);
 	}
 
 	/**
@@ -47,11 +45,8 @@ public final class RejectedConnections {
 	 * @param failure the reason
 	 */
 	public void report(@Nullable SocketAddress remote, Throwable failure) {
-		long before = this.limit.admit();
-		if (before >= 0) {
-			logger.warn("rejected connection on {} endpoint: remote-addr {}, error: {}{}", this.endpoint, remote,
-					reason(failure), (before > 0) ? "; " + before + " more were not reported" : "");
-		}
+		this.logger.warn("rejected connection on {} endpoint: remote-addr {}, error: {}", this.endpoint, remote,
+				reason(failure));
 	}
 
 	/**
