@@ -42,31 +42,22 @@ record Rotation(long maxBytes, int maxAgeDays, int maxBackups, boolean localTime
 		if (!(content instanceof Map<?, ?> map)) {
 			throw new FlagException("improperly formatted log rotation config: not an object");
 		}
-		long megabytes = number(map, "maxsize");
-		return new Rotation(((megabytes == 0) ? MEGABYTES_DEFAULT : megabytes) * MEGABYTE, number(map, "maxage"),
-				number(map, "maxbackups"), bool(map, "localtime"), bool(map, "compress"));
+		long megabytes = (int) value(map, "maxsize", 0);
+		return new Rotation(((megabytes == 0) ? MEGABYTES_DEFAULT : megabytes) * MEGABYTE,
+				(int) value(map, "maxage", 0), (int) value(map, "maxbackups", 0),
+				(boolean) value(map, "localtime", false), (boolean) value(map, "compress", false));
 	}
 
-	private static int number(Map<?, ?> map, String key) throws FlagException {
-		Object value = Objects.requireNonNullElse(map.get(key), 0);
-		if (!(value instanceof Integer number)) {
-			throw invalid(value, key, "int");
+	/** Returns the value of a key, which must have the type of its default. */
+	private static Object value(Map<?, ?> map, String key, Object absent) throws FlagException {
+		Object value = Objects.requireNonNullElse(map.get(key), absent);
+		if (absent.getClass().isInstance(value)) {
+			return value;
 		}
-		return number;
-	}
-
-	private static boolean bool(Map<?, ?> map, String key) throws FlagException {
-		Object value = Objects.requireNonNullElse(map.get(key), false);
-		if (!(value instanceof Boolean bool)) {
-			throw invalid(value, key, "bool");
-		}
-		return bool;
-	}
-
-	private static FlagException invalid(Object value, String key, String type) {
 		String found = (value instanceof String) ? "string" : (value instanceof Boolean) ? "bool" : "number " + value;
-		return new FlagException("invalid log rotation config: json: cannot unmarshal " + found
-				+ " into Go struct field logRotationConfig.Logger." + key + " of type " + type);
+		throw new FlagException("invalid log rotation config: json: cannot unmarshal " + found
+				+ " into Go struct field logRotationConfig.Logger." + key + " of type "
+				+ ((absent instanceof Boolean) ? "bool" : "int"));
 	}
 
 }
