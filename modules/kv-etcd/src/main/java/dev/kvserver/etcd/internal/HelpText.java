@@ -2,7 +2,6 @@ package dev.kvserver.etcd.internal;
 
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FeatureGates;
-import dev.kvserver.etcd.internal.flags.FlagEffect;
 import dev.kvserver.etcd.internal.flags.FlagGroup;
 
 /** The help of the command, in the format of etcd. */
@@ -56,8 +55,8 @@ final class HelpText {
 			}
 			text.append("  --").append(flag.flagName()).append(" '").append(flag.defaultText()).append("'\n");
 			text.append(INDENTATION).append(flag.description());
-			if (ServerOptions.effect(flag) != FlagEffect.FULL) {
-				text.append(' ').append(ServerOptions.effect(flag).text());
+			if (!ServerOptions.effect(flag).isEmpty()) {
+				text.append(' ').append(ServerOptions.effect(flag));
 			}
 			text.append('\n');
 			if (flag == EtcdFlag.FEATURE_GATES) {

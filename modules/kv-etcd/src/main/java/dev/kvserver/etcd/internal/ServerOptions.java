@@ -16,7 +16,6 @@ import dev.kvserver.api.internal.GoText;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FeatureGates;
-import dev.kvserver.etcd.internal.flags.FlagEffect;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.backup.EpochHistory;
@@ -73,20 +72,20 @@ record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 			.options((database != null) ? RestoreOptions.of(database) : AutopilotFlags.restore(values));
 	}
 
-	/** Whether a flag has an effect in this server, and why not. */
-	static FlagEffect effect(EtcdFlag flag) {
+	/** Returns the sentence for the help if a flag has no effect here, else nothing. */
+	static String effect(EtcdFlag flag) {
 		return switch (flag) {
 			case INITIAL_ELECTION_TICK_ADVANCE, RAFT_READ_TIMEOUT, RAFT_WRITE_TIMEOUT, DISCOVERY_KEEPALIVE_TIME,
 					DISCOVERY_KEEPALIVE_TIMEOUT, DISCOVERY_FALLBACK, V2_DEPRECATION, CLIENT_CERT_FILE, CLIENT_KEY_FILE,
 					ENABLE_DISTRIBUTED_TRACING, DISTRIBUTED_TRACING_ADDRESS, DISTRIBUTED_TRACING_SERVICE_NAME,
 					DISTRIBUTED_TRACING_INSTANCE_ID, DISTRIBUTED_TRACING_SAMPLING_RATE, COMPACT_HASH_CHECK_TIME,
 					DOWNGRADE_CHECK_TIME ->
-				FlagEffect.NEVER;
+				"No effect.";
 			case MAX_SNAPSHOTS, MEMORY_MLOCK, BACKEND_BBOLT_FREELIST_TYPE, BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES ->
-				FlagEffect.OTHER_STORAGE;
-			case BACKEND_BATCH_INTERVAL, BACKEND_BATCH_LIMIT -> FlagEffect.OWN_BATCHES;
-			case SOCKET_REUSE_ADDRESS, PRE_VOTE -> FlagEffect.ALWAYS;
-			default -> FlagEffect.FULL;
+				"No effect, since this server uses another database.";
+			case BACKEND_BATCH_INTERVAL, BACKEND_BATCH_LIMIT -> "No effect, since this server has no fixed batches.";
+			case SOCKET_REUSE_ADDRESS, PRE_VOTE -> "No effect, since it is always enabled.";
+			default -> "";
 		};
 	}
 
