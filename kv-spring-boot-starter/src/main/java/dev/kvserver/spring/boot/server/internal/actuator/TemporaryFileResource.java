@@ -5,19 +5,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import org.springframework.core.io.FileSystemResource;
+import org.springframework.util.FileSystemUtils;
 
 /** A file in a directory of its own. Both are deleted after the file was read once. */
 final class TemporaryFileResource extends FileSystemResource {
 
-	private final Path path;
-
 	TemporaryFileResource(Path path) {
 		super(path);
-		this.path = path;
+
 	}
 
 	@Override
@@ -27,7 +25,7 @@ final class TemporaryFileResource extends FileSystemResource {
 			@Override
 			public void close() throws IOException {
 				super.close();
-				delete();
+				FileSystemUtils.deleteRecursively(getFile().toPath().getParent());
 			}
 
 		};
@@ -45,14 +43,6 @@ final class TemporaryFileResource extends FileSystemResource {
 	@Override
 	public boolean isFile() {
 		return false;
-	}
-
-	private void delete() throws IOException {
-		Files.deleteIfExists(this.path);
-		Path directory = this.path.getParent();
-		if (directory != null) {
-			Files.deleteIfExists(directory);
-		}
 	}
 
 }
