@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.server.properties;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
@@ -24,40 +23,27 @@ final class ListenUrl {
 	 * its index.
 	 */
 	static List<PortAddress> addresses(String property, List<String> texts, Serves serves, TlsProperties tls) {
-		return addresses(property, texts, serves, (text) -> parse(text, tls));
+		return addresses(property, texts, serves, tls.wanted(), "'kv.server.tls.bundle' or 'kv.server.tls.auto'");
 	}
 
 	/** Parses the addresses of the peer port, with or without TLS. */
 	static List<PortAddress> ofPeers(List<String> texts, boolean tls) {
-		return addresses("kv.cluster.listen-addresses", texts, Serves.ALL,
-				(text) -> parse(text, tls, "'kv.cluster.secret' or 'kv.cluster.tls.bundle'"));
+		return addresses("kv.cluster.listen-addresses", texts, Serves.ALL, tls,
+				"'kv.cluster.secret' or 'kv.cluster.tls.bundle'");
 	}
 
-	private static List<PortAddress> addresses(String property, List<String> texts, Serves serves,
-			Function<String, EtcdUrl> parser) {
+	private static List<PortAddress> addresses(String property, List<String> texts, Serves serves, boolean tls,
+			String tlsProperties) {
 		List<EtcdUrl> urls = new ArrayList<>();
 		for (String text : texts) {
 			urls.add(OptionsMapper.convert(property + "[" + urls.size() + "]", text, () -> {
-				EtcdUrl url = parser.apply(text);
+				EtcdUrl url = parse(text, tls, tlsProperties);
 				// Reports an unknown host with the property.
 				PortAddress.of(List.of(url), serves);
 				return url;
 			}));
 		}
 		return PortAddress.of(urls, serves);
-	}
-
-	/**
-	 * Parses an address.
-	 * @param text the address
-	 * @param tls the TLS properties
-	 * @return the URL. Without a scheme, it is {@code https}, which only has an effect if
-	 * the port has TLS options
-	 * @throws IllegalArgumentException if the address is invalid, or requires TLS, which
-	 * is not enabled
-	 */
-	private static EtcdUrl parse(String text, TlsProperties tls) {
-		return parse(text, tls.wanted(), "'kv.server.tls.bundle' or 'kv.server.tls.auto'");
 	}
 
 	private static EtcdUrl parse(String text, boolean tls, String tlsProperties) {
