@@ -189,9 +189,7 @@ public final class KvServerAutoConfiguration {
 	@ConditionalOnBean(SslBundles.class)
 	@ConditionalOnMissingBean
 	SslBundleReloader kvServerTlsReload(KvServer server, SslBundles bundles) {
-		SslBundleReloader reload = new SslBundleReloader(server);
-		reload.watch(bundles);
-		return reload;
+		return new SslBundleReloader(server, bundles);
 	}
 
 	@Bean

@@ -10,12 +10,12 @@ import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ConsoleSetup;
 import dev.kvserver.spring.boot.server.internal.lifecycle.KvServerDrainLifecycle;
 import dev.kvserver.spring.boot.server.internal.lifecycle.KvServerStartStopLifecycle;
-import dev.kvserver.spring.boot.server.internal.lifecycle.LocalServerPort;
 import dev.kvserver.spring.boot.server.internal.lifecycle.StartupReport;
 import dev.kvserver.spring.boot.server.internal.lifecycle.V2Setup;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.properties.KvConsoleProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -83,7 +83,7 @@ public final class KvServerTransportAutoConfiguration {
 			.services(services.create(chain))
 			.starting(false)
 			.build();
-		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, new LocalServerPort(context),
+		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, context,
 				new StartupReport(server.options(), chain.names(), console), properties.getLifecycle().getPhase());
 		lifecycle.open(first);
 		return lifecycle;

@@ -2,24 +2,22 @@ package dev.kvserver.spring.boot.server.internal.lifecycle;
 
 import java.util.concurrent.Executor;
 
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.server.KvServer;
+
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
-import dev.kvserver.api.internal.DaemonThreads;
-import dev.kvserver.server.KvServer;
-
 /**
  * Publishes the liveness state of the application: broken when the server has been down
  * for too long, so that the platform can restart the application, and correct when the
  * server is up again.
  */
-public final class KvLivenessReporter
-		implements ApplicationListener<ApplicationReadyEvent>, InitializingBean, DisposableBean {
+public final class KvLivenessReporter implements ApplicationListener<ApplicationReadyEvent>, DisposableBean {
 
 	private final KvServer server;
 
@@ -28,17 +26,12 @@ public final class KvLivenessReporter
 	/** Publishes one state after the other. The thread ends when it is idle. */
 	private final Executor publisher = DaemonThreads.pool("kv-liveness", 1);
 
-	private Runnable unsubscribe = () -> {
-	};
+	private final Runnable unsubscribe;
 
 	public KvLivenessReporter(KvServer server, ApplicationContext context) {
 		this.server = server;
 		this.context = context;
-	}
-
-	@Override
-	public void afterPropertiesSet() {
-		this.unsubscribe = this.server.onLiveChange(this::publishLater);
+		this.unsubscribe = server.onLiveChange(this::publishLater);
 	}
 
 	/**

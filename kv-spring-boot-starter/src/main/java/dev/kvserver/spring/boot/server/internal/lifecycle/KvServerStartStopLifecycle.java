@@ -1,12 +1,20 @@
 package dev.kvserver.spring.boot.server.internal.lifecycle;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
+
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 
 /**
  * Opens the port before the first bean of the application is created, and closes it after
@@ -16,9 +24,11 @@ import org.springframework.beans.factory.DisposableBean;
  */
 public final class KvServerStartStopLifecycle extends PhasedLifecycle implements DisposableBean {
 
+	private static final String PORTS = "server.ports";
+
 	private final KvServer server;
 
-	private final LocalServerPort localPort;
+	private final ApplicationContext context;
 
 	private final StartupReport report;
 
@@ -31,16 +41,16 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 	 * @param server the server
 	 * @param extensions provides everything that is added to the port, called when the
 	 * beans start
-	 * @param localPort publishes the port
+	 * @param context the context that learns the port
 	 * @param report logs where the server listens
 	 * @param phase when to start and stop
 	 */
 	public KvServerStartStopLifecycle(KvServer server, Supplier<KvServerExtensions> extensions,
-			LocalServerPort localPort, StartupReport report, int phase) {
+			ApplicationContext context, StartupReport report, int phase) {
 		super(phase);
 		this.server = server;
 		this.extensions = extensions;
-		this.localPort = localPort;
+		this.context = context;
 		this.report = report;
 	}
 
@@ -55,9 +65,32 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 		this.server.listen(first);
 		this.open = true;
 		if (!this.server.addresses().isEmpty()) {
-			this.localPort.publish(this.server.port());
+			publishPort();
 		}
 		this.report.log(this.server.addresses());
+	}
+
+	/**
+	 * Sets {@code local.kv.server.port} in the environment of the context and its
+	 * parents, in the same property source as the ports of web servers.
+	 */
+	private void publishPort() {
+		for (ApplicationContext next = this.context; next != null; next = next.getParent()) {
+			if (next instanceof ConfigurableApplicationContext configurable) {
+				ports(configurable.getEnvironment().getPropertySources()).put("local.kv.server.port",
+						this.server.port());
+			}
+		}
+	}
+
+	@SuppressWarnings("unchecked")
+	private static Map<String, Object> ports(MutablePropertySources sources) {
+		PropertySource<?> source = sources.get(PORTS);
+		if (source == null) {
+			source = new MapPropertySource(PORTS, new HashMap<>());
+			sources.addFirst(source);
+		}
+		return (Map<String, Object>) source.getSource();
 	}
 
 	@Override

@@ -8,6 +8,7 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+
 import org.springframework.boot.ssl.SslBundles;
 
 /**
@@ -19,15 +20,10 @@ public final class SslBundleReloader {
 
 	private final KvServer server;
 
-	public SslBundleReloader(KvServer server) {
+	/** Registers update handlers, which cannot be removed. */
+	public SslBundleReloader(KvServer server, SslBundles bundles) {
 		this.server = server;
-	}
-
-	/**
-	 * Registers update handlers, which cannot be removed.
-	 */
-	public void watch(SslBundles bundles) {
-		Stream.of(this.server.options().port(), this.server.options().cluster().port())
+		Stream.of(server.options().port(), server.options().cluster().port())
 			.flatMap(SslBundleReloader::bundle)
 			.distinct()
 			.forEach((name) -> bundles.addBundleUpdateHandler(name, (updated) -> onUpdate(name)));
