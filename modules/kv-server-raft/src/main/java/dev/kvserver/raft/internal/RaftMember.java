@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.format.Build;
@@ -43,6 +44,7 @@ import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import dev.kvserver.server.options.PeerOptions;
@@ -52,6 +54,8 @@ import dev.kvserver.server.options.PeerOptions;
  * of the server.
  */
 final class RaftMember implements RaftConsensus {
+
+	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(RaftMember.class));
 
 	/**
 	 * As in etcd, the timeout is five seconds for the disk and the network, and two
@@ -172,9 +176,9 @@ final class RaftMember implements RaftConsensus {
 		this.identityCheck = new IdentityCheck(this.memberId, this.incarnation, state, this.leadership, this.peers,
 				electionNanos, this::leave);
 		this.loop = new LoopThread("kv-raft",
-				agents(this.proposals, this.peers, this.firstStart, this.identityCheck, this.reads, this.transfers,
-						new Running(this.voters), new Running(snapshotTrigger), new Running(this::resetLastLeaderTime),
-						this::updateCommittedIndex),
+				retrying(this.proposals, this.peers, this.firstStart, this.identityCheck, this.reads, this.transfers,
+						whileRunning(this.voters), whileRunning(snapshotTrigger),
+						whileRunning(this::resetLastLeaderTime), this::updateCommittedIndex),
 				state::failed);
 		this.leadership.onChange(() -> {
 			timeouts.leaderChanged();
@@ -191,8 +195,16 @@ final class RaftMember implements RaftConsensus {
 				(mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
 	}
 
-	private static Agent agents(Agent... agents) {
-		return Stream.of(agents).<Agent>map(RetryingAgent::new).reduce(CompositeAgent::new).orElseThrow();
+	/** Combines agents for one thread, which only an {@link Error} ends. */
+	static Agent retrying(Agent... agents) {
+		Consumer<Throwable> log = (failure) -> FAILURES.report("Work for the cluster has failed and is retried",
+				failure);
+		return CompositeAgent.of(Stream.of(agents).map((agent) -> agent.retrying(Exception.class, log)).toList());
+	}
+
+	/** Runs an agent only while the node is running. */
+	private Agent whileRunning(Agent agent) {
+		return agent.withTurn(() -> (this.node.running() != null && !isLocked()) ? agent.doWork() : 0);
 	}
 
 	private int resetLastLeaderTime() {
@@ -489,27 +501,6 @@ final class RaftMember implements RaftConsensus {
 		this.progress.close();
 		this.loop.close();
 		this.peers.close();
-	}
-
-	/** Runs an agent only while the node is running. */
-	private final class Running implements Agent {
-
-		private final Agent agent;
-
-		Running(Agent agent) {
-			this.agent = agent;
-		}
-
-		@Override
-		public int doWork() throws Exception {
-			return (RaftMember.this.node.running() != null && !isLocked()) ? this.agent.doWork() : 0;
-		}
-
-		@Override
-		public long idleNanos() {
-			return this.agent.idleNanos();
-		}
-
 	}
 
 	/** The requests of other members to this one as the leader. */

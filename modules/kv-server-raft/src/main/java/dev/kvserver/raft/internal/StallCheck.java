@@ -95,7 +95,7 @@ final class StallCheck implements Agent, AutoCloseable {
 		this.electionNanos = electionTimeout.toNanos();
 		this.slowNanos = System.nanoTime() - RECOVERY * this.electionNanos;
 		this.askedNanos = this.slowNanos;
-		this.thread = new LoopThread("kv-raft-stall", new RetryingAgent(this), state::failed);
+		this.thread = new LoopThread("kv-raft-stall", RaftMember.retrying(this), state::failed);
 	}
 
 	void start() {

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.engine.membership;
 
+import java.util.List;
+
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.ProposingLeaseCheckpointer;
@@ -7,6 +9,7 @@ import dev.kvserver.server.internal.replication.log.ProposingLeaseRevoker;
 import dev.kvserver.server.internal.store.lease.LeaseCheckpoints;
 import dev.kvserver.server.internal.store.lease.LeaseExpiry;
 import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
@@ -23,23 +26,22 @@ public final class LeaderAgent implements Agent {
 
 	private final LeaseCheckpoints checkpoints;
 
-	private final TokenExpiry ticks;
+	private final Agent ofLeader;
 
-	private final VersionMonitor versions;
-
-	private final Agent tasks;
+	private final Agent ofFollower;
 
 	/** The tasks are run after each update of the term. */
 	public LeaderAgent(KvServerOptions options, Consensus consensus, ReplicatedState state, LeaderTerm term,
 			Agent tasks) {
 		this.term = term;
-		this.tasks = tasks;
 		this.expiry = new LeaseExpiry(state.lessor(), options.clock(), new ProposingLeaseRevoker(this.term));
 		this.extensionNanos = options.cluster().electionTimeout().toNanos();
 		this.checkpoints = new LeaseCheckpoints(state.lessor(), options.clock(),
 				new ProposingLeaseCheckpointer(this.term), options.leaseCheckpoint());
-		this.ticks = new TokenExpiry(state.auth(), options.clock());
-		this.versions = new VersionMonitor(state.membership(), consensus, this.term, options.clock());
+		Agent ticks = new TokenExpiry(state.auth(), options.clock());
+		Agent versions = new VersionMonitor(state.membership(), consensus, this.term, options.clock());
+		this.ofLeader = CompositeAgent.of(List.of(this.expiry, this.checkpoints, ticks, versions, tasks));
+		this.ofFollower = CompositeAgent.of(List.of(this.expiry, this.checkpoints, ticks, tasks));
 		if (!this.term.isLeading()) {
 			this.expiry.follow();
 		}
@@ -65,26 +67,21 @@ public final class LeaderAgent implements Agent {
 				this.expiry.follow();
 			}
 		}
-		int work = this.expiry.doWork() + this.checkpoints.doWork() + this.ticks.doWork();
-		if (this.term.isLeading()) {
-			work += this.versions.doWork();
-		}
-		return work + this.tasks.doWork();
+		return work().doWork();
+	}
+
+	private Agent work() {
+		return this.term.isLeading() ? this.ofLeader : this.ofFollower;
 	}
 
 	@Override
 	public long idleNanos() {
-		long nanos = Math.min(this.expiry.idleNanos(), Math.min(this.checkpoints.idleNanos(), this.ticks.idleNanos()));
-		if (this.term.isLeading()) {
-			nanos = Math.min(nanos, this.versions.idleNanos());
-		}
-		return Math.min(nanos, this.tasks.idleNanos());
+		return work().idleNanos();
 	}
 
 	@Override
 	public void onClose() {
-		this.expiry.onClose();
-		this.checkpoints.onClose();
+		work().onClose();
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.engine.supervision;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -99,12 +100,14 @@ public final class CurrentEngine implements AutoCloseable {
 		});
 		this.topology = provider.create(this);
 		this.supervisor = new Supervisor(this, this.topology, first.onFailure(), this.liveness, Clock.system());
-		Agent agents = this.topology.monitors().stream().reduce(this.supervisor, CompositeAgent::new);
-		Agent warnings = new MetricWarnings(() -> read((current) -> current.metrics().registry().gather(), List.of()));
+		List<Agent> agents = new ArrayList<>(List.of(this.supervisor));
+		agents.addAll(this.topology.monitors());
+		agents.add(new MetricWarnings(() -> read((current) -> current.metrics().registry().gather(), List.of())));
 		SettingNotices notices = new SettingNotices(this);
-		this.supervision = new LoopThread("kv-supervisor",
-				new CompositeAgent(agents, new CompositeAgent(warnings, notices)), (failure) -> {
-				});
+		agents.add(notices);
+		agents.replaceAll(Supervisor::guarded);
+		this.supervision = new LoopThread("kv-supervisor", CompositeAgent.of(agents), (failure) -> {
+		});
 		try {
 			this.topology.start();
 			this.supervision.start();

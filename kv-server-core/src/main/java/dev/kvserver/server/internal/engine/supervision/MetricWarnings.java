@@ -61,13 +61,7 @@ final class MetricWarnings implements Agent {
 	public int doWork() {
 		if (System.nanoTime() - this.dueNanos >= 0) {
 			this.dueNanos = System.nanoTime() + INTERVAL_NANOS;
-			try {
-				check().forEach(logger::warn);
-			}
-			catch (Throwable ex) {
-				// Keep the thread alive, since it has to replace the failed engine.
-				Supervisor.logFailure(ex);
-			}
+			check().forEach(logger::warn);
 		}
 		return 0;
 	}

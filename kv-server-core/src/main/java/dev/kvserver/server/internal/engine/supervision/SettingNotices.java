@@ -49,26 +49,21 @@ final class SettingNotices implements Agent {
 
 	@Override
 	public int doWork() {
-		try {
-			Engine engine = this.server.get();
-			KvClusterStatus cluster = this.server.topology().cluster();
-			if (!this.done) {
-				String reason = this.server.health().reason();
-				boolean refused = (cluster != null) ? cluster.decisionNeeded() : engine != null && engine.isRefused();
-				this.done = reason.isEmpty() && (cluster == null || cluster.complete()
-						|| System.nanoTime() - this.beginNanos > PATIENCE_NANOS);
-				if (engine != null) {
-					compare(this.server.options(), engine);
-				}
-				if (this.done || refused) {
-					compareBranches(engine, (cluster != null) ? reason + cluster.warnings() : reason);
-				}
+		Engine engine = this.server.get();
+		KvClusterStatus cluster = this.server.topology().cluster();
+		if (!this.done) {
+			String reason = this.server.health().reason();
+			boolean refused = (cluster != null) ? cluster.decisionNeeded() : engine != null && engine.isRefused();
+			this.done = reason.isEmpty()
+					&& (cluster == null || cluster.complete() || System.nanoTime() - this.beginNanos > PATIENCE_NANOS);
+			if (engine != null) {
+				compare(this.server.options(), engine);
 			}
-			log();
+			if (this.done || refused) {
+				compareBranches(engine, (cluster != null) ? reason + cluster.warnings() : reason);
+			}
 		}
-		catch (Throwable ex) {
-			Supervisor.logFailure(ex);
-		}
+		log();
 		return 0;
 	}
 

@@ -82,26 +82,10 @@ public final class Supervisor implements Agent {
 		return this.reason;
 	}
 
-	@Override
-	public int doWork() {
-		this.idleNanos = PAUSE_MIN_NANOS;
-		try {
-			return check();
-		}
-		catch (Throwable ex) {
-			logFailure(ex);
-			return 0;
-		}
-	}
-
-	/** Logs a failure. Logging itself can fail if the heap is exhausted. */
-	public static void logFailure(Throwable ex) {
-		try {
-			logger.warn("The KV server could not be checked. This is tried again", ex);
-		}
-		catch (Throwable again) {
-			// Ignored, since memory may be available again in the next iteration.
-		}
+	/** Lets an agent share the thread, which has to outlive all failures. */
+	static Agent guarded(Agent agent) {
+		return agent.retrying(Throwable.class,
+				(failure) -> logger.warn("The KV server could not be checked. This is tried again", failure));
 	}
 
 	@Override
@@ -109,7 +93,9 @@ public final class Supervisor implements Agent {
 		return this.idleNanos;
 	}
 
-	private int check() {
+	@Override
+	public int doWork() {
+		this.idleNanos = PAUSE_MIN_NANOS;
 		if (this.supervised.isClosed()) {
 			return 0;
 		}

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.support.loop;
 
+import java.util.function.Consumer;
+
 /**
  * The work of one thread, divided into short iterations called turns. An
  * {@link AgentRunner} runs them. Simulations call them directly, which tests the same
@@ -28,6 +30,53 @@ public interface Agent {
 	 * {@link AgentRunner#close()}.
 	 */
 	default void onClose() {
+	}
+
+	/** Returns this agent with other work in each turn, which usually calls its own. */
+	default Agent withTurn(Agent turn) {
+		return new Agent() {
+
+			@Override
+			public int doWork() throws Exception {
+				return turn.doWork();
+			}
+
+			@Override
+			public long idleNanos() {
+				return Agent.this.idleNanos();
+			}
+
+			@Override
+			public void onClose() {
+				Agent.this.onClose();
+			}
+
+		};
+	}
+
+	/**
+	 * Returns this agent with turns whose failure does not end the thread.
+	 * @param retried the failures after which there is another turn
+	 * @param log receives them
+	 */
+	default Agent retrying(Class<? extends Throwable> retried, Consumer<Throwable> log) {
+		return withTurn(() -> {
+			try {
+				return doWork();
+			}
+			catch (Throwable ex) {
+				if (!retried.isInstance(ex)) {
+					throw ex;
+				}
+				try {
+					log.accept(ex);
+				}
+				catch (Throwable again) {
+					// The heap is exhausted. Memory may be available in the next turn.
+				}
+				return 0;
+			}
+		});
 	}
 
 }

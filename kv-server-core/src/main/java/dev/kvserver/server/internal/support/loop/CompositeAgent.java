@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.support.loop;
 
+import java.util.List;
+
 /**
  * Runs two agents on one thread. In each turn, the second one runs after the first.
  *
@@ -7,6 +9,11 @@ package dev.kvserver.server.internal.support.loop;
  * @param second the agent that runs after it
  */
 public record CompositeAgent(Agent first, Agent second) implements Agent {
+
+	/** Combines at least one agent. In each turn, they run in their order. */
+	public static Agent of(List<Agent> agents) {
+		return agents.stream().reduce(CompositeAgent::new).orElseThrow();
+	}
 
 	@Override
 	public int doWork() throws Exception {

@@ -62,30 +62,15 @@ public final class StallDetector {
 	 * @return the agent to run instead
 	 */
 	public Agent of(Agent agent) {
-		return new Agent() {
-
-			@Override
-			public int doWork() throws Exception {
-				begin();
-				try {
-					return agent.doWork();
-				}
-				finally {
-					end();
-				}
+		return agent.withTurn(() -> {
+			begin();
+			try {
+				return agent.doWork();
 			}
-
-			@Override
-			public long idleNanos() {
-				return agent.idleNanos();
+			finally {
+				end();
 			}
-
-			@Override
-			public void onClose() {
-				agent.onClose();
-			}
-
-		};
+		});
 	}
 
 }

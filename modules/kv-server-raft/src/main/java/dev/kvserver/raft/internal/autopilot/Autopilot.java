@@ -81,8 +81,9 @@ public final class Autopilot implements AutoCloseable {
 
 	private final Rounds rounds = new Rounds();
 
-	private final LoopThread thread = new LoopThread("kv-autopilot", this.rounds, (failure) -> {
-	});
+	private final LoopThread thread = new LoopThread("kv-autopilot",
+			this.rounds.retrying(Throwable.class, Autopilot::logFailure), (failure) -> {
+			});
 
 	/** The poll that the lifecycle has not seen yet. */
 	private final AtomicReference<@Nullable ClusterView> unseen = new AtomicReference<>();
@@ -193,6 +194,10 @@ public final class Autopilot implements AutoCloseable {
 			throw MembershipException.ofDuplicate(self.getName(), self.getPeerUrlsList());
 		}
 		return view;
+	}
+
+	private static void logFailure(Throwable failure) {
+		logger.warn("The autopilot could not check the cluster. This is tried again", failure);
 	}
 
 	/**
@@ -358,21 +363,10 @@ public final class Autopilot implements AutoCloseable {
 						|| Autopilot.this.status.role() == KvClusterStatus.Role.JOINING
 						|| (ClusterView.leads(view.self()) && !this.settled);
 			}
-			catch (Throwable ex) {
-				logFailure(ex);
+			finally {
+				this.dueNanos = System.nanoTime() + (changing ? SHORT_INTERVAL_NANOS : INTERVAL_NANOS);
 			}
-			this.dueNanos = System.nanoTime() + (changing ? SHORT_INTERVAL_NANOS : INTERVAL_NANOS);
 			return 0;
-		}
-
-		/** Logs a failure. Logging itself can fail if the heap is exhausted. */
-		private static void logFailure(Throwable failure) {
-			try {
-				logger.warn("The autopilot could not check the cluster. This is tried again", failure);
-			}
-			catch (Throwable again) {
-				// Ignored, since memory may be available again in the next iteration.
-			}
 		}
 
 		@Override

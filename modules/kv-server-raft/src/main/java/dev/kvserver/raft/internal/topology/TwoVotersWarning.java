@@ -49,16 +49,6 @@ final class TwoVotersWarning implements Agent {
 
 	@Override
 	public int doWork() {
-		try {
-			return check();
-		}
-		catch (Throwable ex) {
-			Supervisor.logFailure(ex);
-			return 0;
-		}
-	}
-
-	private int check() {
 		long nowNanos = this.nanoTime.getAsLong();
 		if (!StatusReader.hasTwoVoters(this.members.get())) {
 			this.sinceNanos = nowNanos;
@@ -70,11 +60,6 @@ final class TwoVotersWarning implements Agent {
 			return 1;
 		}
 		return 0;
-	}
-
-	@Override
-	public long idleNanos() {
-		return Long.MAX_VALUE;
 	}
 
 }
