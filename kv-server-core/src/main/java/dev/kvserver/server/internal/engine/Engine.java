@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
+import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
@@ -14,7 +15,6 @@ import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedWatches;
 import dev.kvserver.server.internal.engine.embedded.GatedKvStore;
-import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
@@ -251,7 +251,7 @@ public final class Engine implements AutoCloseable {
 	/** Returns why this engine does not serve although it is up, or an empty string. */
 	public String waitingReason() {
 		if (!consensus().leadership().hasLeader()) {
-			return tasks().missingLeader();
+			return this.replication.missingLeader();
 		}
 		String held = heldBack();
 		return gate().isOpen() ? "" : held.isEmpty() ? StartGate.CATCHING_UP : held;
@@ -337,8 +337,14 @@ public final class Engine implements AutoCloseable {
 		return consensus().proposer();
 	}
 
-	public MemberTasks tasks() {
-		return this.replication.tasks();
+	/**
+	 * Returns the interceptors that reject or delay the calls that this member cannot
+	 * serve now; none for a single server. A delayed call continues on a thread of the
+	 * server.
+	 * @param ofEmbedder whether the calls have all permissions, unlike those of clients
+	 */
+	public List<ServerInterceptor> interceptors(boolean ofEmbedder) {
+		return this.replication.interceptors(ofEmbedder);
 	}
 
 	/** Called before services for clients are created. Can block on the disk. */

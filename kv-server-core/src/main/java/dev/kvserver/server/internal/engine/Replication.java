@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.Message;
+import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.internal.engine.membership.FormatMonitor;
 import dev.kvserver.server.internal.engine.membership.LeaderAgent;
 import dev.kvserver.server.internal.engine.membership.LeaderTerm;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
@@ -26,9 +28,12 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.cluster.CatchUpInterceptor;
 import dev.kvserver.server.internal.service.cluster.LeaderCalls;
+import dev.kvserver.server.internal.service.cluster.LeaderInterceptor;
 import dev.kvserver.server.internal.service.cluster.MemberChecks;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
@@ -71,6 +76,9 @@ final class Replication {
 
 	private final MemberTasks tasks;
 
+	/** None for a single server. */
+	private final @Nullable LeaderInterceptor leader;
+
 	private final LeaderCalls leaderCalls;
 
 	private final AgentRunner leaderRunner;
@@ -110,8 +118,11 @@ final class Replication {
 				resources.workers().maintenance()));
 		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), new MemberChecks(state.membership(),
 				this.consensus, cluster.strictReconfigCheck(), cluster.maxLearners()), this.tasks, options.clock());
-		LeaderAgent leaderAgent = new LeaderAgent(options, this.consensus, state, term, this.tasks);
-		this.leaderRunner = resources.scheduler().shared(leaderAgent);
+		this.leader = this.consensus.leadership().isStandalone() ? null : new LeaderInterceptor(
+				this.consensus.leadership(), state.membership(), options.clock(), cluster.electionTimeout().toNanos());
+		Agent work = (this.leader == null) ? this.tasks : CompositeAgent
+			.of(List.of(this.tasks, this.leader, new FormatMonitor(state, this.consensus, term, options)));
+		this.leaderRunner = resources.scheduler().shared(new LeaderAgent(options, this.consensus, state, term, work));
 	}
 
 	/** Breaks the circular dependency between the consensus and its call handler. */
@@ -210,8 +221,17 @@ final class Replication {
 		return this.barrier;
 	}
 
-	MemberTasks tasks() {
-		return this.tasks;
+	/** See {@link Engine#interceptors}. */
+	List<ServerInterceptor> interceptors(boolean ofEmbedder) {
+		if (this.leader == null) {
+			return List.of();
+		}
+		return ofEmbedder ? List.of(this.leader.forStreams()) : List.of(this.leader, new CatchUpInterceptor(this.gate,
+				this.state.auth(), this.barrier, () -> this.state.store().view().appliedIndex()));
+	}
+
+	String missingLeader() {
+		return this.tasks.missingLeader();
 	}
 
 	StartCheck check() {

@@ -94,7 +94,7 @@ final class DatabaseLogSource implements LogSource {
 
 	@Override
 	public MemberTasks tasks(MemberTasks.Context context) {
-		return new InstanceTasks(context, (DatabaseConsensus) context.consensus());
+		return new InstanceTasks((DatabaseConsensus) context.consensus());
 	}
 
 	@Override

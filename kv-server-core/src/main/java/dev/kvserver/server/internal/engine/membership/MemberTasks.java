@@ -4,15 +4,12 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 import com.google.protobuf.Message;
-import io.grpc.ServerInterceptor;
 
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
-import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.Scheduler;
 import dev.kvserver.server.options.KvServerOptions;
@@ -41,19 +38,6 @@ public interface MemberTasks extends Agent, LeaderCallHandler {
 	@Override
 	default void handle(LeaderCall call, Message request, Completion response) {
 		response.done(call.emptyResponse());
-	}
-
-	/**
-	 * Returns the interceptors that reject or delay the calls of clients that this member
-	 * cannot serve now. A delayed call continues on a thread of the server.
-	 */
-	default List<ServerInterceptor> interceptors(StartGate gate, ReadBarrier barrier) {
-		return List.of();
-	}
-
-	/** Like {@link #interceptors}, for the calls that have all permissions. */
-	default List<ServerInterceptor> embedderInterceptors() {
-		return List.of();
 	}
 
 	/** Returns why there is no leader, for the operator. Any thread. */

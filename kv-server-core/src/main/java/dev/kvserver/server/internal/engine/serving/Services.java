@@ -108,7 +108,7 @@ public final class Services {
 	/** Returns the interceptors of calls that have all permissions. */
 	public static CompositeInterceptor ofEmbedder(Engine engine) {
 		return new CompositeInterceptor(List.of(new FailureInterceptor(engine.failure()::isBroken),
-				new CompositeInterceptor(engine.tasks().embedderInterceptors()), AuthInterceptor.ofEmbedder()));
+				new CompositeInterceptor(engine.interceptors(true)), AuthInterceptor.ofEmbedder()));
 	}
 
 	/** Returns the descriptors of the services in {@link #bind()}. */
@@ -164,7 +164,7 @@ public final class Services {
 		}
 		interceptors.add(engine.metrics().slowCalls());
 		interceptors.add(new FailureInterceptor(engine.failure()::isBroken));
-		List<ServerInterceptor> delaying = engine.tasks().interceptors(engine.gate(), engine.barrier());
+		List<ServerInterceptor> delaying = engine.interceptors(false);
 		interceptors.addAll(delaying);
 		if (authenticator != null && !delaying.isEmpty()) {
 			// A call that has waited continues on a thread of the server.

@@ -12,7 +12,7 @@
  * <p>
  * A member starts with the state that it has last stored, and only a leader knows which
  * later entries were committed. So all calls wait at the {@code StartGate} until its
- * first linearizable read ({@code MemberTasks}, {@code GatedKvStore}).
+ * first linearizable read ({@code CatchUpInterceptor}, {@code GatedKvStore}).
  * <p>
  * Internal: may change in every release.
  */

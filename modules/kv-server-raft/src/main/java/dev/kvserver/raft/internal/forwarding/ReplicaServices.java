@@ -44,7 +44,7 @@ public final class ReplicaServices {
 	private static CompositeInterceptor ofForwarded(Engine engine) {
 		return new CompositeInterceptor(List.of(new ResponseSizeInterceptor(), RevocationCondition::provide,
 				new FailureInterceptor(engine.failure()::isBroken),
-				new CompositeInterceptor(engine.tasks().interceptors(engine.gate(), engine.barrier())),
+				new CompositeInterceptor(engine.interceptors(false)),
 				ReportedCaller.interceptor(engine.auth().store())));
 	}
 

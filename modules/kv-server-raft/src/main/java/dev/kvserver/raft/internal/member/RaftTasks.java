@@ -7,7 +7,6 @@ import java.util.Set;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
-import io.grpc.ServerInterceptor;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
@@ -16,16 +15,11 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.RaftConsensus;
-import dev.kvserver.server.internal.engine.membership.FormatMonitor;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
-import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.service.cluster.CatchUpInterceptor;
-import dev.kvserver.server.internal.service.cluster.LeaderInterceptor;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
@@ -51,8 +45,6 @@ public final class RaftTasks implements MemberTasks {
 
 	private final MemberEntries entries;
 
-	private final LeaderInterceptor leader;
-
 	private final Agent agent;
 
 	RaftTasks(MemberTasks.Context context, RaftConsensus consensus, PeerOptions peers, AgentRunner remover) {
@@ -65,11 +57,7 @@ public final class RaftTasks implements MemberTasks {
 		this.clock = context.options().clock();
 		this.hashes = new HashComparison(state.store(), state.alarms(), consensus.proposer(), context.jobs());
 		this.entries = new MemberEntries(context.options(), this.membership, context.term(), consensus.proposer());
-		this.leader = new LeaderInterceptor(consensus.leadership(), this.membership, this.clock,
-				peers.electionTimeout().toNanos());
-		this.agent = new CompositeAgent(new CompositeAgent(this.entries, this.leader),
-				new CompositeAgent(new ClockCheck(consensus, this.clock),
-						new FormatMonitor(state, consensus, context.term(), context.options())));
+		this.agent = new CompositeAgent(this.entries, new ClockCheck(consensus, this.clock));
 		this.membership.onChange(consensus::membersChanged);
 	}
 
@@ -88,18 +76,6 @@ public final class RaftTasks implements MemberTasks {
 	@Override
 	public void advertise(List<String> clientUrls) {
 		this.entries.advertise(clientUrls);
-	}
-
-	@Override
-	public List<ServerInterceptor> interceptors(StartGate gate, ReadBarrier barrier) {
-		ReplicatedState state = this.context.state();
-		return List.of(this.leader,
-				new CatchUpInterceptor(gate, state.auth(), barrier, () -> state.store().view().appliedIndex()));
-	}
-
-	@Override
-	public List<ServerInterceptor> embedderInterceptors() {
-		return List.of(this.leader.forStreams());
 	}
 
 	@Override
