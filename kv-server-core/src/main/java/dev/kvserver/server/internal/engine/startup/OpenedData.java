@@ -42,10 +42,6 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 				MemberIdentity.of(options.cluster()), new FormatLevel(storage, build), null, null, null, start);
 	}
 
-	boolean durable() {
-		return this.checkpoint != null;
-	}
-
 	public long clusterId() {
 		return this.identity.clusterId();
 	}

@@ -12,6 +12,7 @@ import dev.kvserver.server.internal.replication.consensus.StandaloneConsensus;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.LogRetention;
+import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.ClusterOptions;
@@ -42,8 +43,8 @@ public enum OwnLog implements LogSource {
 		log.append(entries);
 		parts.apply().apply(entries);
 		raiseFormat(log, parts, fresh);
-		Agent retention = parts.data().durable() ? new LogRetention(log, parts.data().storage(), parts::appliedIndex,
-				parts.disk().segmentBytes(), parts.options()) : null;
+		Agent retention = (log instanceof SegmentLog files) ? new LogRetention(files, parts.data().storage(),
+				parts::appliedIndex, parts.disk().segmentBytes(), parts.options()) : null;
 		return new StandaloneConsensus(log, parts.apply(), parts.data().memberId(), parts.limits(),
 				parts.options().sync(), parts.options().clock(), retention, parts.leaderCalls(), parts.scheduler());
 	}

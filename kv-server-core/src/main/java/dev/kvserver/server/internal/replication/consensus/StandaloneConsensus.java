@@ -12,6 +12,7 @@ import dev.kvserver.server.internal.replication.log.LogLoop;
 import dev.kvserver.server.internal.replication.log.LogSync;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
@@ -69,8 +70,8 @@ public final class StandaloneConsensus implements Consensus {
 		this.log = log;
 		this.apply = apply;
 		this.loop = new LogLoop(log, apply, limits);
-		this.writer = (syncPolicy instanceof SyncPolicy.Interval interval)
-				? new CompositeAgent(this.loop, new LogSync(log, interval, clock)) : this.loop;
+		this.writer = (syncPolicy instanceof SyncPolicy.Interval interval && log instanceof SegmentLog files)
+				? new CompositeAgent(this.loop, new LogSync(files, interval, clock)) : this.loop;
 		this.retention = retention;
 		this.leadership = Leadership.ofOnlyMember(memberId, log.term());
 		this.clusterMetrics = new ClusterMetrics(memberId);

@@ -5,8 +5,7 @@ import java.util.List;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 
 /**
- * The write-ahead log: entries with consecutive indexes. Old ones are deleted when the
- * store holds them durably. One thread appends; {@link #truncateBefore} and the getters
+ * The write-ahead log: entries with consecutive indexes. One thread appends; the getters
  * may be called by any thread.
  * <p>
  * A failed append is final: the log is then unusable, and later appends throw. Entries of
@@ -33,29 +32,14 @@ public interface Log extends AutoCloseable {
 	long lastIndex();
 
 	/**
-	 * The index of the last durable entry.
-	 * @return the index; below {@link #lastIndex()} only if syncs are left to
-	 * {@link #sync()}
-	 */
-	long syncedIndex();
-
-	/**
 	 * Appends entries and makes them durable with one sync. If the log was opened with
-	 * syncs left to {@link #sync()}, entries survive a kill of the process immediately,
-	 * but a power failure only after that call. Blocks.
+	 * syncs left to {@link SegmentLog#sync()}, entries survive a kill of the process
+	 * immediately, but a power failure only after that call. Blocks.
 	 * @param batch at least one entry; indexes follow {@link #lastIndex()} without a gap,
 	 * terms are {@link #term()}
 	 * @throws dev.kvserver.server.failure.StorageException if the disk fails
 	 */
 	void append(List<LogEntry> batch);
-
-	/**
-	 * Makes all appended entries durable; does nothing if they are. Called by the
-	 * appending thread; blocks.
-	 * @throws dev.kvserver.server.failure.StorageException if the disk fails, which is as
-	 * final as a failed append
-	 */
-	void sync();
 
 	/**
 	 * Replays the entries that were found at the start, in order, in batches of limited
@@ -70,35 +54,10 @@ public interface Log extends AutoCloseable {
 	void replay(long afterIndex, CommitSink sink);
 
 	/**
-	 * Allows the log to delete entries that the store holds durably. Only whole files are
-	 * deleted. Blocks on the disk.
-	 * @param index the first index to keep
-	 */
-	void truncateBefore(long index);
-
-	/**
-	 * The size of all entries that were appended or found at the start. Never decreases.
-	 * @return bytes, including framing
-	 */
-	long appendedBytes();
-
-	/**
-	 * The number of files.
-	 * @return the number; 0 for a log in memory
-	 */
-	int fileCount();
-
-	/**
 	 * The metrics of this log.
 	 * @return the metrics; all 0 for a log in memory
 	 */
 	LogMetrics metrics();
-
-	/**
-	 * Prepares the next file, so that appends do not have to wait for it. Called
-	 * regularly by the thread that truncates. Blocks on the disk.
-	 */
-	void prepare();
 
 	@Override
 	void close();

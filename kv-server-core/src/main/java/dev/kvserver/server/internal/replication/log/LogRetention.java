@@ -27,7 +27,7 @@ public final class LogRetention implements Agent {
 	/** Longer after a failure, since the disk is probably full. */
 	private static final long IDLE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-	private final Log log;
+	private final SegmentLog log;
 
 	private final Storage storage;
 
@@ -54,7 +54,7 @@ public final class LogRetention implements Agent {
 	 * @param flushAfterBytes how many bytes may be appended before the store is flushed
 	 * @param options when the store is flushed earlier
 	 */
-	public LogRetention(Log log, Storage storage, LongSupplier storedIndex, long flushAfterBytes,
+	public LogRetention(SegmentLog log, Storage storage, LongSupplier storedIndex, long flushAfterBytes,
 			KvServerOptions options) {
 		this.log = log;
 		this.storage = storage;

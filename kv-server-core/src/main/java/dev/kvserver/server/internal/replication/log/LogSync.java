@@ -10,7 +10,7 @@ import dev.kvserver.server.options.SyncPolicy;
  */
 public final class LogSync implements Agent {
 
-	private final Log log;
+	private final SegmentLog log;
 
 	private final SyncPolicy.Interval policy;
 
@@ -27,7 +27,7 @@ public final class LogSync implements Agent {
 	 * @param policy when to sync it
 	 * @param clock the clock for the interval
 	 */
-	public LogSync(Log log, SyncPolicy.Interval policy, Clock clock) {
+	public LogSync(SegmentLog log, SyncPolicy.Interval policy, Clock clock) {
 		this.log = log;
 		this.policy = policy;
 		this.clock = clock;

@@ -49,16 +49,6 @@ public final class MemoryLog implements Log {
 	}
 
 	@Override
-	public long syncedIndex() {
-		return this.lastIndex;
-	}
-
-	@Override
-	public void sync() {
-		// There are no entries.
-	}
-
-	@Override
 	public void append(List<LogEntry> batch) {
 		this.lastIndex = batch.get(batch.size() - 1).index();
 	}
@@ -69,28 +59,8 @@ public final class MemoryLog implements Log {
 	}
 
 	@Override
-	public void truncateBefore(long index) {
-		// There are no entries.
-	}
-
-	@Override
-	public long appendedBytes() {
-		return 0;
-	}
-
-	@Override
-	public int fileCount() {
-		return 0;
-	}
-
-	@Override
 	public LogMetrics metrics() {
 		return this.metrics;
-	}
-
-	@Override
-	public void prepare() {
-		// There are no files.
 	}
 
 	@Override

@@ -209,12 +209,18 @@ public final class SegmentLog implements Log {
 		return this.lastIndex;
 	}
 
-	@Override
+	/**
+	 * The size of all entries that were appended or found at the start. Never decreases.
+	 * @return bytes, including framing
+	 */
 	public long appendedBytes() {
 		return this.appendedBytes;
 	}
 
-	@Override
+	/**
+	 * The number of files.
+	 * @return the number
+	 */
 	public int fileCount() {
 		return this.sealed.count() + 1;
 	}
@@ -305,12 +311,21 @@ public final class SegmentLog implements Log {
 		this.syncedPosition = this.position;
 	}
 
-	@Override
+	/**
+	 * The index of the last durable entry.
+	 * @return the index; below {@link #lastIndex()} only if syncs are left to
+	 * {@link #sync()}
+	 */
 	public long syncedIndex() {
 		return this.syncedIndex;
 	}
 
-	@Override
+	/**
+	 * Makes all appended entries durable; does nothing if they are. Called by the
+	 * appending thread; blocks.
+	 * @throws dev.kvserver.server.failure.StorageException if the disk fails, which is as
+	 * final as a failed append
+	 */
 	public void sync() {
 		requireUsable();
 		if (this.syncedPosition < this.position) {
@@ -412,7 +427,11 @@ public final class SegmentLog implements Log {
 		return this.disk;
 	}
 
-	@Override
+	/**
+	 * Allows the log to delete entries that the store holds durably. Only whole files are
+	 * deleted. Any thread; blocks on the disk.
+	 * @param index the first index to keep
+	 */
 	public void truncateBefore(long index) {
 		this.sealed.truncateBefore(index);
 	}
@@ -422,7 +441,10 @@ public final class SegmentLog implements Log {
 		return this.spare.isMissing();
 	}
 
-	@Override
+	/**
+	 * Prepares the next file, so that appends do not have to wait for it. Called
+	 * regularly by the thread that truncates. Blocks on the disk.
+	 */
 	public void prepare() {
 		this.spare.prepare();
 	}

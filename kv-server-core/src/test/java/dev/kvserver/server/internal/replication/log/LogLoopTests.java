@@ -226,16 +226,6 @@ class LogLoopTests {
 		}
 
 		@Override
-		public long syncedIndex() {
-			return this.lastIndex;
-		}
-
-		@Override
-		public void sync() {
-			throw new AssertionError();
-		}
-
-		@Override
 		public void append(List<LogEntry> batch) {
 			if (this.failure != null) {
 				throw this.failure;
@@ -251,26 +241,6 @@ class LogLoopTests {
 
 		@Override
 		public void replay(long afterIndex, CommitSink sink) {
-			throw new AssertionError();
-		}
-
-		@Override
-		public void truncateBefore(long index) {
-			throw new AssertionError();
-		}
-
-		@Override
-		public long appendedBytes() {
-			return 0;
-		}
-
-		@Override
-		public int fileCount() {
-			throw new AssertionError();
-		}
-
-		@Override
-		public void prepare() {
 			throw new AssertionError();
 		}
 
