@@ -99,7 +99,7 @@ class ManyRequestsTests {
 			for (int i = 0; i < LARGE_PUTS; i++) {
 				puts.add(KVGrpc.newFutureStub(channel).put(put));
 			}
-			awaitWaiting(() -> engine.consensus().proposals().pending().value() == LARGE_PUTS, puts);
+			awaitWaiting(() -> engine.consensus().metrics().proposals().pending().value() == LARGE_PUTS, puts);
 			for (Future<PutResponse> each : puts) {
 				assertThat(each.get(60, TimeUnit.SECONDS).getHeader().getRevision()).isPositive();
 			}

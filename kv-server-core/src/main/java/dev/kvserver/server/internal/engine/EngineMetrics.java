@@ -10,6 +10,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.replication.apply.ClusterVersion;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
+import dev.kvserver.server.internal.replication.consensus.ConsensusMetrics;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
 import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
@@ -75,9 +76,9 @@ public final class EngineMetrics {
 		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
 		this.slowCalls = new SlowCallLogger(options.slowCall());
 		this.apply = apply;
-		new ServerMetrics(engine.store().metrics(), engine.consensus().logMetrics(), engine.consensus().proposals(),
-				engine.consensus().clusterMetrics(), apply, engine.lessor().metrics(), engine.watches().metrics(),
-				this.calls, this.health, this.scrapes)
+		ConsensusMetrics consensus = engine.consensus().metrics();
+		new ServerMetrics(engine.store().metrics(), consensus.log(), consensus.proposals(), consensus.cluster(), apply,
+				engine.lessor().metrics(), engine.watches().metrics(), this.calls, this.health, this.scrapes)
 			.register(this.registry);
 		engine.membership().metrics().register(this.registry);
 		identity(options.version());
@@ -167,7 +168,7 @@ public final class EngineMetrics {
 				() -> this.engine.consensus().appliedIndex(this.engine.store().view().appliedIndex()));
 		this.registry.counter("etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen.",
 				() -> this.engine.barrier().failed().value()
-						+ this.engine.consensus().clusterMetrics().failedReads().value());
+						+ this.engine.consensus().metrics().cluster().failedReads().value());
 	}
 
 	private void store(long quotaBytes) {

@@ -32,6 +32,7 @@ import dev.kvserver.raft.internal.snapshot.SnapshotStore;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.replication.consensus.ConsensusMetrics;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.PendingProposals;
@@ -45,8 +46,6 @@ import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
-import dev.kvserver.server.internal.support.metrics.LogMetrics;
-import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import dev.kvserver.server.options.PeerOptions;
 
 /**
@@ -75,7 +74,7 @@ final class RaftMember implements RaftConsensus {
 
 	private final Leadership leadership;
 
-	private final ClusterMetrics metrics;
+	private final ConsensusMetrics metrics;
 
 	private final Peers peers;
 
@@ -137,9 +136,7 @@ final class RaftMember implements RaftConsensus {
 		this.options = member.peers();
 		long electionNanos = this.options.electionTimeout().toNanos();
 		long timeoutNanos = REQUEST_NANOS + ELECTIONS * electionNanos;
-		this.metrics = metrics;
-		this.peers = new Peers(member, this.incarnation, blocking, this::urls, this::notTaken, this::refused,
-				this.metrics);
+		this.peers = new Peers(member, this.incarnation, blocking, this::urls, this::notTaken, this::refused, metrics);
 		MemberFiles files = MemberFiles.open(member, state, this.peers, blocking);
 		this.progress = files.progress();
 		this.leadership = new Leadership(this.memberId, files.votes().getTerm());
@@ -149,6 +146,7 @@ final class RaftMember implements RaftConsensus {
 				() -> this.committedIndex, state::appliedIndex, member.limits(), member.clock(), timeoutNanos,
 				timeouts);
 		this.log = files.log();
+		this.metrics = new ConsensusMetrics(this.proposals.metrics(), this.log.metrics(), metrics);
 		this.snapshots = files.snapshots();
 		EntryMemory memory = new EntryMemory(member.unappliedBytes(), this.log::storedIndex);
 		JRaftStateMachine machine = new JRaftStateMachine(state, this.proposals, this.incarnation, this.leadership,
@@ -159,7 +157,7 @@ final class RaftMember implements RaftConsensus {
 				files, memory, (raft) -> new HistoryGuard(raft, files, state::history, this.leadership, this::leave));
 		NodeImpl jraft = this.node.jraft();
 		this.reads = new ReadIndexBatcher(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(),
-				timeoutNanos, ELECTIONS * electionNanos, this.metrics);
+				timeoutNanos, ELECTIONS * electionNanos, metrics);
 		this.voters = new Voters(this.node, this.memberId, state, this.leadership, this.peers, this::membersChanged);
 		this.transfers = new LeadershipTransfers(jraft, this.leadership, member.clock(), timeoutNanos);
 		this.receiver = new PeerReceiver(member.identity(), this.version, this.incarnation, state::isRemoved,
@@ -465,17 +463,7 @@ final class RaftMember implements RaftConsensus {
 	}
 
 	@Override
-	public ProposalMetrics proposals() {
-		return this.proposals.metrics();
-	}
-
-	@Override
-	public LogMetrics logMetrics() {
-		return this.log.metrics();
-	}
-
-	@Override
-	public ClusterMetrics clusterMetrics() {
+	public ConsensusMetrics metrics() {
 		return this.metrics;
 	}
 

@@ -5,9 +5,6 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
-import dev.kvserver.server.internal.support.metrics.LogMetrics;
-import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +86,9 @@ public interface Consensus extends AutoCloseable {
 	 * tests, or connects it again.
 	 * @param isolated whether to disconnect it
 	 */
-	void isolate(boolean isolated);
+	default void isolate(boolean isolated) {
+		// Only members that have connections to each other can lose them.
+	}
 
 	/**
 	 * Returns the index of the last committed entry.
@@ -113,17 +112,8 @@ public interface Consensus extends AutoCloseable {
 	 */
 	String stallReason();
 
-	/** Returns the metrics about proposals. */
-	ProposalMetrics proposals();
-
-	/** Returns the metrics about the log on the disk. */
-	LogMetrics logMetrics();
-
-	/**
-	 * Returns the metrics about other members.
-	 * @return the metrics, which stay at 0 for a single server
-	 */
-	ClusterMetrics clusterMetrics();
+	/** Returns the metrics, which are the same for each call. */
+	ConsensusMetrics metrics();
 
 	/**
 	 * Rejects all waiting and later proposals with {@code STOPPED}.

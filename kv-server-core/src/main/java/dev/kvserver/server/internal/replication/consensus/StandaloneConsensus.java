@@ -19,8 +19,6 @@ import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.loop.Scheduler;
 import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
-import dev.kvserver.server.internal.support.metrics.LogMetrics;
-import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import dev.kvserver.server.options.SyncPolicy;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StandaloneConsensus implements Consensus {
 
-	private final Log log;
-
 	private final ApplyLoop apply;
 
 	private final LogLoop loop;
@@ -45,7 +41,7 @@ public final class StandaloneConsensus implements Consensus {
 
 	private final Leadership leadership;
 
-	private final ClusterMetrics clusterMetrics;
+	private final ConsensusMetrics metrics;
 
 	private final LeaderCallHandler leaderCalls;
 
@@ -67,14 +63,13 @@ public final class StandaloneConsensus implements Consensus {
 	 */
 	public StandaloneConsensus(Log log, ApplyLoop apply, long memberId, LogLimits limits, SyncPolicy syncPolicy,
 			Clock clock, @Nullable Agent retention, LeaderCallHandler leaderCalls, Scheduler scheduler) {
-		this.log = log;
 		this.apply = apply;
 		this.loop = new LogLoop(log, apply, limits);
 		this.writer = (syncPolicy instanceof SyncPolicy.Interval interval && log instanceof SegmentLog files)
 				? new CompositeAgent(this.loop, new LogSync(files, interval, clock)) : this.loop;
 		this.retention = retention;
 		this.leadership = Leadership.ofOnlyMember(memberId, log.term());
-		this.clusterMetrics = new ClusterMetrics(memberId);
+		this.metrics = new ConsensusMetrics(this.loop.metrics(), log.metrics(), new ClusterMetrics(memberId));
 		this.leaderCalls = leaderCalls;
 		this.scheduler = scheduler;
 	}
@@ -135,11 +130,6 @@ public final class StandaloneConsensus implements Consensus {
 	}
 
 	@Override
-	public void isolate(boolean isolated) {
-		// There are no other members.
-	}
-
-	@Override
 	public long committedIndex() {
 		return this.loop.committedIndex();
 	}
@@ -150,18 +140,8 @@ public final class StandaloneConsensus implements Consensus {
 	}
 
 	@Override
-	public ProposalMetrics proposals() {
-		return this.loop.metrics();
-	}
-
-	@Override
-	public LogMetrics logMetrics() {
-		return this.log.metrics();
-	}
-
-	@Override
-	public ClusterMetrics clusterMetrics() {
-		return this.clusterMetrics;
+	public ConsensusMetrics metrics() {
+		return this.metrics;
 	}
 
 	@Override

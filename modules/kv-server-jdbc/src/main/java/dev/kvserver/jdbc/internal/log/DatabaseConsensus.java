@@ -24,6 +24,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.ConsensusMetrics;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -35,8 +36,6 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
-import dev.kvserver.server.internal.support.metrics.LogMetrics;
-import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import dev.kvserver.server.options.KvServerOptions;
 
 /**
@@ -62,7 +61,7 @@ public final class DatabaseConsensus implements Consensus {
 
 	private final Leadership leadership;
 
-	private final ClusterMetrics clusterMetrics;
+	private final ConsensusMetrics metrics;
 
 	private final WaitingReads reads = new WaitingReads();
 
@@ -87,13 +86,14 @@ public final class DatabaseConsensus implements Consensus {
 		this.log = log;
 		this.state = new LogState(loaded.header().getCheckpoint());
 		this.leadership = new Leadership(log.memberId(), this.state.term());
-		this.clusterMetrics = new ClusterMetrics(log.memberId());
 		this.outbox = new ProposalOutbox(parts, REQUEST_TIMEOUT_NANOS, this::wakeUp);
 		this.questions = new LeaseQuestions(parts.state().lessor(), options.clock(), this.leadership);
 		this.follower = new LogFollower(parts, this.state, loaded.position(), this.outbox.pending(), this.questions);
 		this.presence = new Presence(describe(parts), this.state, this.leadership);
 		this.loop = new DatabaseLoop(log, this.follower, this.presence, this.outbox, this.questions, this.reads);
 		this.snapshots = new SnapshotWriter(log, this.follower, parts.data().storage(), this.leadership);
+		this.metrics = new ConsensusMetrics(this.outbox.pending().metrics(), this.loop.appends(),
+				new ClusterMetrics(log.memberId()));
 		this.thread = parts.scheduler().dedicated("kv-apply", this.loop);
 	}
 
@@ -226,11 +226,6 @@ public final class DatabaseConsensus implements Consensus {
 	}
 
 	@Override
-	public void isolate(boolean isolated) {
-		// Instances have no connections to each other.
-	}
-
-	@Override
 	public long committedIndex() {
 		return this.parts.appliedIndex();
 	}
@@ -242,18 +237,8 @@ public final class DatabaseConsensus implements Consensus {
 	}
 
 	@Override
-	public ProposalMetrics proposals() {
-		return this.outbox.pending().metrics();
-	}
-
-	@Override
-	public LogMetrics logMetrics() {
-		return this.loop.appends();
-	}
-
-	@Override
-	public ClusterMetrics clusterMetrics() {
-		return this.clusterMetrics;
+	public ConsensusMetrics metrics() {
+		return this.metrics;
 	}
 
 	@Override
@@ -289,7 +274,7 @@ public final class DatabaseConsensus implements Consensus {
 		public int doWork() {
 			long nowNanos = System.nanoTime();
 			DatabaseConsensus.this.presence.checkOutage(nowNanos);
-			DatabaseConsensus.this.reads.expire(nowNanos - REQUEST_TIMEOUT_NANOS, clusterMetrics().failedReads());
+			DatabaseConsensus.this.reads.expire(nowNanos - REQUEST_TIMEOUT_NANOS, metrics().cluster().failedReads());
 			DatabaseConsensus.this.questions.fail(nowNanos - REQUEST_TIMEOUT_NANOS, EtcdError.TIMEOUT);
 			return 0;
 		}
