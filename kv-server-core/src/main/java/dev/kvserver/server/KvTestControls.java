@@ -162,9 +162,8 @@ public final class KvTestControls {
 	}
 
 	private <T extends Message> void propose(InternalRaftRequest request, Class<T> type, Duration timeout) {
-		FutureCompletion<T> done = new FutureCompletion<>(type);
-		this.engine.get().proposer().propose(request, done);
-		KvStore.await(done.future(), timeout);
+		KvStore.await(FutureCompletion.of(type, (done) -> this.engine.get().proposer().propose(request, done)),
+				timeout);
 	}
 
 }

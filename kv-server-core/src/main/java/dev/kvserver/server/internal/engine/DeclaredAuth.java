@@ -15,6 +15,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
@@ -201,11 +202,11 @@ final class DeclaredAuth implements Agent {
 
 	private void propose(DeclarationSteps.Step step, AuthState before) {
 		this.majorityAtNanos = this.clock.nanoTime() + MAJORITY_NANOS;
-		FutureCompletion<Message> done = new FutureCompletion<>(Message.class);
-		this.consensus.proposer()
-			.propose(step.request().toBuilder().setHeader(AuthInfo.EMBEDDER.header()).build(), done);
+		InternalRaftRequest request = step.request().toBuilder().setHeader(AuthInfo.EMBEDDER.header()).build();
+		CompletableFuture<Message> applied = FutureCompletion.of(Message.class,
+				(done) -> this.consensus.proposer().propose(request, done));
 		try {
-			KvStore.await(done.future(), TIMEOUT);
+			KvStore.await(applied, TIMEOUT);
 			this.changed.add(step.subject());
 		}
 		catch (EtcdException ex) {

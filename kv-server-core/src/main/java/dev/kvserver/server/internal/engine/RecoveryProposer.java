@@ -17,7 +17,7 @@ import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
-import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 
 /**
@@ -44,11 +44,10 @@ final class RecoveryProposer {
 	static boolean propose(EpochHistory own, StartAdmission.Recovery recovery, boolean forced, ReplicatedState state,
 			Consensus consensus, Clock clock) {
 		RecoveryRequest request = recovery.request(own, forced, new SecureRandom().nextLong(), clock.now());
-		CompletableFuture<Message> done = new CompletableFuture<>();
-		consensus.proposer()
-			.propose(InternalRaftRequest.newBuilder().setRecovery(request).build(),
-					Completion.of(done::complete, done::completeExceptionally));
-		done.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+		InternalRaftRequest entry = InternalRaftRequest.newBuilder().setRecovery(request).build();
+		FutureCompletion.of(Message.class, (done) -> consensus.proposer().propose(entry, done))
+			.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+			.join();
 		boolean applied = state.epochs().published().history().id() == request.getId();
 		if (applied) {
 			logger.atLevel(recovery.loss() ? Level.ERROR : Level.WARN)

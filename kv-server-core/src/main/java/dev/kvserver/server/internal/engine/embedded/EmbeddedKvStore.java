@@ -28,37 +28,27 @@ public record EmbeddedKvStore(KvRequests requests, EmbeddedLeases leases, Embedd
 
 	@Override
 	public CompletableFuture<RangeResponse> range(RangeRequest request) {
-		FutureCompletion<RangeResponse> future = new FutureCompletion<>(RangeResponse.class);
-		this.requests.range(request, future);
-		return future.future();
+		return FutureCompletion.of(RangeResponse.class, (done) -> this.requests.range(request, done));
 	}
 
 	@Override
 	public CompletableFuture<PutResponse> put(PutRequest request) {
-		FutureCompletion<PutResponse> future = new FutureCompletion<>(PutResponse.class);
-		this.requests.put(request, future);
-		return future.future();
+		return FutureCompletion.of(PutResponse.class, (done) -> this.requests.put(request, done));
 	}
 
 	@Override
 	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-		FutureCompletion<DeleteRangeResponse> future = new FutureCompletion<>(DeleteRangeResponse.class);
-		this.requests.deleteRange(request, future);
-		return future.future();
+		return FutureCompletion.of(DeleteRangeResponse.class, (done) -> this.requests.deleteRange(request, done));
 	}
 
 	@Override
 	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-		FutureCompletion<TxnResponse> future = new FutureCompletion<>(TxnResponse.class);
-		this.requests.txn(request, future);
-		return future.future();
+		return FutureCompletion.of(TxnResponse.class, (done) -> this.requests.txn(request, done));
 	}
 
 	@Override
 	public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
-		FutureCompletion<CompactionResponse> future = new FutureCompletion<>(CompactionResponse.class);
-		this.requests.compact(request, future);
-		return future.future();
+		return FutureCompletion.of(CompactionResponse.class, (done) -> this.requests.compact(request, done));
 	}
 
 	@Override

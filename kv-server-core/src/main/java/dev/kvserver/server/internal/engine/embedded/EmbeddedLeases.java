@@ -30,15 +30,13 @@ public record EmbeddedLeases(Lessor lessor, LeaseTimes times, Proposer proposer,
 		SpaceQuota quota, Authorizer authorizer, Credentials caller, ReadBarrier barrier) {
 
 	CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
-		FutureCompletion<LeaseGrantResponse> future = new FutureCompletion<>(LeaseGrantResponse.class);
-		LeaseService.grant(request, this.lessor, this.quota, (granted) -> propose(granted, future), future);
-		return future.future();
+		return FutureCompletion.of(LeaseGrantResponse.class, (done) -> LeaseService.grant(request, this.lessor,
+				this.quota, (granted) -> propose(granted, done), done));
 	}
 
 	CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request) {
-		FutureCompletion<LeaseRevokeResponse> future = new FutureCompletion<>(LeaseRevokeResponse.class);
-		propose(InternalRaftRequest.newBuilder().setLeaseRevoke(request), future);
-		return future.future();
+		return FutureCompletion.of(LeaseRevokeResponse.class,
+				(done) -> propose(InternalRaftRequest.newBuilder().setLeaseRevoke(request), done));
 	}
 
 	private void propose(InternalRaftRequest.Builder request, Completion completion) {

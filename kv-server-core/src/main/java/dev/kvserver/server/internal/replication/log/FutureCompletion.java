@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.replication.log;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import com.google.protobuf.Message;
 
@@ -17,6 +18,13 @@ public final class FutureCompletion<T extends Message> implements Completion {
 
 	public FutureCompletion(Class<T> type) {
 		this.type = type;
+	}
+
+	/** Makes a call, and returns its outcome as a future. */
+	public static <T extends Message> CompletableFuture<T> of(Class<T> type, Consumer<Completion> call) {
+		FutureCompletion<T> completion = new FutureCompletion<>(type);
+		call.accept(completion);
+		return completion.future;
 	}
 
 	public CompletableFuture<T> future() {

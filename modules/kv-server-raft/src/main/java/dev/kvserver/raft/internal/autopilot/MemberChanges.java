@@ -3,7 +3,6 @@ package dev.kvserver.raft.internal.autopilot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -22,6 +21,7 @@ import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.internal.support.url.PeerUrls;
@@ -104,9 +104,7 @@ final class MemberChanges {
 	}
 
 	private static void await(Consumer<Completion> call) {
-		CompletableFuture<Message> done = new CompletableFuture<>();
-		call.accept(Completion.of(done::complete, done::completeExceptionally));
-		done.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+		FutureCompletion.of(Message.class, call).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
 	}
 
 }
