@@ -89,7 +89,7 @@ final class IdentityCheck implements Agent {
 			return 0;
 		}
 		this.checkedNanos = now;
-		this.state.members().stream().map(Member::getID).forEach(this.peers::isReachable);
+		this.state.members().forEach((member) -> this.peers.link(member.getID()).isReachable());
 		// Stay while there is a leader, which needs this vote to commit the removal.
 		if (this.removed && !this.leadership.hasLeader()) {
 			leave(MembershipException.ofRemoved());

@@ -25,6 +25,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.raft.internal.peer.ClusterMember;
+import dev.kvserver.raft.internal.peer.PeerLink;
 import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerRequests;
 import dev.kvserver.raft.internal.peer.Peers;
@@ -165,7 +166,7 @@ final class RaftMember implements RaftConsensus {
 				files.upload(), this.peers);
 		this.receivers = receivers.andThen(this.peers::serve);
 		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(jraft, this.memberId, state, this.snapshots,
-				files.upload(), this.log, (id) -> this.peers.matchIndex(id, this.leadership.term()), this.options);
+				files.upload(), this.log, (id) -> this.peers.link(id).matchIndex(this.leadership.term()), this.options);
 		this.voting = files.votes().progress();
 		this.stalls = new StallCheck(this.memberId, this.node, state, this.leadership, this.peers,
 				List.of(this.log.progress(), this.voting, machine.progress()), blocking,
@@ -189,7 +190,7 @@ final class RaftMember implements RaftConsensus {
 		Member self = Member.newBuilder().setID(this.memberId).setName(isRestored() ? FirstStart.RESTORED : "").build();
 		return new FirstStart(MemberFiles.others(this.state, this.memberId).stream().map(Member::getID).toList(),
 				this.options, System::nanoTime,
-				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response), this.peers::failure,
+				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response), this::failure,
 				(mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
 	}
 
@@ -335,7 +336,7 @@ final class RaftMember implements RaftConsensus {
 			notTaken(id);
 		}
 		else {
-			this.peers.propose(leaderId, id, entry, this.proposals.isSingle());
+			this.peers.link(leaderId).propose(id, entry, this.proposals.isSingle());
 		}
 	}
 
@@ -395,13 +396,16 @@ final class RaftMember implements RaftConsensus {
 		if (!this.leadership.isLeading()) {
 			return Peer.UNCONNECTED;
 		}
-		return (id == this.memberId) ? new Peer(true, this.state.appliedIndex(), this.version) : new Peer(
-				this.peers.isActive(id), this.peers.matchIndex(id, this.leadership.term()), this.peers.version(id));
+		if (id == this.memberId) {
+			return new Peer(true, this.state.appliedIndex(), this.version);
+		}
+		PeerLink link = this.peers.link(id);
+		return new Peer(link.isActive(), link.matchIndex(this.leadership.term()), link.version());
 	}
 
 	@Override
 	public @Nullable Build build(long id) {
-		return this.peers.build(id);
+		return this.peers.link(id).build();
 	}
 
 	@Override
@@ -411,7 +415,7 @@ final class RaftMember implements RaftConsensus {
 
 	@Override
 	public String failure(long id) {
-		return this.peers.failure(id);
+		return this.peers.link(id).failure();
 	}
 
 	@Override

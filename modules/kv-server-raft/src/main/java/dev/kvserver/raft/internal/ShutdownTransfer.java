@@ -30,14 +30,14 @@ record ShutdownTransfer(JRaftNode node, Peers peers, long memberId, Duration tim
 	void run(long term) {
 		long next = this.node.voters()
 			.stream()
-			.filter((id) -> id != this.memberId && this.peers.isActive(id))
-			.max(Comparator.comparingLong((id) -> this.peers.matchIndex(id, term)))
+			.filter((id) -> id != this.memberId && this.peers.link(id).isActive())
+			.max(Comparator.comparingLong((id) -> this.peers.link(id).matchIndex(term)))
 			.orElse(Leadership.NO_LEADER);
 		if (next == Leadership.NO_LEADER || !this.node.jraft().transferLeadershipTo(MemberNames.of(next)).isOk()) {
 			return;
 		}
 		long looks = this.timeout.toMillis() / POLL_MILLIS;
-		while (this.node.committedTerm() <= term && this.peers.isReachable(next) && looks > 0
+		while (this.node.committedTerm() <= term && this.peers.link(next).isReachable() && looks > 0
 				&& !Thread.currentThread().isInterrupted()) {
 			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
 			looks--;

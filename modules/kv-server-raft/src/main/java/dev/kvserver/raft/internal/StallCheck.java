@@ -187,7 +187,8 @@ final class StallCheck implements Agent, AutoCloseable {
 	private void handOver(List<Long> successors) {
 		if (this.node.leads()) {
 			long term = this.leadership.term();
-			long next = Collections.max(successors, Comparator.comparingLong((id) -> this.peers.matchIndex(id, term)));
+			long next = Collections.max(successors,
+					Comparator.comparingLong((id) -> this.peers.link(id).matchIndex(term)));
 			this.node.jraft().transferLeadershipTo(MemberNames.of(next));
 			logger.warn("This member gives up its leadership, since {}",
 					this.failed ? "it has failed" : "its disk or its apply thread is stalled");

@@ -55,7 +55,8 @@ final class TimeoutErrors implements LongFunction<EtcdError> {
 			return EtcdError.TIMEOUT_LEADER_FAILED;
 		}
 		long leader = this.leadership.leaderId();
-		boolean lost = leader != Leadership.NO_LEADER && leader != this.memberId && !this.peers.isReachable(leader);
+		boolean lost = leader != Leadership.NO_LEADER && leader != this.memberId
+				&& !this.peers.link(leader).isReachable();
 		return lost ? EtcdError.TIMEOUT_CONNECTION_LOST : EtcdError.TIMEOUT;
 	}
 

@@ -229,8 +229,8 @@ final class Voters implements Agent {
 		promoted.removeAll(voters);
 		promoted.removeAll(learners);
 		this.ready = members.stream()
-			.filter((id) -> id == this.memberId || (this.peers.isActive(id) && this.peers.isReachable(id)
-					&& (this.peers.matchIndex(id, term) >= needed || promoted.contains(id))))
+			.filter((id) -> id == this.memberId || (this.peers.link(id).isActive() && this.peers.link(id).isReachable()
+					&& (this.peers.link(id).matchIndex(term) >= needed || promoted.contains(id))))
 			.collect(Collectors.toSet());
 		return new VoterPlan(this.memberId, voters, learners, this.ready);
 	}

@@ -30,7 +30,7 @@ import org.slf4j.event.Level;
  * member and resolves their hosts again. After a failure, the next URL is used.
  * Thread-safe; no method blocks.
  */
-final class PeerLink implements PeerConnection.Listener {
+public final class PeerLink implements PeerConnection.Listener {
 
 	private static final Logger logger = LoggerFactory.getLogger(PeerLink.class);
 
@@ -122,7 +122,13 @@ final class PeerLink implements PeerConnection.Listener {
 				Math.max(timeoutNanos, this.peer.electionNanos()) + 2 * roundTripNanos(), callback);
 	}
 
-	void propose(long id, byte[] entry, boolean single) {
+	/**
+	 * Sends an entry to the leader, which appends it to the log.
+	 * @param id the id of the proposal
+	 * @param entry the entry as it is logged
+	 * @param single whether the leader has received all earlier ones
+	 */
+	public void propose(long id, byte[] entry, boolean single) {
 		PeerConnection current = connection();
 		if (current == null) {
 			this.peer.notTaken().accept(id);
@@ -132,7 +138,7 @@ final class PeerLink implements PeerConnection.Listener {
 	}
 
 	/** Whether the member is connected. Starts to connect if it is not. */
-	boolean isReachable() {
+	public boolean isReachable() {
 		PeerConnection current = connection();
 		return current != null && current.reach();
 	}
@@ -266,16 +272,18 @@ final class PeerLink implements PeerConnection.Listener {
 	}
 
 	/** Why the member is not connected; empty if it is. */
-	String failure() {
+	public String failure() {
 		PeerConnection current = this.connection;
 		return (current != null && current.isOpen()) ? "" : this.failure;
 	}
 
-	String version() {
+	/** The version of the member; empty if it was never connected. */
+	public String version() {
 		return this.version;
 	}
 
-	@Nullable Build build() {
+	/** Returns the build of the member, {@code null} while it is not connected. */
+	public @Nullable Build build() {
 		return failure().isEmpty() ? this.build : null;
 	}
 
@@ -323,7 +331,7 @@ final class PeerLink implements PeerConnection.Listener {
 	 * The last index that the member has confirmed to the leader of a term; 0 if it is
 	 * not known.
 	 */
-	long matchIndex(long term) {
+	public long matchIndex(long term) {
 		Matched known = this.matched;
 		return (known.term == term) ? known.index : 0;
 	}
@@ -381,7 +389,7 @@ final class PeerLink implements PeerConnection.Listener {
 	}
 
 	/** Whether the member has responded within the last election timeout. */
-	boolean isActive() {
+	public boolean isActive() {
 		return this.everResponded && System.nanoTime() - this.respondedNanos < this.peer.electionNanos();
 	}
 

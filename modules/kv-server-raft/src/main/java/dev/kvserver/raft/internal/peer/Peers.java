@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DaemonThreads;
-import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
@@ -146,7 +145,8 @@ public final class Peers implements Agent, AutoCloseable {
 				this.options.heartbeatInterval().toNanos());
 	}
 
-	PeerLink link(long memberId) {
+	/** Returns the link to a member, which connects when it is used. */
+	public PeerLink link(long memberId) {
 		PeerLink link = this.links.computeIfAbsent(memberId,
 				(id) -> new PeerLink(new PeerLink.Settings(id, () -> this.urls.apply(id),
 						PeerMethods.headers(this.self, this.version, this.format.build(), this.process, id),
@@ -226,17 +226,6 @@ public final class Peers implements Agent, AutoCloseable {
 	}
 
 	/**
-	 * Sends an entry to the leader, which appends it to the log.
-	 * @param leaderId the id of the leader
-	 * @param id the id of the proposal
-	 * @param entry the entry as it is logged
-	 * @param single whether the leader has received all earlier ones
-	 */
-	public void propose(long leaderId, long id, byte[] entry, boolean single) {
-		link(leaderId).propose(id, entry, single);
-	}
-
-	/**
 	 * Sends a call to another member, usually the leader.
 	 * @param memberId the id of the member
 	 * @param call the kind of call
@@ -246,15 +235,6 @@ public final class Peers implements Agent, AutoCloseable {
 	public void call(long memberId, LeaderCall call, Message request, Completion response) {
 		link(memberId).call(StreamType.CONTROL, MessageKind.ASK, PendingLeaderCall.request(call, request),
 				2 * this.electionNanos, new PendingLeaderCall(call, response));
-	}
-
-	/**
-	 * Whether a member has responded recently.
-	 * @param memberId the id of the member
-	 * @return {@code false} if there was no response for an election timeout
-	 */
-	public boolean isActive(long memberId) {
-		return link(memberId).isActive();
 	}
 
 	/**
@@ -275,39 +255,6 @@ public final class Peers implements Agent, AutoCloseable {
 		this.announced.put(memberId, current);
 	}
 
-	/**
-	 * Whether a member runs and can be reached.
-	 * @param memberId the id of the member
-	 * @return {@code false} if it is not connected, or not yet; this method starts to
-	 * connect
-	 */
-	public boolean isReachable(long memberId) {
-		return link(memberId).isReachable();
-	}
-
-	/**
-	 * Returns why a member is not connected.
-	 * @param memberId the id of the member
-	 * @return the last failure; empty if it is connected
-	 */
-	public String failure(long memberId) {
-		return link(memberId).failure();
-	}
-
-	/**
-	 * The version of a member, which it sends for each connection.
-	 * @param memberId the id of the member
-	 * @return the version; empty if it was never connected
-	 */
-	public String version(long memberId) {
-		return link(memberId).version();
-	}
-
-	/** Returns the build of a member, {@code null} while it is not connected. */
-	public @Nullable Build build(long memberId) {
-		return link(memberId).build();
-	}
-
 	public FormatLevel format() {
 		return this.format;
 	}
@@ -321,16 +268,6 @@ public final class Peers implements Agent, AutoCloseable {
 	public boolean isDuplicated(long process) {
 		PeerLink own = link(this.self.memberId());
 		return own.isReachable() && !own.process().equals(Long.toHexString(process));
-	}
-
-	/**
-	 * The last index of the log that a member has confirmed to this one as the leader.
-	 * @param memberId the id of the member
-	 * @param term the term in which this member leads
-	 * @return the index, 0 if it is not known
-	 */
-	public long matchIndex(long memberId, long term) {
-		return link(memberId).matchIndex(term);
 	}
 
 	/**
