@@ -1,7 +1,6 @@
 package dev.kvserver.raft.internal;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.alipay.sofa.jraft.Node;
@@ -26,8 +25,8 @@ final class LeadershipTransfers implements Agent {
 
 	private final long timeoutNanos;
 
-	/** Guarded by itself. */
-	private final List<Transfer> waiting = new ArrayList<>();
+	/** The thread that removes a transfer responds to it. */
+	private final ConcurrentLinkedQueue<Transfer> waiting = new ConcurrentLinkedQueue<>();
 
 	LeadershipTransfers(Node node, Leadership leadership, Clock clock, long timeoutNanos) {
 		this.node = node;
@@ -42,40 +41,23 @@ final class LeadershipTransfers implements Agent {
 			response.failed(EtcdError.TIMEOUT_LEADER_TRANSFER.exception());
 			return;
 		}
-		synchronized (this.waiting) {
-			this.waiting.add(new Transfer(memberId, response, this.clock.nanoTime(), new AtomicBoolean(status.isOk())));
-		}
+		this.waiting.add(new Transfer(memberId, response, this.clock.nanoTime(), new AtomicBoolean(status.isOk())));
 		doWork();
-	}
-
-	/** SOFAJRaft refuses a transfer while it changes its configuration. */
-	private void beginRefused() {
-		List<Transfer> refused;
-		synchronized (this.waiting) {
-			refused = this.waiting.stream().filter((transfer) -> !transfer.begun.get()).toList();
-		}
-		for (Transfer transfer : refused) {
-			if (this.node.transferLeadershipTo(MemberNames.of(transfer.memberId)).isOk()) {
-				transfer.begun.set(true);
-			}
-		}
 	}
 
 	/** Also called when the leader has changed. */
 	@Override
 	public int doWork() {
-		beginRefused();
-		List<Transfer> ended = new ArrayList<>();
-		long now = this.clock.nanoTime();
-		synchronized (this.waiting) {
-			this.waiting.removeIf((transfer) -> (transfer.memberId == this.leadership.leaderId()
-					|| now - transfer.sinceNanos >= this.timeoutNanos) && ended.add(transfer));
-		}
-		for (Transfer transfer : ended) {
-			if (transfer.memberId == this.leadership.leaderId()) {
+		for (Transfer transfer : this.waiting) {
+			// SOFAJRaft refuses a transfer while it changes its configuration.
+			if (!transfer.begun.get() && this.node.transferLeadershipTo(MemberNames.of(transfer.memberId)).isOk()) {
+				transfer.begun.set(true);
+			}
+			if (transfer.memberId == this.leadership.leaderId() && this.waiting.remove(transfer)) {
 				transfer.response.done(Empty.getDefaultInstance());
 			}
-			else {
+			else if (this.clock.nanoTime() - transfer.sinceNanos >= this.timeoutNanos
+					&& this.waiting.remove(transfer)) {
 				transfer.response.failed(EtcdError.TIMEOUT_LEADER_TRANSFER.exception());
 			}
 		}
@@ -85,12 +67,9 @@ final class LeadershipTransfers implements Agent {
 	/** Fails all transfers in progress. */
 	@Override
 	public void onClose() {
-		List<Transfer> pending;
-		synchronized (this.waiting) {
-			pending = List.copyOf(this.waiting);
-			this.waiting.clear();
+		for (Transfer transfer = this.waiting.poll(); transfer != null; transfer = this.waiting.poll()) {
+			transfer.response.failed(EtcdError.STOPPED.exception());
 		}
-		pending.forEach((transfer) -> transfer.response.failed(EtcdError.STOPPED.exception()));
 	}
 
 	private record Transfer(long memberId, Completion response, long sinceNanos, AtomicBoolean begun) {
