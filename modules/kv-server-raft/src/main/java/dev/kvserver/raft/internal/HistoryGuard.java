@@ -151,10 +151,10 @@ final class HistoryGuard implements RaftServerService {
 
 	private @Nullable Message refusal(RequestVoteRequest request) {
 		LogIdentity other = Named.parse(request.getGroupId());
-		if (other != null && isSame(other) && hasForked(request.getGroupId())) {
+		if (isSame(other) && hasForked(request.getGroupId())) {
 			return error(DIFFERENT);
 		}
-		return (other == null || isSame(other) || mayAdopt(other)) ? null : reject(request.getServerId(), other);
+		return (isSame(other) || mayAdopt(other)) ? null : reject(request.getServerId(), other);
 	}
 
 	/**
@@ -227,11 +227,6 @@ final class HistoryGuard implements RaftServerService {
 			return null;
 		}
 		LogIdentity other = Named.parse(group);
-		if (other == null) {
-			// The leader does not name its history, so it cannot be compared.
-			adopt(LogIdentity.UNNAMED, term);
-			return null;
-		}
 		if (isSame(other) && hasForked(group)) {
 			this.leave.accept(MembershipException
 				.ofOtherHistory("the leader %s lacks committed writes of this member".formatted(id(leader))));
@@ -319,11 +314,7 @@ final class HistoryGuard implements RaftServerService {
 			return (parts.length > 4) ? EpochHistory.decode(parts[4]) : EpochHistory.BLANK;
 		}
 
-		/** Returns {@code null} for the name of a group. */
-		static @Nullable LogIdentity parse(String name) {
-			if (!name.startsWith(PREFIX)) {
-				return null;
-			}
+		static LogIdentity parse(String name) {
 			String[] parts = name.split(" ", -1);
 			return new LogIdentity(Long.parseLong(parts[1]), Long.parseLong(parts[2]), Boolean.parseBoolean(parts[3]));
 		}

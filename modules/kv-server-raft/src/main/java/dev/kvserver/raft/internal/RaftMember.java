@@ -480,7 +480,6 @@ final class RaftMember implements RaftConsensus {
 
 	@Override
 	public void close() {
-		this.voters.awaitRemoval();
 		if (this.leadership.isLeading()) {
 			new ShutdownTransfer(this.node, this.peers, this.memberId, this.options.electionTimeout())
 				.run(this.leadership.term());

@@ -8,7 +8,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 import com.alipay.sofa.jraft.Status;
@@ -49,8 +48,6 @@ final class Voters implements Agent {
 
 	/** The time for which a proposal waits before it is returned. */
 	private static final long WAITING_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-	private static final long REMOVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -135,19 +132,6 @@ final class Voters implements Agent {
 	/** Whether a change of the configuration is in progress. */
 	boolean isChanging() {
 		return this.busy;
-	}
-
-	/**
-	 * If this member was removed, blocks until it is a learner or has no leader. Leaders
-	 * of earlier versions need its vote for the change.
-	 */
-	void awaitRemoval() {
-		long begin = System.nanoTime();
-		while (this.state.isRemoved(this.memberId) && this.leadership.hasLeader()
-				&& !ids(this.jraft.getCurrentConf().getLearners()).contains(this.memberId)
-				&& System.nanoTime() - begin < REMOVAL_NANOS && !Thread.currentThread().isInterrupted()) {
-			LockSupport.parkNanos(POLL_NANOS);
-		}
 	}
 
 	@Override
