@@ -23,10 +23,8 @@ final class TimeoutErrors implements LongFunction<EtcdError> {
 
 	private final long electionNanos;
 
-	/** When the current leader was elected, and whether there ever was one. */
+	/** When the current leader was elected. */
 	private volatile long electedNanos;
-
-	private volatile boolean elected;
 
 	private volatile long leaderId = Leadership.NO_LEADER;
 
@@ -42,16 +40,15 @@ final class TimeoutErrors implements LongFunction<EtcdError> {
 	void leaderChanged() {
 		long now = this.leadership.leaderId();
 		if (now != Leadership.NO_LEADER && now != this.leaderId) {
-			this.leaderId = now;
 			this.electedNanos = this.clock.nanoTime();
-			this.elected = true;
+			this.leaderId = now;
 		}
 	}
 
 	@Override
 	public EtcdError apply(long sinceNanos) {
 		long beforeElection = this.electedNanos - sinceNanos;
-		if (this.elected && beforeElection > 0 && beforeElection < 2 * this.electionNanos) {
+		if (this.leaderId != Leadership.NO_LEADER && beforeElection > 0 && beforeElection < 2 * this.electionNanos) {
 			return EtcdError.TIMEOUT_LEADER_FAILED;
 		}
 		long leader = this.leadership.leaderId();

@@ -388,26 +388,15 @@ public final class RaftLog implements LogStorage {
 			this.firstKeptRecord = (next != LogPositions.NONE) ? next : this.records.lastIndex() + 1;
 			this.positions.forget(firstIndexKept);
 		}
-		return deleteBefore(obsolete);
+		return write(() -> deleteBefore(obsolete));
 	}
 
-	private boolean deleteBefore(long firstRecordKept) {
-		this.progress.begin();
-		try {
-			if (this.ownerRecord > 0 && this.ownerRecord < firstRecordKept && fileCount() > 1) {
-				appendOwner();
-			}
-			this.reader.truncateBefore(firstRecordKept);
-			this.records.truncateBefore(firstRecordKept);
-			return true;
+	private void deleteBefore(long firstRecordKept) {
+		if (this.ownerRecord > 0 && this.ownerRecord < firstRecordKept && fileCount() > 1) {
+			appendOwner();
 		}
-		catch (StorageException ex) {
-			logger.error("The log of the cluster cannot be shortened", ex);
-			return false;
-		}
-		finally {
-			this.progress.end();
-		}
+		this.reader.truncateBefore(firstRecordKept);
+		this.records.truncateBefore(firstRecordKept);
 	}
 
 	@Override

@@ -3,7 +3,6 @@ package dev.kvserver.raft.internal.member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Disk;
@@ -45,8 +44,8 @@ final class SavedDatabase {
 	 * @param files the directory with the files, which is not changed
 	 */
 	public void install(Path files) {
-		delete(this.next);
-		delete(this.previous);
+		this.disk.deleteTree(this.next);
+		this.disk.deleteTree(this.previous);
 		this.disk.createDirectories(this.next);
 		for (Path file : this.disk.list(files)) {
 			add(file, this.next.resolve(file.getFileName()));
@@ -55,7 +54,7 @@ final class SavedDatabase {
 		this.disk.rename(this.database, this.previous);
 		this.disk.rename(this.next, this.database);
 		this.disk.syncDirectory(this.database.resolveSibling(".").normalize());
-		delete(this.previous);
+		this.disk.deleteTree(this.previous);
 	}
 
 	private void add(Path from, Path to) {
@@ -81,14 +80,6 @@ final class SavedDatabase {
 		}
 		catch (IOException | UnsupportedOperationException ex) {
 			Files.copy(from, to);
-		}
-	}
-
-	private void delete(Path directory) {
-		if (Files.isDirectory(directory)) {
-			List<Path> files = this.disk.list(directory);
-			files.forEach(this.disk::delete);
-			this.disk.delete(directory);
 		}
 	}
 

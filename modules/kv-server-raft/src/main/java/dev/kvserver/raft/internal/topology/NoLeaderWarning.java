@@ -24,8 +24,7 @@ final class NoLeaderWarning implements Agent {
 
 	private final Supplier<@Nullable Engine> engine;
 
-	private boolean missing;
-
+	/** 0 while there is nothing to warn about. */
 	private long intervalNanos;
 
 	private long dueNanos;
@@ -41,9 +40,8 @@ final class NoLeaderWarning implements Agent {
 	@Override
 	public int doWork() {
 		Engine current = this.engine.get();
-		this.missing = current != null && current.isUp() && !current.consensus().leadership().hasLeader();
 		long nowNanos = System.nanoTime();
-		if (!this.missing || current == null) {
+		if (current == null || !current.isUp() || current.consensus().leadership().hasLeader()) {
 			this.intervalNanos = 0;
 		}
 		else if (this.intervalNanos == 0) {
@@ -60,7 +58,7 @@ final class NoLeaderWarning implements Agent {
 
 	@Override
 	public long idleNanos() {
-		return this.missing ? Math.max(1, this.dueNanos - System.nanoTime()) : Long.MAX_VALUE;
+		return (this.intervalNanos != 0) ? Math.max(1, this.dueNanos - System.nanoTime()) : Long.MAX_VALUE;
 	}
 
 }
