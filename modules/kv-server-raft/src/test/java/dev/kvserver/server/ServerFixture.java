@@ -157,8 +157,8 @@ record ServerFixture(boolean member) {
 		Engine engine = Engine.open(built, new DataOpener(disk(level)),
 				(peers != null) ? new RaftLogSource(new RaftProvider(), peers) : OwnLog.INSTANCE, () -> {
 				});
-		engine.beforeClients();
-		engine.advertise(List.of("http://127.0.0.1:2379"));
+		engine.replication().beforeClients();
+		engine.replication().advertise(List.of("http://127.0.0.1:2379"));
 		await("the start").until(() -> engine.hasCaughtUp() && engine.auth().store().current().enabled()
 				&& engine.data().format().active() == level);
 		return engine;

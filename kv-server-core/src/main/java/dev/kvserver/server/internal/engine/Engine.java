@@ -3,7 +3,6 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
-import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
@@ -337,24 +336,9 @@ public final class Engine implements AutoCloseable {
 		return consensus().proposer();
 	}
 
-	/**
-	 * Returns the interceptors that reject or delay the calls that this member cannot
-	 * serve now; none for a single server. A delayed call continues on a thread of the
-	 * server.
-	 * @param ofEmbedder whether the calls have all permissions, unlike those of clients
-	 */
-	public List<ServerInterceptor> interceptors(boolean ofEmbedder) {
-		return this.replication.interceptors(ofEmbedder);
-	}
-
-	/** Called before services for clients are created. Can block on the disk. */
-	public void beforeClients() {
-		this.replication.beforeClients();
-	}
-
-	/** Sets the client URLs, which are written to the log for the other members. */
-	public void advertise(List<String> clientUrls) {
-		this.replication.advertise(clientUrls);
+	/** Returns the parts between a request and the state. */
+	public Replication replication() {
+		return this.replication;
 	}
 
 	public LeaseTimes leaseTimes() {

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.engine;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -46,7 +47,7 @@ import dev.kvserver.server.options.KvServerOptions;
  * How writes reach the state of an engine: the consensus orders them, and the apply loop
  * applies them. Includes the agents that propose writes by themselves.
  */
-final class Replication {
+public final class Replication {
 
 	private final KvServerOptions options;
 
@@ -77,7 +78,7 @@ final class Replication {
 	private final MemberTasks tasks;
 
 	/** None for a single server. */
-	private final @Nullable LeaderInterceptor leader;
+	private @Nullable LeaderInterceptor leader;
 
 	private final LeaderCalls leaderCalls;
 
@@ -118,10 +119,12 @@ final class Replication {
 				resources.workers().maintenance()));
 		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), new MemberChecks(state.membership(),
 				this.consensus, cluster.strictReconfigCheck(), cluster.maxLearners()), this.tasks, options.clock());
-		this.leader = this.consensus.leadership().isStandalone() ? null : new LeaderInterceptor(
-				this.consensus.leadership(), state.membership(), options.clock(), cluster.electionTimeout().toNanos());
-		Agent work = (this.leader == null) ? this.tasks : CompositeAgent
-			.of(List.of(this.tasks, this.leader, new FormatMonitor(state, this.consensus, term, options)));
+		List<Agent> work = new ArrayList<>(this.tasks.agents());
+		if (!this.consensus.leadership().isStandalone()) {
+			this.leader = new LeaderInterceptor(this.consensus.leadership(), state.membership(), options.clock(),
+					cluster.electionTimeout().toNanos());
+			work.addAll(List.of(this.leader, new FormatMonitor(state, this.consensus, term, options)));
+		}
 		this.leaderRunner = resources.scheduler().shared(new LeaderAgent(options, this.consensus, state, term, work));
 	}
 
@@ -204,11 +207,13 @@ final class Replication {
 		}
 	}
 
-	void beforeClients() {
+	/** Called before services for clients are created. Can block on the disk. */
+	public void beforeClients() {
 		this.declared.beforeClients();
 	}
 
-	void advertise(List<String> clientUrls) {
+	/** Sets the client URLs, which are written to the log for the other members. */
+	public void advertise(List<String> clientUrls) {
 		this.tasks.advertise(clientUrls);
 		this.leaderRunner.wakeUp();
 	}
@@ -221,13 +226,18 @@ final class Replication {
 		return this.barrier;
 	}
 
-	/** See {@link Engine#interceptors}. */
-	List<ServerInterceptor> interceptors(boolean ofEmbedder) {
-		if (this.leader == null) {
-			return List.of();
-		}
-		return ofEmbedder ? List.of(this.leader.forStreams()) : List.of(this.leader, new CatchUpInterceptor(this.gate,
+	/**
+	 * Returns the interceptors that reject or delay the calls of clients that this member
+	 * cannot serve now. A delayed call continues on a thread of the server.
+	 */
+	public List<ServerInterceptor> interceptors() {
+		return (this.leader == null) ? List.of() : List.of(this.leader, new CatchUpInterceptor(this.gate,
 				this.state.auth(), this.barrier, () -> this.state.store().view().appliedIndex()));
+	}
+
+	/** Like {@link #interceptors}, for the calls that have all permissions. */
+	public List<ServerInterceptor> embedderInterceptors() {
+		return (this.leader == null) ? List.of() : List.of(this.leader.forStreams());
 	}
 
 	String missingLeader() {

@@ -18,9 +18,4 @@ record InstanceTasks(DatabaseConsensus consensus) implements MemberTasks {
 		return this.consensus.outage();
 	}
 
-	@Override
-	public int doWork() {
-		return 0;
-	}
-
 }

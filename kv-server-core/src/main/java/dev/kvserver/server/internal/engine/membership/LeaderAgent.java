@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.engine.membership;
 
+import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -32,16 +33,18 @@ public final class LeaderAgent implements Agent {
 
 	/** The tasks are run after each update of the term. */
 	public LeaderAgent(KvServerOptions options, Consensus consensus, ReplicatedState state, LeaderTerm term,
-			Agent tasks) {
+			List<Agent> tasks) {
 		this.term = term;
 		this.expiry = new LeaseExpiry(state.lessor(), options.clock(), new ProposingLeaseRevoker(this.term));
 		this.extensionNanos = options.cluster().electionTimeout().toNanos();
 		this.checkpoints = new LeaseCheckpoints(state.lessor(), options.clock(),
 				new ProposingLeaseCheckpointer(this.term), options.leaseCheckpoint());
-		Agent ticks = new TokenExpiry(state.auth(), options.clock());
-		Agent versions = new VersionMonitor(state.membership(), consensus, this.term, options.clock());
-		this.ofLeader = CompositeAgent.of(List.of(this.expiry, this.checkpoints, ticks, versions, tasks));
-		this.ofFollower = CompositeAgent.of(List.of(this.expiry, this.checkpoints, ticks, tasks));
+		List<Agent> agents = new ArrayList<>(
+				List.of(this.expiry, this.checkpoints, new TokenExpiry(state.auth(), options.clock())));
+		agents.addAll(tasks);
+		this.ofFollower = CompositeAgent.of(agents);
+		this.ofLeader = new CompositeAgent(this.ofFollower,
+				new VersionMonitor(state.membership(), consensus, this.term, options.clock()));
 		if (!this.term.isLeading()) {
 			this.expiry.follow();
 		}

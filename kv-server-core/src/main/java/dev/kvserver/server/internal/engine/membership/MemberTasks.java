@@ -16,12 +16,17 @@ import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * The work of a server that shares its log with others, beyond that of a single server.
- * The agent runs on the thread of the {@link LeaderAgent}.
  */
-public interface MemberTasks extends Agent, LeaderCallHandler {
+public interface MemberTasks extends LeaderCallHandler {
 
 	/** The tasks of a single server. */
-	MemberTasks NONE = () -> 0;
+	MemberTasks NONE = new MemberTasks() {
+	};
+
+	/** Returns the work for the thread of the {@link LeaderAgent}. Called once. */
+	default List<Agent> agents() {
+		return List.of();
+	}
 
 	/** Called once, just before the consensus starts. */
 	default void start() {
@@ -51,7 +56,7 @@ public interface MemberTasks extends Agent, LeaderCallHandler {
 	 * @param options the options of the engine
 	 * @param state the replicated state
 	 * @param consensus the consensus, which has not started yet
-	 * @param term proposes the decisions of the leader; only for the agent
+	 * @param term proposes the decisions of the leader; only for the agents
 	 * @param scheduler creates further threads
 	 * @param jobs runs work that can take minutes
 	 */

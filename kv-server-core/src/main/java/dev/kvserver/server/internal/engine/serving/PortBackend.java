@@ -46,10 +46,12 @@ public interface PortBackend extends AutoCloseable {
 	void fail(Throwable failure);
 
 	/** Called before the port opens, with what to run after a failure of the engine. */
-	void begin(Runnable onDown);
+	default void begin(Runnable onDown) {
+	}
 
 	/** Called when the port is open. */
-	void advertise();
+	default void advertise() {
+	}
 
 	/** Ends all streams, and all later ones when they begin. */
 	void endStreams();

@@ -81,7 +81,7 @@ public final class Services {
 
 	/** The client URLs are read when they are needed, since they can change. */
 	public static Services forClients(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
-		engine.beforeClients();
+		engine.replication().beforeClients();
 		return new Services(options, engine, clientUrls);
 	}
 
@@ -108,7 +108,7 @@ public final class Services {
 	/** Returns the interceptors of calls that have all permissions. */
 	public static CompositeInterceptor ofEmbedder(Engine engine) {
 		return new CompositeInterceptor(List.of(new FailureInterceptor(engine.failure()::isBroken),
-				new CompositeInterceptor(engine.interceptors(true)), AuthInterceptor.ofEmbedder()));
+				new CompositeInterceptor(engine.replication().embedderInterceptors()), AuthInterceptor.ofEmbedder()));
 	}
 
 	/** Returns the descriptors of the services in {@link #bind()}. */
@@ -164,7 +164,7 @@ public final class Services {
 		}
 		interceptors.add(engine.metrics().slowCalls());
 		interceptors.add(new FailureInterceptor(engine.failure()::isBroken));
-		List<ServerInterceptor> delaying = engine.interceptors(false);
+		List<ServerInterceptor> delaying = engine.replication().interceptors();
 		interceptors.addAll(delaying);
 		if (authenticator != null && !delaying.isEmpty()) {
 			// A call that has waited continues on a thread of the server.
@@ -196,7 +196,7 @@ public final class Services {
 	public void advertise() {
 		List<String> urls = this.clientUrls.get();
 		this.cluster.advertise(() -> urls);
-		this.engine.advertise(urls);
+		this.engine.replication().advertise(urls);
 	}
 
 	/** Ends all streams, and all later ones when they begin. */

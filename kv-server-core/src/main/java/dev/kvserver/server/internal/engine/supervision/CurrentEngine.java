@@ -314,15 +314,6 @@ public final class CurrentEngine implements AutoCloseable {
 		this.opener.close();
 	}
 
-	/**
-	 * Closes the engine, if there is one, and opens a new one with the same ports and
-	 * services. Blocks. After an exception there is no engine.
-	 */
-	void reopen() {
-		removeEngine();
-		openEngine();
-	}
-
 	/** Closes the engine. Blocks. */
 	public void removeEngine() {
 		synchronized (this.lock) {

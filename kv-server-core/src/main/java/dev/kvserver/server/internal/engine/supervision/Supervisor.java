@@ -236,7 +236,8 @@ public final class Supervisor implements Agent {
 	private void reopen() {
 		logger.info("Reopening the KV server with the same data");
 		try {
-			this.supervised.reopen();
+			this.supervised.removeEngine();
+			this.supervised.openEngine();
 			this.down = false;
 			logger.info("The KV server was reopened");
 		}

@@ -199,16 +199,6 @@ public final class ReplicaBackend implements PortBackend {
 	}
 
 	@Override
-	public void begin(Runnable onDown) {
-		// There is no engine that could fail.
-	}
-
-	@Override
-	public void advertise() {
-		// Only members have client URLs.
-	}
-
-	@Override
 	public void endStreams() {
 		this.forwarder.endStreams();
 	}

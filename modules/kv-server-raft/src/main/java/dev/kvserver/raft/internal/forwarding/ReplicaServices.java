@@ -44,7 +44,7 @@ public final class ReplicaServices {
 	private static CompositeInterceptor ofForwarded(Engine engine) {
 		return new CompositeInterceptor(List.of(new ResponseSizeInterceptor(), RevocationCondition::provide,
 				new FailureInterceptor(engine.failure()::isBroken),
-				new CompositeInterceptor(engine.interceptors(false)),
+				new CompositeInterceptor(engine.replication().interceptors()),
 				ReportedCaller.interceptor(engine.auth().store())));
 	}
 

@@ -22,7 +22,6 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
-import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.options.PeerOptions;
 
 /** The work of a member of a Raft cluster, beyond that of a single server. */
@@ -45,8 +44,6 @@ public final class RaftTasks implements MemberTasks {
 
 	private final MemberEntries entries;
 
-	private final Agent agent;
-
 	RaftTasks(MemberTasks.Context context, RaftConsensus consensus, PeerOptions peers, AgentRunner remover) {
 		ReplicatedState state = context.state();
 		this.context = context;
@@ -57,7 +54,6 @@ public final class RaftTasks implements MemberTasks {
 		this.clock = context.options().clock();
 		this.hashes = new HashComparison(state.store(), state.alarms(), consensus.proposer(), context.jobs());
 		this.entries = new MemberEntries(context.options(), this.membership, context.term(), consensus.proposer());
-		this.agent = new CompositeAgent(this.entries, new ClockCheck(consensus, this.clock));
 		this.membership.onChange(consensus::membersChanged);
 	}
 
@@ -79,13 +75,8 @@ public final class RaftTasks implements MemberTasks {
 	}
 
 	@Override
-	public int doWork() throws Exception {
-		return this.agent.doWork();
-	}
-
-	@Override
-	public long idleNanos() {
-		return this.agent.idleNanos();
+	public List<Agent> agents() {
+		return List.of(this.entries, new ClockCheck(this.consensus, this.clock));
 	}
 
 	@Override
