@@ -1,8 +1,6 @@
 package dev.kvserver.raft.internal;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -66,13 +64,7 @@ final class VoteFile implements RaftMetaStorage {
 	}
 
 	static VoteFile open(Path file) {
-		ByteBuffer content;
-		try {
-			content = ByteBuffer.wrap(Files.readAllBytes(file));
-		}
-		catch (IOException ex) {
-			throw new StorageException("reading " + file + " failed: " + ex.getMessage(), ex);
-		}
+		ByteBuffer content = DISK.read(file);
 		if (content.limit() != BYTES || content.getInt(2 * Long.BYTES) != Checksums.crc32c(content, 2 * Long.BYTES)) {
 			throw CorruptionErrors.ofMember(file + " is damaged, so the vote of this member is unknown");
 		}

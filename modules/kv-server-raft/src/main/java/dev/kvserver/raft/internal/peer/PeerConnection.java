@@ -34,7 +34,7 @@ final class PeerConnection {
 
 	private final PeerLink.Settings peer;
 
-	private final Listener listener;
+	private final PeerLink link;
 
 	private final ClusterMetrics.Peer metrics;
 
@@ -64,12 +64,12 @@ final class PeerConnection {
 	 * Creates it. The first message starts to connect.
 	 * @param route how the other member is reached
 	 * @param peer the other member
-	 * @param listener is notified of the state of the connection
+	 * @param link is notified of the state of the connection
 	 */
-	PeerConnection(PeerRoute route, PeerLink.Settings peer, Listener listener) {
+	PeerConnection(PeerRoute route, PeerLink.Settings peer, PeerLink link) {
 		this.route = route;
 		this.peer = peer;
-		this.listener = listener;
+		this.link = link;
 		this.metrics = peer.metrics();
 	}
 
@@ -145,7 +145,7 @@ final class PeerConnection {
 		synchronized (this.streams) {
 			first = this.process == null && this.end == null;
 			if (first) {
-				this.listener.accepted(headers);
+				this.link.accepted(headers);
 				this.process = number;
 				this.metrics.connected().increment();
 			}
@@ -303,7 +303,7 @@ final class PeerConnection {
 				this.metrics.disconnected().increment();
 			}
 		}
-		this.listener.ended(this, reason);
+		this.link.ended(this, reason);
 		last.forEach(PeerStream::close);
 		this.calls.keySet().forEach((id) -> fail(id, failure));
 	}
@@ -337,17 +337,6 @@ final class PeerConnection {
 		public void failed(PeerException failure) {
 			this.answered = true;
 		}
-
-	}
-
-	/** Is notified by any thread, and must not block. */
-	interface Listener {
-
-		/** The other member has accepted the first stream, with these headers. */
-		void accepted(Metadata headers);
-
-		/** The connection has ended. */
-		void ended(PeerConnection connection, String reason);
 
 	}
 

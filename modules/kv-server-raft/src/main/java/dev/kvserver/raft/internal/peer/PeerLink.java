@@ -30,7 +30,7 @@ import org.slf4j.event.Level;
  * member and resolves their hosts again. After a failure, the next URL is used.
  * Thread-safe; no method blocks.
  */
-public final class PeerLink implements PeerConnection.Listener {
+public final class PeerLink {
 
 	private static final Logger logger = LoggerFactory.getLogger(PeerLink.class);
 
@@ -202,8 +202,8 @@ public final class PeerLink implements PeerConnection.Listener {
 		return (current != null) ? Math.min(current.roundTripNanos(), this.peer.electionNanos()) : 0;
 	}
 
-	@Override
-	public synchronized void ended(PeerConnection old, String reason) {
+	/** Called by any thread when a connection has ended. */
+	synchronized void ended(PeerConnection old, String reason) {
 		if (this.connection == old) {
 			this.connection = null;
 			this.ended++;
@@ -251,8 +251,8 @@ public final class PeerLink implements PeerConnection.Listener {
 		}
 	}
 
-	@Override
-	public void accepted(Metadata response) {
+	/** Called when the member has accepted the first stream, with these headers. */
+	void accepted(Metadata response) {
 		this.refusal = "";
 		this.version = String.valueOf(response.get(PeerMethods.VERSION));
 		this.build = Build.decode(response.get(PeerMethods.BUILD));

@@ -70,12 +70,8 @@ public final class PeerRequests {
 		this.executor = executor;
 	}
 
-	boolean isLeading() {
-		return this.leading.isLeading();
-	}
-
-	boolean hasData() {
-		return this.leading.hasData();
+	Leading leading() {
+		return this.leading;
 	}
 
 	/**

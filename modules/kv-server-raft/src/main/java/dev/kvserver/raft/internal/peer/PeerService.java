@@ -191,7 +191,8 @@ public final class PeerService {
 					+ (Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))
 							? "'kv.cluster.members' (etcd: --initial-cluster)"
 							: "'kv.cluster.token' (etcd: --initial-cluster-token) and peer URLs")
-					+ " for all members of a new cluster" + (receiver.requests().hasData() ? "" : WITHOUT_DATA);
+					+ " for all members of a new cluster"
+					+ (receiver.requests().leading().hasData() ? "" : WITHOUT_DATA);
 		}
 		if (!Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))) {
 			return "member ID mismatch: this is member " + Long.toHexString(self.memberId());
@@ -208,7 +209,7 @@ public final class PeerService {
 		if (sender == null) {
 			return "a build before the first release cannot be in a cluster with " + format.build();
 		}
-		return format.admits(sender, receiver.requests().isLeading()) ? null : OTHER_LEVEL + format.active()
+		return format.admits(sender, receiver.requests().leading().isLeading()) ? null : OTHER_LEVEL + format.active()
 				+ " and runs " + format.build() + ", so " + sender + " cannot take part.";
 	}
 

@@ -12,7 +12,7 @@ import dev.kvserver.raft.internal.peer.MemberNames;
 import org.jspecify.annotations.Nullable;
 
 /** Provides the mark of a state, and the member that has the state. */
-final class MarkReader extends SnapshotReader {
+final class MarkReader extends SnapshotReader implements NothingOpen {
 
 	private final SnapshotMeta mark;
 
@@ -58,16 +58,6 @@ final class MarkReader extends SnapshotReader {
 	/** The URLs of the member in a result of {@link #generateURIForCopy()}. */
 	static List<String> urls(String uri) {
 		return Stream.of(uri.split(" ")).skip(1).toList();
-	}
-
-	@Override
-	public boolean init(@Nullable Void options) {
-		return true;
-	}
-
-	@Override
-	public void shutdown() {
-		// Nothing is open.
 	}
 
 	@Override

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores the mark, which says that the store has everything up to an entry. */
-final class MarkWriter extends SnapshotWriter {
+final class MarkWriter extends SnapshotWriter implements NothingOpen {
 
 	private static final Logger logger = LoggerFactory.getLogger(MarkWriter.class);
 
@@ -33,16 +33,6 @@ final class MarkWriter extends SnapshotWriter {
 			setError(RaftError.EIO, "%s", ex.getMessage());
 			return false;
 		}
-	}
-
-	@Override
-	public boolean init(@Nullable Void options) {
-		return true;
-	}
-
-	@Override
-	public void shutdown() {
-		// Nothing is open.
 	}
 
 	@Override

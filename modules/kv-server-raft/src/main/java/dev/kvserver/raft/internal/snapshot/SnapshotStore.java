@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   sending-*    links to files of the store during a transfer
  * </pre>
  */
-public final class SnapshotStore implements SnapshotStorage {
+public final class SnapshotStore implements SnapshotStorage, NothingOpen {
 
 	private final Path directory;
 
@@ -151,16 +151,6 @@ public final class SnapshotStore implements SnapshotStorage {
 		SnapshotMark.write(SnapshotMark.path(this.directory), next);
 		metrics().marks().end(begin);
 		this.mark = next;
-	}
-
-	@Override
-	public boolean init(@Nullable Void options) {
-		return true;
-	}
-
-	@Override
-	public void shutdown() {
-		// Nothing is open.
 	}
 
 	@Override
