@@ -17,10 +17,10 @@ import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.autopilot.ClusterView;
 import dev.kvserver.raft.internal.autopilot.ClusterWarning;
 import dev.kvserver.raft.internal.autopilot.MembershipPlanner;
-import dev.kvserver.raft.internal.autopilot.StartParameters;
 import dev.kvserver.raft.internal.files.HistoryFile;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
+import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
@@ -45,7 +45,9 @@ final class ModelMember {
 
 	private final ClusterSimulation world;
 
-	private final StartParameters startParameters;
+	private final DataStart start;
+
+	private final boolean joining;
 
 	@Nullable ModelMember leader;
 
@@ -57,14 +59,15 @@ final class ModelMember {
 
 	private final @Nullable SteppedBackups backups;
 
-	ModelMember(ClusterSimulation world, SimulatedReplica replica, MemberIdentity identity,
-			StartParameters startParameters) {
+	ModelMember(ClusterSimulation world, SimulatedReplica replica, MemberIdentity identity, DataStart start,
+			boolean joining) {
 		this.world = world;
 		this.replica = replica;
 		this.identity = identity;
-		this.startParameters = startParameters;
+		this.start = start;
+		this.joining = joining;
 		this.file = new HistoryFile(replica.disk, SimulatedReplica.LAYOUT.path(DataFile.HISTORY), replica);
-		RestoreOptions restore = startParameters.restore();
+		RestoreOptions restore = start.restore();
 		this.backups = (replica.options().store().backup() instanceof BackupOptions options) ? new SteppedBackups(
 				options, new ModelJournal(this, replica.owner(), (restore != null) ? restore.backup() : null)) : null;
 	}
@@ -78,11 +81,11 @@ final class ModelMember {
 	}
 
 	boolean isForced() {
-		return this.startParameters.force();
+		return this.start.forced();
 	}
 
 	boolean isRestored() {
-		return this.startParameters.restore() != null;
+		return this.start.restore() != null;
 	}
 
 	boolean leads() {
@@ -140,9 +143,9 @@ final class ModelMember {
 		if (this.replica.log == null) {
 			ClusterOptions configured = this.replica.options().cluster();
 			List<Member> initial = MemberLists.initial(requireNonNull(configured.peers()), configured.token());
-			RestoreOptions restore = this.startParameters.restore();
-			if (this.startParameters.existing() != null || peers.stream()
-				.filter((each) -> each.replica.log == null && Objects.equals(each.startParameters.restore(), restore))
+			RestoreOptions restore = this.start.restore();
+			if (this.joining || peers.stream()
+				.filter((each) -> each.replica.log == null && Objects.equals(each.start.restore(), restore))
 				.count() < initial.size()) {
 				return;
 			}
@@ -151,7 +154,7 @@ final class ModelMember {
 			apply((restore != null) ? ModelEntry.restored(id, this.world.location.file(restore.from()), members)
 					: ModelEntry.first(id, members));
 		}
-		if (this.startParameters.force() && !this.serving) {
+		if (this.start.forced() && !this.serving) {
 			apply(last().inTerm(++this.replica.term, this.world.random.nextLong(), true)
 				.without((id) -> id != id())
 				.with(this.replica.asMember(id())));
@@ -250,7 +253,7 @@ final class ModelMember {
 		BackupLocationReader location = this.replica.location();
 		location.refresh();
 		boolean recovering = isForced() || last().isRecoveryDue();
-		StartAdmission admission = this.startParameters.admitted() ? new StartAdmission.Granted()
+		StartAdmission admission = this.start.admitted() ? new StartAdmission.Granted()
 				: StartAdmission.of(last().history(), Instant.EPOCH, recovering,
 						this.replica.options().store().discardedBranches(), location.view());
 		this.heldBack = ClusterWarning.warning("");
@@ -260,7 +263,7 @@ final class ModelMember {
 		}
 		this.serving = (admission instanceof StartAdmission.Recovery recovery) ? current.recover(recovery, isForced())
 				: admission instanceof StartAdmission.Granted;
-		if (this.serving && !this.startParameters.admitted()) {
+		if (this.serving && !this.start.admitted()) {
 			this.world.trace(this.replica.name + " serves " + last().writes().toString(2));
 			this.world.rules.onAdmission(this, recovering);
 		}

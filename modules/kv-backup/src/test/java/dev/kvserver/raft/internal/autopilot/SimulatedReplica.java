@@ -25,11 +25,11 @@ import dev.kvserver.raft.internal.autopilot.ClusterWarning;
 import dev.kvserver.raft.internal.autopilot.MemberLifecycle;
 import dev.kvserver.raft.internal.autopilot.ReplicaStateService;
 import dev.kvserver.raft.internal.autopilot.StartAction;
-import dev.kvserver.raft.internal.autopilot.StartParameters;
 import dev.kvserver.raft.internal.files.MemberDirectory;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
+import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.SimulatedCrash;
@@ -323,24 +323,24 @@ final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 	}
 
 	@Override
-	public void open(StartParameters startParameters) {
+	public void open(DataStart start, @Nullable Map<String, List<String>> existing) {
 		MemberDirectory files = requireNonNull(this.running).files;
 		MemberIdentity identity = files.read().identity();
 		if (identity == null) {
 			forgetLog();
-			identity = identify(startParameters);
+			identity = identify(existing);
 			SimulatedMemberFiles.create(this.disk, LAYOUT, identity);
 		}
 		else if (this.log == null || this.log.removed().contains(identity.memberId())) {
 			throw MembershipException.ofRemoved();
 		}
-		if (startParameters.force()) {
+		if (start.forced()) {
 			this.world.rules.onForce(this, files.forcedWithout() != null);
 			files.beginForce(Set.of());
 		}
 		location().forget();
-		this.member = new ModelMember(this.world, this, identity, startParameters);
-		RestoreOptions restore = startParameters.restore();
+		this.member = new ModelMember(this.world, this, identity, start, existing != null);
+		RestoreOptions restore = start.restore();
 		if (restore != null && restore.backup() != null) {
 			SimulatedLocation.SnapshotFile file = this.world.location.file(restore.from());
 			this.world.rules.onRestore(this, file);
@@ -349,12 +349,11 @@ final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 		}
 	}
 
-	private MemberIdentity identify(StartParameters startParameters) {
-		if (startParameters.existing() == null) {
+	private MemberIdentity identify(@Nullable Map<String, List<String>> existing) {
+		if (existing == null) {
 			return MemberIdentity.of(this.options.cluster());
 		}
-		long id = startParameters.existing()
-			.entrySet()
+		long id = existing.entrySet()
 			.stream()
 			.filter((each) -> each.getValue().contains(this.url))
 			.mapToLong((each) -> Long.parseUnsignedLong(each.getKey(), 16))

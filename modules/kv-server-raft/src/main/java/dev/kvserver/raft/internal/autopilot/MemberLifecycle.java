@@ -21,6 +21,7 @@ import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
+import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
@@ -228,11 +229,11 @@ final class MemberLifecycle {
 			this.location.refresh();
 		}
 		else if (action instanceof StartAction.Form) {
-			open(new StartParameters(this.host.options().store().restore(), null, false, false), false);
+			open(DataStart.of(this.host.options()), null, false);
 		}
 		else if (action instanceof StartAction.Restore) {
 			try (KvBackup.Fetched fetched = this.backup.take()) {
-				open(StartParameters.restoring(fetched), fetched != null);
+				open(DataStart.restoring(fetched), null, fetched != null);
 			}
 		}
 		else if (action instanceof StartAction.Join join) {
@@ -240,7 +241,7 @@ final class MemberLifecycle {
 			join.members().forEach((each) -> members.put(Long.toHexString(each.getID()), each.getPeerURLsList()));
 			// The request to force is about the data that this replica had before.
 			endForce();
-			open(new StartParameters(null, members, false, true), true);
+			open(new DataStart(null, false, true), members, true);
 		}
 		else if (action instanceof StartAction.Resume resume) {
 			resume(false, resume.admitted());
@@ -266,19 +267,19 @@ final class MemberLifecycle {
 	private void resume(boolean force, boolean admitted) {
 		ClusterOptions cluster = this.host.options().cluster();
 		boolean initial = MemberIdentity.of(cluster).equals(this.own.directory().identity());
-		open(new StartParameters(null, initial ? null : requireNonNull(cluster.peers()).initialMembers(), force,
-				admitted), this.own.hasData());
+		open(new DataStart(null, force, admitted), initial ? null : requireNonNull(cluster.peers()).initialMembers(),
+				this.own.hasData());
 	}
 
-	private void open(StartParameters startParameters, boolean hasData) {
+	private void open(DataStart start, @Nullable Map<String, List<String>> existing, boolean hasData) {
 		logger.debug("The member is opened, since {}", this.last.reason());
 		this.backup.cancel();
 		this.own = new LocalData(this.own.directory(), true, hasData, "", this.own.generation() + 1);
 		try {
-			this.host.open(startParameters);
+			this.host.open(start, existing);
 		}
 		catch (RuntimeException ex) {
-			if (takes(ex) && !startParameters.force()) {
+			if (takes(ex) && !start.forced()) {
 				return;
 			}
 			this.own = new LocalData(this.own.directory(), false, hasData, this.own.defect(),
@@ -329,8 +330,13 @@ final class MemberLifecycle {
 		/** Returns the options as they are configured. */
 		KvServerOptions options();
 
-		/** Opens the engine of a member. Blocks. After an exception there is none. */
-		void open(StartParameters startParameters);
+		/**
+		 * Opens the engine of a member. Blocks. After an exception there is none.
+		 * @param start how it starts from its data
+		 * @param existing the peer URLs of the members if this is not one of the first
+		 * members of its cluster, otherwise {@code null}
+		 */
+		void open(DataStart start, @Nullable Map<String, List<String>> existing);
 
 		/** Closes the engine, if there is one, and continues without. Blocks. */
 		void leave();

@@ -14,7 +14,7 @@
  * view, backup location, time) to a {@code StartAction} with its reason.
  * {@code MemberLifecycle} collects the one and carries out the other, on the supervisor's
  * thread, which opens and closes all engines. It tells an engine how to begin with a
- * {@code StartParameters}.
+ * {@code DataStart}.
  * <p>
  * {@code MembershipPlanner} is a pure function on the leader, and returns one change of
  * members. Replicas never request a change. The changes pass the same checks as those of

@@ -14,7 +14,6 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.autopilot.Autopilot;
-import dev.kvserver.raft.internal.autopilot.StartParameters;
 import dev.kvserver.raft.internal.forwarding.Forwarder;
 import dev.kvserver.raft.internal.forwarding.ForwardingServices;
 import dev.kvserver.raft.internal.forwarding.MemberBackend;
@@ -227,9 +226,9 @@ final class Replica extends PeerTopology {
 		}
 
 		@Override
-		public void open(StartParameters start) {
-			Replica.this.existing = start.existing();
-			Replica.this.server.opener().setStart(new DataStart(start.restore(), start.force(), start.admitted()));
+		public void open(DataStart start, @Nullable Map<String, List<String>> existing) {
+			Replica.this.existing = existing;
+			Replica.this.server.opener().setStart(start);
 			Replica.this.server.openEngine();
 		}
 
