@@ -110,9 +110,7 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 	}
 
 	private static List<PeerId> voters(Stream<Member> members) {
-		return members.filter((member) -> !member.getIsLearner())
-			.map((member) -> MemberNames.of(member.getID()))
-			.toList();
+		return MemberLists.voterIds(members.toList()).stream().map(MemberNames::of).toList();
 	}
 
 	/**

@@ -8,13 +8,14 @@ import java.util.function.Function;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.transport.port.InProcessPort;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * etcd's services for a gRPC server that outlives engines. Calls go to the engine that is
@@ -72,8 +73,14 @@ public class AttachedServices {
 
 	private Running run(Engine on) {
 		Services services = this.source.apply(on);
-		return new Running(services,
-				InProcessPort.guard(services.bind(), this.interceptors.apply(on), on.metrics().calls()));
+		Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
+		for (ServerServiceDefinition service : InProcessPort.guard(services.bind(), this.interceptors.apply(on),
+				on.metrics().calls())) {
+			service.getMethods()
+				.forEach((method) -> handlers.put(method.getMethodDescriptor().getFullMethodName(),
+						method.getServerCallHandler()));
+		}
+		return new Running(services, handlers);
 	}
 
 	private void down(Engine failed) {
@@ -84,12 +91,10 @@ public class AttachedServices {
 
 	private ServerServiceDefinition delegating(ServiceDescriptor service) {
 		ServerServiceDefinition.Builder builder = ServerServiceDefinition.builder(service);
-		service.getMethods().forEach((method) -> add(builder, method));
+		service.getMethods()
+			.forEach((method) -> builder.addMethod(method,
+					(call, headers) -> start(method.getFullMethodName(), call, headers)));
 		return builder.build();
-	}
-
-	private <Q, A> void add(ServerServiceDefinition.Builder builder, MethodDescriptor<Q, A> method) {
-		builder.addMethod(method, (call, headers) -> start(method.getFullMethodName(), call, headers));
 	}
 
 	private <Q, A> ServerCall.Listener<Q> start(String method, ServerCall<Q, A> call, Metadata headers) {
@@ -150,28 +155,11 @@ public class AttachedServices {
 	}
 
 	/** The services of an engine and the handlers of their methods. */
-	private static final class Running {
-
-		private final Services services;
-
-		private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
-
-		Running(Services services, List<ServerServiceDefinition> definitions) {
-			this.services = services;
-			for (ServerServiceDefinition service : definitions) {
-				service.getMethods()
-					.forEach((method) -> this.handlers.put(method.getMethodDescriptor().getFullMethodName(),
-							method.getServerCallHandler()));
-			}
-		}
+	private record Running(Services services, Map<String, ServerCallHandler<?, ?>> handlers) {
 
 		@SuppressWarnings("unchecked")
 		<Q, A> ServerCallHandler<Q, A> handler(String method) {
-			ServerCallHandler<?, ?> handler = this.handlers.get(method);
-			if (handler == null) {
-				throw new IllegalStateException("no handler of " + method);
-			}
-			return (ServerCallHandler<Q, A>) handler;
+			return (ServerCallHandler<Q, A>) requireNonNull(this.handlers.get(method), method);
 		}
 
 	}

@@ -117,7 +117,7 @@ public final class ReplicaBackend implements PortBackend {
 			routes.add(HttpRoute.get("/version", (query) -> versions().thenApply(Versions::reply)));
 		}
 		if (wanted.health()) {
-			HealthCheck health = new Health(starting);
+			HealthCheck health = new Health(this.autopilot, starting);
 			routes.addAll(ProbeRoutes.of(health, checks));
 			routes.add(HealthRoute.of(health, checks));
 			routes.add(toleranceRoute(this.autopilot));
@@ -210,13 +210,7 @@ public final class ReplicaBackend implements PortBackend {
 	}
 
 	/** A replica is live by itself, and ready if it can read through a member. */
-	private final class Health implements HealthCheck {
-
-		private final BooleanSupplier starting;
-
-		Health(BooleanSupplier starting) {
-			this.starting = starting;
-		}
+	private record Health(Autopilot autopilot, BooleanSupplier starting) implements HealthCheck {
 
 		@Override
 		public List<AlarmType> alarms() {
@@ -225,13 +219,13 @@ public final class ReplicaBackend implements PortBackend {
 
 		@Override
 		public boolean hasLeader() {
-			return !isStalled();
+			return this.autopilot.status().leaderId() != 0;
 		}
 
 		/** Reports a future voter as a learner, so that a rolling update waits for it. */
 		@Override
 		public boolean isLearner() {
-			return ReplicaBackend.this.autopilot.status().role() != Role.CLIENT;
+			return this.autopilot.status().role() != Role.CLIENT;
 		}
 
 		@Override
@@ -241,7 +235,7 @@ public final class ReplicaBackend implements PortBackend {
 
 		@Override
 		public String reason() {
-			return ReplicaBackend.this.autopilot.reason();
+			return this.autopilot.reason();
 		}
 
 		@Override
@@ -249,7 +243,7 @@ public final class ReplicaBackend implements PortBackend {
 			if (serializable || !hasLeader()) {
 				return CompletableFuture.completedFuture(serializable ? "" : EtcdError.NO_LEADER.text());
 			}
-			return ReplicaBackend.this.autopilot.store()
+			return this.autopilot.store()
 				.range(EngineHealth.LINEARIZABLE)
 				.handle((response, failure) -> (failure == null) ? ""
 						: Objects.requireNonNullElse(failure.getMessage(), failure.toString()));

@@ -2,6 +2,7 @@ package dev.kvserver.raft.internal.peer;
 
 import java.util.Arrays;
 
+import com.google.common.base.Enums;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -29,21 +30,15 @@ record PendingLeaderCall(LeaderCall call, Completion completion) implements Peer
 			.build();
 	}
 
-	/** An error of a later release keeps its text, with the code UNKNOWN. */
-	private static EtcdError named(String name) {
-		return Arrays.stream(EtcdError.values())
-			.filter((error) -> error.name().equals(name))
-			.findFirst()
-			.orElse(EtcdError.UNKNOWN_METHOD);
-	}
-
 	@Override
 	public void responded(byte[] message) {
 		Message response;
 		try {
 			if (PeerMessage.kind(message) != MessageKind.RESPONSE) {
 				Any error = PeerMessage.content(message, Any.parser());
-				this.completion.failed(named(error.getTypeUrl()).exception(error.getValue().toStringUtf8()));
+				// An error of a later release keeps its text, with the code UNKNOWN.
+				EtcdError known = Enums.getIfPresent(EtcdError.class, error.getTypeUrl()).or(EtcdError.UNKNOWN_METHOD);
+				this.completion.failed(known.exception(error.getValue().toStringUtf8()));
 				return;
 			}
 			response = this.call.response(Arrays.copyOfRange(message, PeerMessage.HEAD_BYTES, message.length));
