@@ -57,7 +57,7 @@ final class SettingNotices implements Agent {
 			this.done = reason.isEmpty()
 					&& (cluster == null || cluster.complete() || System.nanoTime() - this.beginNanos > PATIENCE_NANOS);
 			if (engine != null) {
-				compare(this.server.options(), engine);
+				compare(this.server.options(), engine, cluster != null);
 			}
 			if (this.done || refused) {
 				compareBranches(engine, (cluster != null) ? reason + cluster.warnings() : reason);
@@ -72,10 +72,9 @@ final class SettingNotices implements Agent {
 		return Long.MAX_VALUE;
 	}
 
-	private void compare(KvServerOptions options, Engine engine) {
+	private void compare(KvServerOptions options, Engine engine, boolean autopilot) {
 		List<String> listed = engine.membership().peerUrls();
 		List<String> urls = options.cluster().peerUrls();
-		boolean autopilot = options.cluster().autopilot() != null;
 		if (options.cluster().hasPeers() && !listed.isEmpty() && !Set.copyOf(listed).equals(Set.copyOf(urls))) {
 			this.notices
 				.add(("The peer URLs of this member have changed from %s to %s. Keep its data. Start all members with "
