@@ -5,11 +5,9 @@ import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.extension.KvLoginLimit;
-import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 
@@ -27,18 +25,18 @@ public final class FailedLogins implements KvLoginLimit {
 	}
 
 	@Override
-	public KvServerInterceptor before() {
-		return new NonBlocking(this::count);
+	public NonBlockingInterceptor before() {
+		return this::count;
 	}
 
 	@Override
-	public KvServerInterceptor after() {
-		return new NonBlocking(this::accept);
+	public NonBlockingInterceptor after() {
+		return this::accept;
 	}
 
 	@Override
-	public KvServerInterceptor afterAuthenticator() {
-		return new NonBlocking(this::acceptUser);
+	public NonBlockingInterceptor afterAuthenticator() {
+		return this::acceptUser;
 	}
 
 	private <Q, A> ServerCall.Listener<Q> count(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -62,21 +60,6 @@ public final class FailedLogins implements KvLoginLimit {
 			ServerCallHandler<Q, A> next) {
 		boolean failed = CallerIdentity.CURRENT.get() != null && RateLimit.user(call, headers).isEmpty();
 		return failed ? next.startCall(call, headers) : accept(call, headers, next);
-	}
-
-	private record NonBlocking(ServerInterceptor step) implements KvServerInterceptor {
-
-		@Override
-		public boolean isNonBlocking() {
-			return true;
-		}
-
-		@Override
-		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
-				ServerCallHandler<Q, A> next) {
-			return this.step.interceptCall(call, headers, next);
-		}
-
 	}
 
 }

@@ -89,10 +89,6 @@ final class SnapshotStream {
 		this.checkedBytes = this.remainingBytes;
 	}
 
-	boolean isEnded() {
-		return this.ended;
-	}
-
 	void onReady() {
 		if (!this.ended && this.observer.isReady() && this.sending.compareAndSet(false, true)) {
 			execute(this::sendWhileReady);
@@ -127,10 +123,10 @@ final class SnapshotStream {
 
 	private void sendFirst() {
 		if (!this.ended) {
-			SnapshotMember member = this.snapshots.member();
+			SnapshotMember member = this.snapshots.member().get();
 			this.version = member.storageVersion();
 			this.begin = Histogram.begin();
-			SnapshotFile opened = this.snapshots.open(member, this);
+			SnapshotFile opened = SnapshotFile.open(this.snapshots.storage(), member, () -> this.ended);
 			this.snapshots.metrics().snapshotsOpen().increment();
 			this.file = opened;
 			this.remainingBytes = opened.sizeBytes();
@@ -198,7 +194,7 @@ final class SnapshotStream {
 			}
 		}
 		finally {
-			this.snapshots.ended();
+			this.snapshots.calls().release();
 		}
 	}
 
