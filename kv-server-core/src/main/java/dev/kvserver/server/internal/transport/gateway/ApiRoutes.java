@@ -9,7 +9,6 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import com.google.common.primitives.Longs;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 
 import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvHttpRequest;
@@ -77,12 +76,9 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 		this.route = new HttpRoute("", api.path(), maxBodyBytes, this::handle);
 		this.responses = jobs.memory();
 		this.requests = new MemoryBudget(requestBytes);
-		services.stream().flatMap((service) -> service.getMethods().stream()).forEach((method) -> {
-			if (method.getMethodDescriptor().getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
-				this.methods.put(method.getMethodDescriptor().getFullMethodName(),
-						new GatewayMethod<>(method, schema.getMethodDescriptor(), maxBodyBytes, jobs));
-			}
-		});
+		for (GatewayMethod<?, ?> method : GatewayMethod.of(services, maxBodyBytes, jobs)) {
+			this.methods.put(method.definition().getMethodDescriptor().getFullMethodName(), method);
+		}
 	}
 
 	@Override

@@ -145,7 +145,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			task.run();
 		}
 		else if (!this.method.jobs().tryLarge(this.requestBytes, () -> run(task))) {
-			complete(GatewayErrors.reply(overloaded()));
+			complete(GatewayReplies.error(overloaded()));
 		}
 	}
 
@@ -157,11 +157,11 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			first = this.requests.isStream() ? null : this.requests.single();
 		}
 		catch (StatusRuntimeException ex) {
-			complete(GatewayErrors.reply(ex.getStatus()));
+			complete(GatewayReplies.error(ex.getStatus()));
 			return;
 		}
 		if (this.requestBytes > RequestMemory.SMALL_BYTES && this.method.abandoned().isUsedUp()) {
-			complete(GatewayErrors.reply(overloaded()));
+			complete(GatewayReplies.error(overloaded()));
 			return;
 		}
 		if (timeoutNanos != 0) {
@@ -190,7 +190,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		}
 		if (!begun) {
 			this.ended.complete(null);
-			complete(GatewayErrors.reply(overloaded()));
+			complete(GatewayReplies.error(overloaded()));
 		}
 	}
 
@@ -438,12 +438,8 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		}
 	}
 
-	final int size(S response) {
-		return this.method.size(response);
-	}
-
-	final Message message(S response) {
-		return this.method.message(response);
+	final GatewayMethod<Q, S> method() {
+		return this.method;
 	}
 
 	static Status overloaded() {

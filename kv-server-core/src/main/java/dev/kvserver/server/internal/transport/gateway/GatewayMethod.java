@@ -1,6 +1,8 @@
 package dev.kvserver.server.internal.transport.gateway;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -16,6 +18,8 @@ import dev.kvserver.server.internal.transport.http.HttpHandler;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
@@ -41,9 +45,17 @@ record GatewayMethod<Q, S>(ServerMethodDefinition<Q, S> definition, Descriptors.
 	 */
 	private static final String FORM = "application/x-www-form-urlencoded";
 
-	GatewayMethod(ServerMethodDefinition<Q, S> definition, Descriptors.MethodDescriptor descriptor, int maxBodyBytes,
-			GatewayJobs jobs) {
-		this(definition, descriptor, maxBodyBytes, jobs, jobs.abandoned(descriptor.getService().getName()));
+	/** Returns the methods of services, except those without a description. */
+	static List<GatewayMethod<?, ?>> of(List<ServerServiceDefinition> services, int maxBodyBytes, GatewayJobs jobs) {
+		List<GatewayMethod<?, ?>> methods = new ArrayList<>();
+		services.stream().flatMap((service) -> service.getMethods().stream()).forEach((method) -> {
+			if (method.getMethodDescriptor().getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
+				Descriptors.MethodDescriptor descriptor = schema.getMethodDescriptor();
+				MemoryBudget abandoned = jobs.abandoned(descriptor.getService().getName());
+				methods.add(new GatewayMethod<>(method, descriptor, maxBodyBytes, jobs, abandoned));
+			}
+		});
+		return methods;
 	}
 
 	@Override
@@ -52,7 +64,7 @@ record GatewayMethod<Q, S>(ServerMethodDefinition<Q, S> definition, Descriptors.
 		String otherMethod = query.header("x-http-method-override");
 		if (!otherMethod.isEmpty() && query.header("content-type").equals(FORM)) {
 			if (!otherMethod.equalsIgnoreCase("POST")) {
-				return CompletableFuture.completedFuture(GatewayErrors.reply(GatewayRoutes.NO_METHOD));
+				return CompletableFuture.completedFuture(GatewayReplies.error(GatewayRoutes.NO_METHOD));
 			}
 			query = sent.withoutBody();
 		}

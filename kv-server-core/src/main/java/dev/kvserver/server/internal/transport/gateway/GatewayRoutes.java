@@ -6,15 +6,12 @@ import java.util.Map;
 
 import com.google.api.AnnotationsProto;
 import com.google.api.HttpRule;
-import com.google.protobuf.Descriptors.MethodDescriptor;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 
 /**
  * The routes of the gateway, which are defined by the {@code google.api.http} options of
@@ -41,27 +38,15 @@ public final class GatewayRoutes implements HttpTree {
 	 */
 	public GatewayRoutes(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors, int maxBodyBytes,
 			GatewayJobs jobs) {
-		for (ServerServiceDefinition service : services) {
-			for (ServerMethodDefinition<?, ?> method : ServerInterceptors.interceptForward(service, interceptors)
-				.getMethods()) {
-				add(method, maxBodyBytes, jobs);
+		List<ServerServiceDefinition> intercepted = services.stream()
+			.map((service) -> ServerInterceptors.interceptForward(service, interceptors))
+			.toList();
+		for (GatewayMethod<?, ?> method : GatewayMethod.of(intercepted, maxBodyBytes, jobs)) {
+			if (method.descriptor().getOptions().hasExtension(AnnotationsProto.http)) {
+				HttpRule rule = method.descriptor().getOptions().getExtension(AnnotationsProto.http);
+				add(rule.getPost(), method);
+				rule.getAdditionalBindingsList().forEach((other) -> add(other.getPost(), method));
 			}
-		}
-	}
-
-	private void add(ServerMethodDefinition<?, ?> method, int maxBodyBytes, GatewayJobs jobs) {
-		if (!(method.getMethodDescriptor().getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema)) {
-			return;
-		}
-		MethodDescriptor descriptor = schema.getMethodDescriptor();
-		if (!descriptor.getOptions().hasExtension(AnnotationsProto.http)) {
-			return;
-		}
-		GatewayMethod<?, ?> target = new GatewayMethod<>(method, descriptor, maxBodyBytes, jobs);
-		HttpRule rule = descriptor.getOptions().getExtension(AnnotationsProto.http);
-		add(rule.getPost(), target);
-		for (HttpRule other : rule.getAdditionalBindingsList()) {
-			add(other.getPost(), target);
 		}
 	}
 
@@ -85,9 +70,9 @@ public final class GatewayRoutes implements HttpTree {
 	public HttpRoute find(String method, String path) {
 		HttpRoute route = this.routes.get(path);
 		if (route == null) {
-			return HttpRoute.always(GatewayErrors.reply(NO_PATH));
+			return HttpRoute.always(GatewayReplies.error(NO_PATH));
 		}
-		return method.equals("POST") ? route : HttpRoute.always(GatewayErrors.reply(NO_METHOD));
+		return method.equals("POST") ? route : HttpRoute.always(GatewayReplies.error(NO_METHOD));
 	}
 
 }

@@ -107,7 +107,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 		if (isCancelled()) {
 			return;
 		}
-		int bytes = size(message);
+		int bytes = method().size(message);
 		this.waitingBytes.addAndGet(bytes);
 		long counted = JSON_FACTOR * bytes;
 		jobs().memory().take(counted);
@@ -152,7 +152,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 
 	/** Converts a response or a part of one, and sends it. */
 	void write(S message) {
-		ByteString json = JsonText.of("{\"result\":", message(message), "}\n");
+		ByteString json = JsonText.of("{\"result\":", method().message(message), "}\n");
 		if (message instanceof ResponsePart part) {
 			this.inLine = !part.isLast();
 			json = part.isFirst() ? json : ByteString.copyFromUtf8(",").concat(json.substring(BEFORE_EVENTS.length()));
@@ -214,12 +214,12 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 		if (status.isOk()) {
 			return GatewayReplies.empty();
 		}
-		KvHttpResponse plain = GatewayErrors.reply(status);
+		KvHttpResponse plain = GatewayReplies.error(status);
 		return new KvHttpResponse(plain.status(), plain.headers(), encodeError(status));
 	}
 
 	ByteString encodeError(Status status) {
-		return ByteString.copyFromUtf8("{\"error\":" + GatewayErrors.json(status) + "}\n");
+		return ByteString.copyFromUtf8("{\"error\":" + GatewayReplies.json(status) + "}\n");
 	}
 
 	@Override

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.gateway;
 
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -7,10 +8,15 @@ import java.util.regex.Pattern;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
+import static java.util.Objects.requireNonNull;
+
 /** Parses the header {@code Grpc-Timeout}, which is a number with a unit. */
 final class GatewayTimeout {
 
 	private static final Pattern FORM = Pattern.compile("([+-]?\\d{1,18})([HMSmun])");
+
+	private static final Map<String, TimeUnit> UNITS = Map.of("H", TimeUnit.HOURS, "M", TimeUnit.MINUTES, "S",
+			TimeUnit.SECONDS, "m", TimeUnit.MILLISECONDS, "u", TimeUnit.MICROSECONDS, "n", TimeUnit.NANOSECONDS);
 
 	private GatewayTimeout() {
 	}
@@ -28,15 +34,7 @@ final class GatewayTimeout {
 		if (!matcher.matches()) {
 			throw Status.INVALID_ARGUMENT.withDescription("invalid grpc-timeout: " + header).asRuntimeException();
 		}
-		TimeUnit unit = switch (matcher.group(2).charAt(0)) {
-			case 'H' -> TimeUnit.HOURS;
-			case 'M' -> TimeUnit.MINUTES;
-			case 'S' -> TimeUnit.SECONDS;
-			case 'm' -> TimeUnit.MILLISECONDS;
-			case 'u' -> TimeUnit.MICROSECONDS;
-			default -> TimeUnit.NANOSECONDS;
-		};
-		return unit.toNanos(Long.parseLong(matcher.group(1)));
+		return requireNonNull(UNITS.get(matcher.group(2))).toNanos(Long.parseLong(matcher.group(1)));
 	}
 
 }

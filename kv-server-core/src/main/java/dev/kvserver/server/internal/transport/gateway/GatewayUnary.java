@@ -32,7 +32,7 @@ class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 
 	@Override
 	public void sendMessage(S message) {
-		this.response = message(message);
+		this.response = method().message(message);
 	}
 
 	final @Nullable Message response() {
@@ -44,13 +44,13 @@ class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 		Message message = this.response;
 		this.response = null;
 		if (!status.isOk() || message == null) {
-			complete(GatewayErrors.reply(status.isOk() ? Status.INTERNAL : status));
+			complete(GatewayReplies.error(status.isOk() ? Status.INTERNAL : status));
 		}
 		else if (message.getSerializedSize() < LARGE_BYTES) {
 			complete(reply(message));
 		}
 		else if (!jobs().tryLarge(JSON_FACTOR * message.getSerializedSize(), () -> run(() -> completeLarge(message)))) {
-			complete(GatewayErrors.reply(overloaded()));
+			complete(GatewayReplies.error(overloaded()));
 		}
 	}
 

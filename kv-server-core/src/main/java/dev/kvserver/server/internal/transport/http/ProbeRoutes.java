@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.extension.KvHttpRequest;
@@ -17,7 +18,7 @@ import dev.kvserver.server.internal.support.metrics.HealthMetrics;
  * {@code GET /livez} and {@code GET /readyz}, with a path for each of their checks
  * (etcd-contract section 4.3).
  */
-public final class ProbeRoutes {
+public record ProbeRoutes(HealthCheck health, HealthMetrics metrics) {
 
 	private static final String SERIALIZABLE_READ = "serializable_read";
 
@@ -25,17 +26,6 @@ public final class ProbeRoutes {
 
 	/** Not a check of etcd, so it is only mentioned when it fails. */
 	private static final Outcome STARTING = new Outcome("", false).and("application", "the application is starting");
-
-	private final List<HttpRoute> routes = new ArrayList<>();
-
-	private final HealthMetrics metrics;
-
-	private final HealthCheck health;
-
-	private ProbeRoutes(HealthCheck health, HealthMetrics metrics) {
-		this.health = health;
-		this.metrics = metrics;
-	}
 
 	/**
 	 * Creates the routes.
@@ -45,14 +35,14 @@ public final class ProbeRoutes {
 	 */
 	public static List<HttpRoute> of(HealthCheck health, HealthMetrics metrics) {
 		ProbeRoutes probes = new ProbeRoutes(health, metrics);
-		probes.add("/livez", Map.of(SERIALIZABLE_READ, () -> health.readError(true)), () -> false);
+		List<HttpRoute> live = probes.routes("/livez", Map.of(SERIALIZABLE_READ, () -> health.readError(true)),
+				() -> false);
 		Map<String, Check> ready = new LinkedHashMap<>();
 		ready.put("data_corruption", () -> corruption(health));
 		ready.put(SERIALIZABLE_READ, () -> health.readError(true));
 		ready.put("linearizable_read", () -> health.readError(false));
 		ready.put("non_learner", () -> learner(health));
-		probes.add("/readyz", ready, health::isStarting);
-		return List.copyOf(probes.routes);
+		return Stream.concat(live.stream(), probes.routes("/readyz", ready, health::isStarting).stream()).toList();
 	}
 
 	private static CompletionStage<String> corruption(HealthCheck health) {
@@ -64,13 +54,14 @@ public final class ProbeRoutes {
 		return health.isLearner() ? CompletableFuture.completedFuture("not supported for learner") : PASSED;
 	}
 
-	private void add(String path, Map<String, Check> checks, BooleanSupplier starting) {
+	private List<HttpRoute> routes(String path, Map<String, Check> checks, BooleanSupplier starting) {
 		Map<String, Check> counted = new LinkedHashMap<>();
 		checks.forEach((name, check) -> counted.put(name, () -> check.error().thenApply((error) -> {
 			this.metrics.check(path.substring(1), name, error.isEmpty());
 			return error;
 		})));
-		this.routes.add(HttpRoute.get(path, (request) -> {
+		List<HttpRoute> routes = new ArrayList<>();
+		routes.add(HttpRoute.get(path, (request) -> {
 			if (starting.getAsBoolean() && !request.all("exclude").contains("application")) {
 				return CompletableFuture.completedFuture(STARTING.respond(false, this.health));
 			}
@@ -78,8 +69,9 @@ public final class ProbeRoutes {
 			request.all("exclude").forEach(included::remove);
 			return respond(included, request);
 		}));
-		counted.forEach((name, check) -> this.routes
+		counted.forEach((name, check) -> routes
 			.add(HttpRoute.get(path + '/' + name, (request) -> respond(Map.of(name, check), request))));
+		return routes;
 	}
 
 	private CompletionStage<KvHttpResponse> respond(Map<String, Check> checks, KvHttpRequest request) {

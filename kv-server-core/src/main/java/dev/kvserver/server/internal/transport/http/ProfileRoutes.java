@@ -33,7 +33,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
  * reveal much about the application. So they have to be enabled, and only one is created
  * at a time.
  */
-public final class ProfileRoutes {
+public record ProfileRoutes(Executor executor, AtomicBoolean busy) {
 
 	private static final String PREFIX = "/debug/pprof/";
 
@@ -60,14 +60,6 @@ public final class ProfileRoutes {
 			</ul></body></html>
 			""";
 
-	private final Executor executor;
-
-	private final AtomicBoolean busy = new AtomicBoolean();
-
-	private ProfileRoutes(Executor executor) {
-		this.executor = executor;
-	}
-
 	/**
 	 * Creates the routes.
 	 * @param executor creates the responses; may reject tasks with {@code
@@ -75,7 +67,7 @@ public final class ProfileRoutes {
 	 * @return the routes
 	 */
 	public static List<HttpRoute> of(Executor executor) {
-		ProfileRoutes routes = new ProfileRoutes(executor);
+		ProfileRoutes routes = new ProfileRoutes(executor, new AtomicBoolean());
 		KvHttpResponse index = new KvHttpResponse(200, Map.of("Content-Type", "text/html; charset=utf-8"),
 				ByteString.copyFromUtf8(INDEX));
 		return List.of(HttpRoute.any(PREFIX, (request) -> completedFuture(index)),
@@ -160,10 +152,7 @@ public final class ProfileRoutes {
 			recording.start();
 			return recording;
 		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-		catch (ParseException ex) {
+		catch (IOException | ParseException ex) {
 			throw new IllegalStateException("Invalid configuration of the JDK", ex);
 		}
 	}

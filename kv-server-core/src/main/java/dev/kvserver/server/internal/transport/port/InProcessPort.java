@@ -4,14 +4,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
+import com.google.protobuf.Empty;
 import dev.kvserver.server.failure.NameInUseException;
+import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import io.grpc.HandlerRegistry;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves stubs in the same JVM, by name and without a network. The limits of
@@ -23,7 +33,9 @@ public final class InProcessPort implements AutoCloseable {
 
 	private final String name;
 
-	private final InProcessMethods methods = new InProcessMethods();
+	private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
+
+	private final KnownServices known = new KnownServices();
 
 	private final Server server;
 
@@ -35,10 +47,10 @@ public final class InProcessPort implements AutoCloseable {
 	 */
 	public InProcessPort(String name, List<ServerServiceDefinition> services) {
 		this.name = name;
-		this.methods.complete(services);
+		complete(services);
 		this.server = InProcessServerBuilder.forName(name)
 			.directExecutor()
-			.fallbackHandlerRegistry(this.methods)
+			.fallbackHandlerRegistry(new Registry())
 			.build();
 	}
 
@@ -46,7 +58,7 @@ public final class InProcessPort implements AutoCloseable {
 	 * Reports unknown methods as unavailable until {@link #complete} is called.
 	 */
 	public void expectMore() {
-		this.methods.expectMore();
+		this.known.expectMore();
 	}
 
 	/**
@@ -55,7 +67,8 @@ public final class InProcessPort implements AutoCloseable {
 	 * @throws IllegalArgumentException if a service with the same name exists
 	 */
 	public void complete(List<ServerServiceDefinition> services) {
-		this.methods.complete(services);
+		this.known.complete(services,
+				(method) -> this.methods.put(method.getMethodDescriptor().getFullMethodName(), method));
 	}
 
 	/**
@@ -108,6 +121,27 @@ public final class InProcessPort implements AutoCloseable {
 	@Override
 	public void close() {
 		this.server.shutdownNow();
+	}
+
+	/** Unknown methods fail with the same errors as on the port. */
+	private final class Registry extends HandlerRegistry {
+
+		@Override
+		public ServerMethodDefinition<?, ?> lookupMethod(String path, @Nullable String authority) {
+			ServerMethodDefinition<?, ?> method = InProcessPort.this.methods.get(path);
+			if (method != null) {
+				return method;
+			}
+			Status status = InProcessPort.this.known.missing(path);
+			// The call ends before it asks for a request, so its types do not matter.
+			MethodDescriptor.Marshaller<Empty> unused = ProtoUtils.marshaller(Empty.getDefaultInstance());
+			MethodDescriptor<Empty, Empty> descriptor = MethodDescriptor.newBuilder(unused, unused)
+				.setType(MethodDescriptor.MethodType.UNKNOWN)
+				.setFullMethodName(path)
+				.build();
+			return ServerMethodDefinition.create(descriptor, (call, headers) -> Statuses.refuse(call, status));
+		}
+
 	}
 
 }

@@ -1,12 +1,13 @@
 package dev.kvserver.server.internal.transport.port;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -19,12 +20,11 @@ import io.grpc.Status;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import io.grpc.reflection.v1.ErrorResponse;
 import io.grpc.reflection.v1.ExtensionNumberResponse;
+import io.grpc.reflection.v1.ExtensionRequest;
 import io.grpc.reflection.v1.FileDescriptorResponse;
-import io.grpc.reflection.v1.ListServiceResponse;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -47,7 +47,7 @@ public final class ReflectionService {
 	private final Map<String, FileDescriptor> symbols = new LinkedHashMap<>();
 
 	/** By the full name of the extended type. */
-	private final Map<String, List<FieldDescriptor>> extensions = new LinkedHashMap<>();
+	private final ListMultimap<String, FieldDescriptor> extensions = ArrayListMultimap.create();
 
 	/** Describes services, in addition to reflection itself. */
 	public ReflectionService(List<ServerServiceDefinition> described) {
@@ -66,18 +66,16 @@ public final class ReflectionService {
 	 * @return the services
 	 */
 	public static List<ServerServiceDefinition> services(Supplier<ReflectionService> reflection) {
-		MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> method = ServerReflectionGrpc
-			.getServerReflectionInfoMethod();
-		MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> older = method.toBuilder()
-			.setFullMethodName(MethodDescriptor.generateFullMethodName(OLDER, "ServerReflectionInfo"))
+		return List.of(service(ServerReflectionGrpc.SERVICE_NAME, reflection), service(OLDER, reflection));
+	}
+
+	private static ServerServiceDefinition service(String name, Supplier<ReflectionService> reflection) {
+		var method = ServerReflectionGrpc.getServerReflectionInfoMethod().toBuilder();
+		method.setFullMethodName(MethodDescriptor.generateFullMethodName(name, "ServerReflectionInfo"));
+		return ServerServiceDefinition.builder(name)
+			.addMethod(method.build(),
+					ServerCalls.asyncBidiStreamingCall((responses) -> new Responder(reflection.get(), responses)))
 			.build();
-		return List.of(
-				ServerServiceDefinition.builder(ServerReflectionGrpc.SERVICE_NAME)
-					.addMethod(method, ServerCalls.asyncBidiStreamingCall(Responder.of(reflection)))
-					.build(),
-				ServerServiceDefinition.builder(OLDER)
-					.addMethod(older, ServerCalls.asyncBidiStreamingCall(Responder.of(reflection)))
-					.build());
 	}
 
 	private void add(FileDescriptor file) {
@@ -107,8 +105,7 @@ public final class ReflectionService {
 
 	private void add(FieldDescriptor extension) {
 		this.symbols.put(extension.getFullName(), extension.getFile());
-		this.extensions.computeIfAbsent(extension.getContainingType().getFullName(), (name) -> new ArrayList<>())
-			.add(extension);
+		this.extensions.put(extension.getContainingType().getFullName(), extension);
 	}
 
 	private ServerReflectionResponse respond(ServerReflectionRequest request) {
@@ -118,23 +115,18 @@ public final class ReflectionService {
 		switch (request.getMessageRequestCase()) {
 			case FILE_BY_FILENAME -> addFile(response, this.files.get(request.getFileByFilename()));
 			case FILE_CONTAINING_SYMBOL -> addFile(response, this.symbols.get(request.getFileContainingSymbol()));
-			case FILE_CONTAINING_EXTENSION ->
-				addFile(response, file(request.getFileContainingExtension().getContainingType(),
-						request.getFileContainingExtension().getExtensionNumber()));
+			case FILE_CONTAINING_EXTENSION -> addFile(response, file(request.getFileContainingExtension()));
 			case ALL_EXTENSION_NUMBERS_OF_TYPE -> addNumbers(response, request.getAllExtensionNumbersOfType());
-			case LIST_SERVICES -> {
-				ListServiceResponse.Builder list = ListServiceResponse.newBuilder();
-				this.services.forEach((name) -> list.addService(ServiceResponse.newBuilder().setName(name)));
-				response.setListServicesResponse(list);
-			}
+			case LIST_SERVICES -> this.services
+				.forEach((name) -> response.getListServicesResponseBuilder().addServiceBuilder().setName(name));
 			case MESSAGEREQUEST_NOT_SET -> addError(response, Status.Code.UNIMPLEMENTED, "not implemented");
 		}
 		return response.build();
 	}
 
-	private @Nullable FileDescriptor file(String type, int number) {
-		for (FieldDescriptor extension : this.extensions.getOrDefault(type, List.of())) {
-			if (extension.getNumber() == number) {
+	private @Nullable FileDescriptor file(ExtensionRequest wanted) {
+		for (FieldDescriptor extension : this.extensions.get(wanted.getContainingType())) {
+			if (extension.getNumber() == wanted.getExtensionNumber()) {
 				return extension.getFile();
 			}
 		}
@@ -146,10 +138,9 @@ public final class ReflectionService {
 			addError(response, Status.Code.NOT_FOUND, "unknown type " + type);
 			return;
 		}
-		ExtensionNumberResponse.Builder numbers = ExtensionNumberResponse.newBuilder().setBaseTypeName(type);
-		this.extensions.getOrDefault(type, List.of())
-			.forEach((extension) -> numbers.addExtensionNumber(extension.getNumber()));
-		response.setAllExtensionNumbersResponse(numbers);
+		ExtensionNumberResponse.Builder numbers = response.getAllExtensionNumbersResponseBuilder()
+			.setBaseTypeName(type);
+		this.extensions.get(type).forEach((extension) -> numbers.addExtensionNumber(extension.getNumber()));
 	}
 
 	/** Includes all dependencies, so that tools do not need further requests. */
@@ -160,9 +151,8 @@ public final class ReflectionService {
 		}
 		Map<String, FileDescriptor> needed = new LinkedHashMap<>();
 		collect(file, needed);
-		FileDescriptorResponse.Builder files = FileDescriptorResponse.newBuilder();
+		FileDescriptorResponse.Builder files = response.getFileDescriptorResponseBuilder();
 		needed.values().forEach((each) -> files.addFileDescriptorProto(each.toProto().toByteString()));
-		response.setFileDescriptorResponse(files);
 	}
 
 	private static void collect(FileDescriptor file, Map<String, FileDescriptor> needed) {
@@ -186,20 +176,11 @@ public final class ReflectionService {
 
 		private boolean requested;
 
-		private Responder(ReflectionService reflection, ServerCallStreamObserver<ServerReflectionResponse> responses) {
+		Responder(ReflectionService reflection, StreamObserver<ServerReflectionResponse> responses) {
 			this.reflection = reflection;
-			this.responses = responses;
-		}
-
-		static ServerCalls.BidiStreamingMethod<ServerReflectionRequest, ServerReflectionResponse> of(
-				Supplier<ReflectionService> reflection) {
-			return (responses) -> {
-				Responder responder = new Responder(reflection.get(),
-						(ServerCallStreamObserver<ServerReflectionResponse>) responses);
-				responder.responses.disableAutoRequest();
-				responder.responses.setOnReadyHandler(responder::requestNext);
-				return responder;
-			};
+			this.responses = (ServerCallStreamObserver<ServerReflectionResponse>) responses;
+			this.responses.disableAutoRequest();
+			this.responses.setOnReadyHandler(this::requestNext);
 		}
 
 		private void requestNext() {
