@@ -1,22 +1,23 @@
 package dev.kvserver.spring.session;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.util.function.SingletonSupplier;
 
-import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.spring.boot.internal.support.GaugeSample;
 
 /**
  * The meters of sessions. Each instance reports those of the whole application. A scrape
@@ -25,19 +26,15 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
  */
 final class SessionMeters implements MeterBinder, AutoCloseable {
 
-	private static final long PERIOD_SECONDS = 10;
-
 	private final ScheduledExecutorService reader = DaemonThreads.timer("kv-session-meters");
 
-	private final AtomicBoolean started = new AtomicBoolean();
-
-	private final AtomicBoolean requested = new AtomicBoolean();
+	/** Begins to read when the first registry is bound. */
+	private final Supplier<GaugeSample<Long>> active = SingletonSupplier
+		.of(() -> new GaugeSample<>(this.reader, Duration.ZERO, this::count));
 
 	private final SessionStore store;
 
 	private final SessionCounts events;
-
-	private volatile double active = Double.NaN;
 
 	SessionMeters(SessionStore store, SessionCounts events) {
 		this.store = store;
@@ -46,11 +43,7 @@ final class SessionMeters implements MeterBinder, AutoCloseable {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		if (this.started.compareAndSet(false, true)) {
-			var unused = this.reader.scheduleWithFixedDelay(this::count, PERIOD_SECONDS, PERIOD_SECONDS,
-					TimeUnit.SECONDS);
-		}
-		Gauge.builder("kv.session.active", this, SessionMeters::lastCount)
+		Gauge.builder("kv.session.active", this.active.get(), (last) -> last.get(Long::doubleValue))
 			.description("Sessions in the store")
 			.register(registry);
 		Map<String, LongAdder> counts = new HashMap<>(
@@ -64,25 +57,12 @@ final class SessionMeters implements MeterBinder, AutoCloseable {
 			.register(registry));
 	}
 
-	private double lastCount() {
-		if (this.requested.compareAndSet(false, true)) {
-			this.reader.execute(this::count);
-		}
-		return this.active;
-	}
-
-	private void count() {
+	private long count() {
 		RangeRequest request = Requests.prefix(Keys.of(this.store.keys().dataPrefix()))
 			.setCountOnly(true)
 			.setSerializable(true)
 			.build();
-		try {
-			this.active = (double) this.store.client().background().range(request).getCount();
-		}
-		catch (KvException | IllegalStateException ex) {
-			this.active = Double.NaN;
-		}
-		this.requested.set(false);
+		return this.store.client().background().range(request).getCount();
 	}
 
 	@Override
