@@ -29,10 +29,7 @@ final class TestKvListener extends AbstractTestExecutionListener {
 	@Override
 	public void beforeTestClass(TestContext context) {
 		if (reset(context) == Reset.BEFORE_CLASS) {
-			KvTestCluster cluster = cluster(context);
-			if (cluster != null) {
-				cluster.clear();
-			}
+			cluster(context).ifAvailable(KvTestCluster::clear);
 			kv(context).ifAvailable(TestKv::clear);
 			awaitReady(context);
 		}
@@ -47,16 +44,9 @@ final class TestKvListener extends AbstractTestExecutionListener {
 		awaitListeners(context.getApplicationContext());
 		kv(context)
 			.ifAvailable((kv) -> kv.begin(reset == Reset.BEFORE_EACH, context.getTestClass(), context.getTestMethod()));
-		KvTestCluster cluster = cluster(context);
-		if (cluster != null) {
-			if (reset == Reset.BEFORE_EACH) {
-				cluster.clear();
-			}
-			else {
-				cluster.resume();
-			}
-			DataFiles.load(context.getTestClass(), context.getTestMethod(), cluster::putAll);
-		}
+		cluster(context).ifAvailable((reset == Reset.BEFORE_EACH) ? KvTestCluster::clear : KvTestCluster::resume);
+		cluster(context)
+			.ifAvailable((cluster) -> DataFiles.load(context.getTestClass(), context.getTestMethod(), cluster::putAll));
 		awaitReady(context);
 	}
 
@@ -74,9 +64,8 @@ final class TestKvListener extends AbstractTestExecutionListener {
 	}
 
 	private static void resumeMembers(TestContext context) {
-		KvTestCluster cluster = (reset(context) != null && context.hasApplicationContext()) ? cluster(context) : null;
-		if (cluster != null) {
-			cluster.resume();
+		if (reset(context) != null && context.hasApplicationContext()) {
+			cluster(context).ifAvailable(KvTestCluster::resume);
 		}
 	}
 
@@ -103,12 +92,12 @@ final class TestKvListener extends AbstractTestExecutionListener {
 	private static void awaitReady(TestContext context) {
 		context.getApplicationContext().getBeanProvider(KvConfigWatch.class).forEach(KvConfigWatch::reset);
 		kv(context).ifAvailable(TestKv::awaitReady);
-		context.getApplicationContext().getBeanProvider(KvTestCluster.class).ifAvailable(KvTestCluster::awaitRecovery);
+		cluster(context).ifAvailable(KvTestCluster::awaitRecovery);
 	}
 
-	/** Returns {@code null} for a single server. */
-	private static @Nullable KvTestCluster cluster(TestContext context) {
-		return context.getApplicationContext().getBeanProvider(KvTestCluster.class).getIfAvailable();
+	/** There is none for a single server. */
+	private static ObjectProvider<KvTestCluster> cluster(TestContext context) {
+		return context.getApplicationContext().getBeanProvider(KvTestCluster.class);
 	}
 
 	/** There is none for a cluster, or if the application uses an external server. */

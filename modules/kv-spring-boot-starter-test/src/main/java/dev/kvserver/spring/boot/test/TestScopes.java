@@ -70,21 +70,12 @@ final class TestScopes {
 	/** Runs a task in a scope, {@code null} for none. */
 	void run(@Nullable TestScope scope, Runnable task) {
 		TestScope before = this.bound.get();
-		bind(scope);
+		this.bound.set(scope);
 		try {
 			task.run();
 		}
 		finally {
-			bind(before);
-		}
-	}
-
-	private void bind(@Nullable TestScope scope) {
-		if (scope != null) {
-			this.bound.set(scope);
-		}
-		else {
-			this.bound.remove();
+			this.bound.set(before);
 		}
 	}
 
