@@ -16,8 +16,11 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
  * The key by which a later layout of a queue stops this release. The first layout has no
  * such key, so an empty queue leaves nothing behind, and other clients only need a put to
  * add an item. The key is read by requests that are sent anyway.
+ *
+ * @param queue the prefix of the queue
+ * @param key the key that names the format
  */
-final class QueueFormat {
+record QueueFormat(ByteString queue, ByteString key) {
 
 	/** The format level that introduced this layout. */
 	private static final int LEVEL = 1;
@@ -25,17 +28,8 @@ final class QueueFormat {
 	/** Any other value is that of a stranger, and is ignored. */
 	private static final Pattern MARK = Pattern.compile("format-level=([1-9]\\d{0,8})");
 
-	private final ByteString queue;
-
-	private final ByteString key;
-
 	QueueFormat(String prefix) {
-		this.queue = Keys.of(prefix);
-		this.key = Keys.of(prefix + "format");
-	}
-
-	ByteString key() {
-		return this.key;
+		this(Keys.of(prefix), Keys.of(prefix + "format"));
 	}
 
 	/** Fails for another layout. Returns the revision of the key, 0 if it is absent. */

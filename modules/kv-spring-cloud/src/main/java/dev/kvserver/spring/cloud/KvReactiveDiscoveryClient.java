@@ -8,14 +8,10 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 
 /**
  * Finds services as {@link KvDiscoveryClient} does, without blocking.
+ *
+ * @param services the registered HTTP services
  */
-final class KvReactiveDiscoveryClient implements ReactiveDiscoveryClient {
-
-	private final HttpServices services;
-
-	KvReactiveDiscoveryClient(HttpServices services) {
-		this.services = services;
-	}
+record KvReactiveDiscoveryClient(HttpServices services) implements ReactiveDiscoveryClient {
 
 	@Override
 	public String description() {

@@ -13,16 +13,11 @@ import dev.kvserver.spring.boot.internal.config.KvConfigWatch;
 
 /**
  * The endpoint {@code kv} of an application without an embedded server.
+ *
+ * @param beans has the beans, which are requested for each report
  */
 @Endpoint(id = "kv", defaultAccess = Access.READ_ONLY)
-public final class KvClientEndpoint {
-
-	private final BeanFactory beans;
-
-	/** Creates the endpoint, which requests the beans for each report. */
-	public KvClientEndpoint(BeanFactory beans) {
-		this.beans = beans;
-	}
+public record KvClientEndpoint(BeanFactory beans) {
 
 	/**
 	 * Returns the current state of this instance.

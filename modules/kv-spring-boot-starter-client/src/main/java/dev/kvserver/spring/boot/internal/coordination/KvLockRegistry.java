@@ -9,14 +9,10 @@ import dev.kvserver.client.concurrency.KvLocks;
 
 /**
  * Spring Integration's {@link LockRegistry}, based on {@link KvLocks}.
+ *
+ * @param locks the locks of the client
  */
-public final class KvLockRegistry implements LockRegistry<Lock> {
-
-	private final KvLocks locks;
-
-	public KvLockRegistry(KvLocks locks) {
-		this.locks = locks;
-	}
+public record KvLockRegistry(KvLocks locks) implements LockRegistry<Lock> {
 
 	@Override
 	public Lock obtain(Object lockKey) {

@@ -15,14 +15,10 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Inspects the beans of a context without creating them. Until a bean exists, only the
  * type in its definition is known.
+ *
+ * @param beans the factory with the definitions
  */
-public final class DeclaredBeans {
-
-	private final ConfigurableListableBeanFactory beans;
-
-	public DeclaredBeans(ConfigurableListableBeanFactory beans) {
-		this.beans = beans;
-	}
+public record DeclaredBeans(ConfigurableListableBeanFactory beans) {
 
 	/** Whether there is a bean of a type. */
 	public boolean has(Class<?> type) {
