@@ -41,6 +41,26 @@ class EpochHistoryTests {
 	}
 
 	@Test
+	void allEarlierEpochsThatBothKeepAreCompared() {
+		assertThat(LATER.then(0xd, 50, 0).then(0xe, 60, 0).continues(OLD.then(0xd, 50, 0).then(0xe, 60, 0))).isFalse();
+		assertThat(LATER.contains(EpochHistory.BLANK.then(0xb, 27, 0))).isTrue();
+	}
+
+	@Test
+	void aSingleWriteIsABranch() {
+		EpochHistory next = OLD.then(0xb, 28, 0);
+		assertThat(next.hasBranch(next.branch(OLD))).isTrue();
+	}
+
+	@Test
+	void aRecoveryAlwaysRaisesTheRevision() {
+		assertThat(OLD.after(RecoveryRequest.newBuilder().setId(1).setRevision(27).build())).isEqualTo(OLD);
+		Instant now = Instant.parse("2027-01-01T00:00:00Z");
+		long known = EpochHistory.safeRevision(0, now);
+		assertThat(EpochHistory.safeRevision(known, now)).isGreaterThan(known);
+	}
+
+	@Test
 	void aBranchKeepsItsNameAndOnlyBelongsToItsSide() {
 		String branch = LATER.branch(OTHER);
 		assertThat(LATER.then(0xd, 50, 0).branch(OTHER.then(0xe, 60, 0))).isEqualTo(branch);

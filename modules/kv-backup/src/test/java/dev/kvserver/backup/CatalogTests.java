@@ -112,12 +112,26 @@ class CatalogTests {
 	}
 
 	@Test
+	void aTimelineWithoutASnapshotOrWritesHasNoPoint() {
+		Timeline first = timeline(manifest(1, OLD, 0), 5);
+		assertThat(catalog(first, timeline(manifest(2, LATER, 1))).find(RestorePoint.LATEST)).isEqualTo(first);
+		assertThat(catalog(first, timeline(manifest(2, OLD, 1)), timeline(manifest(3, LATER, 2), 12))
+			.find(RestorePoints.at(5))).isEqualTo(first);
+		Timeline blank = timeline(manifest(1, EpochHistory.BLANK, 0), 1);
+		assertThat(catalog(blank).find(RestorePoint.LATEST)).isEqualTo(blank);
+		assertRefused("No backup has",
+				() -> catalog(blank, timeline(manifest(2, OLD, 1), 5)).find(RestorePoints.at(at(1))));
+	}
+
+	@Test
 	void restoredDataReplacesAllHeads() {
 		Timeline first = timeline(manifest(1, LATER, 0), 5);
 		EpochHistory ofTwo = catalog(first, timeline(manifest(2, OTHER, 0), 12)).successor();
 		assertThat(ofTwo.contains(LATER) && ofTwo.contains(OTHER) && !ofTwo.isUnused()).isTrue();
 		assertThat(catalog(first).successor().isUnused()).isTrue();
-		assertThat(catalog(first, lost(2, 30)).successor().contains(LATER)).isTrue();
+		EpochHistory ofLost = catalog(first, lost(2, 30)).successor();
+		assertThat(ofLost.contains(LATER)).isTrue();
+		assertThat(ofLost).isNotEqualTo(catalog(first).successor());
 	}
 
 	private static void assertRefused(String reason, Runnable choice) {

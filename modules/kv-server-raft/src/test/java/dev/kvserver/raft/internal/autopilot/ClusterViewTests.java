@@ -3,10 +3,12 @@ package dev.kvserver.raft.internal.autopilot;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.backup.EpochHistory;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -89,6 +91,75 @@ class ClusterViewTests {
 		assertThat(warnings(leaderOf(2, 2))).contains("has two voters");
 		assertThat(List.of(leaderOf(2, 3), leaderOf(2, 1), leaderOf(1, 1), leaderOf(3, 3)))
 			.noneMatch((leader) -> warnings(leader).contains("has two voters"));
+	}
+
+	@Test
+	void theLeaderIsTheOwnOneOrElseOneWithTheOwnWrites() {
+		ReplicaState lacking = member(2, 2).setTerm(9).build();
+		ReplicaState having = holder(3, 5).setLeaderId(3).build();
+		assertThat(view(holder(1, 5).build(), lacking, having).leader()).isEqualTo(having);
+		assertThat(view(holder(1, 5).setLeaderId(2).build(), having, lacking).leader()).isEqualTo(lacking);
+	}
+
+	@Test
+	void theNewestDataIsUsableAndHasTheFirstName() {
+		ReplicaState newest = holder(2, 6).build();
+		assertThat(view(holder(1, 5).build(), holder(3, 6).build(), newest, holder(4, 7).setVacant(true).build(),
+				holder(5, 8).setDiscarding(true).build(), holder(6, 9).setClusterId(8).build())
+			.newest()).isEqualTo(newest);
+	}
+
+	@Test
+	void onlyTheSameLogIsComparedByTermAndIndex() {
+		ReplicaState laterTerm = holder(1, 5).setLastTerm(2).setLogId(1).build();
+		assertThat(ClusterView.isAhead(laterTerm, holder(2, 6).setLogId(1).build())).isTrue();
+		assertThat(ClusterView.isAhead(laterTerm, holder(2, 6).build())).isTrue();
+		assertThat(ClusterView.isAhead(holder(2, 6).build(), laterTerm)).isFalse();
+		ReplicaState otherLog = holder(2, 6).setLogId(2).build();
+		assertThat(ClusterView.isAhead(laterTerm, otherLog)).isFalse();
+		assertThat(ClusterView.isAhead(otherLog, laterTerm)).isTrue();
+		assertThat(ClusterView.isAhead(holder(2, 4).setHistory(EpochHistory.BLANK.then(0xb, 4, 0).epochs()).build(),
+				laterTerm))
+			.isTrue();
+	}
+
+	@Test
+	void aMajorityIsOnlyLostIfHalfOfTheVotersSaySo() {
+		ReplicaState survivor = holder(1, 5, 1, 2, 3, 4).build();
+		ReplicaState second = holder(2, 5).setHasData(false).setVacant(true).build();
+		ReplicaState third = holder(3, 5).setHasData(false).setVacant(true).build();
+		assertThat(view(survivor, second, third).isMajorityLost()).isTrue();
+		assertThat(view(survivor, second).isMajorityLost()).isFalse();
+		assertThat(view(survivor, second, third, holder(4, 5).setLeaderId(4).build()).isMajorityLost()).isFalse();
+		assertThat(view(survivor, holder(2, 5).build(), holder(3, 5).build(), holder(4, 5).build()).isMajorityLost())
+			.isFalse();
+	}
+
+	@Test
+	void aMajorityNeedsACandidateThatVotesAndHasTheOwnHistory() {
+		ReplicaState.Builder other = holder(2, 5, 2).setHistory(EpochHistory.BLANK.then(0xb, 5, 0).epochs());
+		assertThat(view(holder(1, 5, 1, 2, 3).build(), other.build()).hasMajority()).isFalse();
+		assertThat(view(holder(1, 5, 2).build(), holder(2, 5, 2, 3, 4).build()).hasMajority()).isFalse();
+	}
+
+	@Test
+	void aRemovedMemberIsStillKnown() {
+		ReplicaState replica = member(1, 1, 1).addRemovedIds(2).build();
+		assertThat(LongStream.of(1, 2, 3).filter((id) -> ClusterView.knows(replica, id))).containsExactly(1L, 2L);
+	}
+
+	private static ClusterView view(ReplicaState... replicas) {
+		return new ClusterView(List.of(replicas), Map.of(), true);
+	}
+
+	/** Returns a member without a leader whose log and history end at a revision. */
+	private static ReplicaState.Builder holder(long id, long revision, long... members) {
+		ReplicaState.Builder state = member(id, 0, members).setPlace(place("m" + id, "m" + id))
+			.setHistory(EpochHistory.BLANK.then(0xa, revision, 0).epochs())
+			.setLastRead(true)
+			.setLastIndex(revision);
+		state.getMembersBuilderList().forEach((each) -> each.setName("m" + each.getID()));
+		return state;
 	}
 
 	private static ReplicaState leaderOf(int members, int size) {
