@@ -159,6 +159,11 @@ final class HistoryRules {
 		onRestoreByHand(file);
 	}
 
+	/** Such a timeline stands for all at the location, and its name is in no history. */
+	void onDiscardOfDamagedTimeline() {
+		this.replaced = this.replaced.or(this.uploaded);
+	}
+
 	void onRestoreByHand(SimulatedLocation.SnapshotFile file) {
 		this.replaced = this.replaced.or(this.uploaded.andNot(file.writes()));
 		this.volumeLost = true;

@@ -103,6 +103,9 @@ final class SimulatedOperator {
 		else if (!branches.isEmpty() && Collections.disjoint(branches, this.discarded)) {
 			this.discarded.add(this.world.any(branches));
 			this.world.trace("the operator discards " + this.discarded);
+			if (log.contains("Its manifest is missing")) {
+				this.world.rules.onDiscardOfDamagedTimeline();
+			}
 			restartAll();
 		}
 		else if (log.contains("Remove it") || log.contains("remove the option")) {
