@@ -16,11 +16,8 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
  * The key by which a later layout of a queue stops this release. The first layout has no
  * such key, so an empty queue leaves nothing behind, and other clients only need a put to
  * add an item. The key is read by requests that are sent anyway.
- *
- * @param queue the prefix of the queue
- * @param key the key that names the format
  */
-record QueueFormat(ByteString queue, ByteString key) {
+final class QueueFormat {
 
 	/** The format level that introduced this layout. */
 	private static final int LEVEL = 1;
@@ -28,8 +25,17 @@ record QueueFormat(ByteString queue, ByteString key) {
 	/** Any other value is that of a stranger, and is ignored. */
 	private static final Pattern MARK = Pattern.compile("format-level=([1-9]\\d{0,8})");
 
+	private final ByteString queue;
+
+	private final ByteString key;
+
 	QueueFormat(String prefix) {
-		this(Keys.of(prefix), Keys.of(prefix + "format"));
+		this.queue = Keys.of(prefix);
+		this.key = Keys.of(prefix + "format");
+	}
+
+	ByteString key() {
+		return this.key;
 	}
 
 	/** Fails for another layout. Returns the revision of the key, 0 if it is absent. */

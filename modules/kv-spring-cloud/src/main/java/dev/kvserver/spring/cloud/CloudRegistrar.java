@@ -15,15 +15,27 @@ import org.springframework.context.ApplicationEventPublisher;
 /**
  * Registers the web server with Spring Cloud's registry, and publishes its events. The
  * gRPC server is registered directly.
- *
- * @param services registers all but the web server
- * @param registry registers the web server
- * @param application the registration of the web server
- * @param httpPrefix the prefix of the names of HTTP services
- * @param publisher publishes Spring Cloud's events
  */
-record CloudRegistrar(KvServices services, KvServiceRegistry registry, ApplicationInstance application,
-		String httpPrefix, ApplicationEventPublisher publisher) implements KvRegistrar, AutoServiceRegistration {
+final class CloudRegistrar implements KvRegistrar, AutoServiceRegistration {
+
+	private final KvServices services;
+
+	private final KvServiceRegistry registry;
+
+	private final ApplicationInstance application;
+
+	private final String httpPrefix;
+
+	private final ApplicationEventPublisher publisher;
+
+	CloudRegistrar(KvServices services, KvServiceRegistry registry, ApplicationInstance application, String httpPrefix,
+			ApplicationEventPublisher publisher) {
+		this.services = services;
+		this.registry = registry;
+		this.application = application;
+		this.httpPrefix = httpPrefix;
+		this.publisher = publisher;
+	}
 
 	@Override
 	public KvRegistration register(String service, KvServiceInstance instance) {

@@ -10,10 +10,14 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 /**
  * Finds services with registered web servers. The instances of a service are read from
  * the server the first time, and updated by a watch from then on.
- *
- * @param services the registered HTTP services
  */
-record KvDiscoveryClient(HttpServices services) implements DiscoveryClient {
+final class KvDiscoveryClient implements DiscoveryClient {
+
+	private final HttpServices services;
+
+	KvDiscoveryClient(HttpServices services) {
+		this.services = services;
+	}
 
 	@Override
 	public String description() {

@@ -8,10 +8,14 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 
 /**
  * Finds services as {@link KvDiscoveryClient} does, without blocking.
- *
- * @param services the registered HTTP services
  */
-record KvReactiveDiscoveryClient(HttpServices services) implements ReactiveDiscoveryClient {
+final class KvReactiveDiscoveryClient implements ReactiveDiscoveryClient {
+
+	private final HttpServices services;
+
+	KvReactiveDiscoveryClient(HttpServices services) {
+		this.services = services;
+	}
 
 	@Override
 	public String description() {

@@ -8,10 +8,14 @@ import org.springframework.context.ApplicationContext;
 /**
  * Evicts services with changed instances from the cache of the load balancer, which would
  * otherwise call old instances for up to 35 seconds.
- *
- * @param context the context that has the load balancer's cache
  */
-record LoadBalancerEviction(ApplicationContext context) {
+final class LoadBalancerEviction {
+
+	private final ApplicationContext context;
+
+	LoadBalancerEviction(ApplicationContext context) {
+		this.context = context;
+	}
 
 	/** Looks up the cache manager in the context, since it cannot be injected. */
 	void evict(String service) {

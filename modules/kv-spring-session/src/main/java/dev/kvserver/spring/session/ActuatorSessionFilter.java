@@ -22,11 +22,15 @@ import org.springframework.session.web.http.SessionRepositoryFilter;
 
 /**
  * Hides a session that cannot be read from servlet requests for {@link ActuatorPaths}.
- *
- * @param paths the paths of the Actuator
  */
 @Order(SessionRepositoryFilter.DEFAULT_ORDER + 1)
-record ActuatorSessionFilter(Supplier<ActuatorPaths> paths) implements Filter {
+final class ActuatorSessionFilter implements Filter {
+
+	private final Supplier<ActuatorPaths> paths;
+
+	ActuatorSessionFilter(Supplier<ActuatorPaths> paths) {
+		this.paths = paths;
+	}
 
 	@Override
 	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)

@@ -21,17 +21,22 @@ import org.springframework.util.ClassUtils;
 /**
  * Warns of listeners for new sessions while their event is switched off. Listeners for
  * all events do not count, nor do those of Spring, which only pass the event on.
- *
- * @param context the context whose listeners are checked
- * @param published whether events for new sessions are published
  */
-record CreatedListenerCheck(ApplicationContext context,
-		boolean published) implements ApplicationListener<ContextRefreshedEvent> {
+final class CreatedListenerCheck implements ApplicationListener<ContextRefreshedEvent> {
 
 	private static final Logger logger = LoggerFactory.getLogger(CreatedListenerCheck.class);
 
 	/** What Spring Security's {@code HttpSessionEventPublisher} makes of the event. */
 	private static final String SECURITY_EVENT = "org.springframework.security.web.session.HttpSessionCreatedEvent";
+
+	private final ApplicationContext context;
+
+	private final boolean published;
+
+	CreatedListenerCheck(ApplicationContext context, boolean published) {
+		this.context = context;
+		this.published = published;
+	}
 
 	@Override
 	public void onApplicationEvent(ContextRefreshedEvent event) {

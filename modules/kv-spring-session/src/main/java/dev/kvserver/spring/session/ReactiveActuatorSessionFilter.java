@@ -18,11 +18,15 @@ import org.springframework.web.server.session.InMemoryWebSessionStore;
 /**
  * Replaces a session that cannot be read in reactive requests for {@link ActuatorPaths}.
  * The replacement is empty, ends with the request, and has no cookie.
- *
- * @param paths the paths of the Actuator
  */
 @Order(Ordered.HIGHEST_PRECEDENCE + 1)
-record ReactiveActuatorSessionFilter(Supplier<ActuatorPaths> paths) implements WebFilter {
+final class ReactiveActuatorSessionFilter implements WebFilter {
+
+	private final Supplier<ActuatorPaths> paths;
+
+	ReactiveActuatorSessionFilter(Supplier<ActuatorPaths> paths) {
+		this.paths = paths;
+	}
 
 	@Override
 	public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {

@@ -24,17 +24,23 @@ import org.slf4j.LoggerFactory;
  * A lease gets more time when the server restarts or the leader changes, which would
  * delay the events of its sessions. Each lease therefore has a key with its end, and
  * every instance of the application revokes those that are overdue. Thread-safe.
- *
- * @param client the client, for work in the background
- * @param keys the keys of the sessions
  */
-record SessionLeases(ClientContext client, SessionKeys keys) {
+final class SessionLeases {
 
 	private static final Logger logger = LoggerFactory.getLogger(SessionLeases.class);
 
 	private static final int SWEPT_MAX = 100;
 
 	private static final Duration SWEEP_INTERVAL_MAX = Duration.ofMinutes(1);
+
+	private final ClientContext client;
+
+	private final SessionKeys keys;
+
+	SessionLeases(ClientContext client, SessionKeys keys) {
+		this.client = client.background();
+		this.keys = keys;
+	}
 
 	/** The operation that creates the key of a lease, unless it exists. */
 	RequestOp register(long endSeconds, long lease) {

@@ -99,7 +99,7 @@ final class SessionStore {
 		this.client.encryption().requireSecret();
 		this.client.features().add(FeatureRegistry.Kind.SESSIONS, settings.prefix());
 		this.keys = new SessionKeys(settings.prefix());
-		this.leases = new SessionLeases(this.client.background(), this.keys);
+		this.leases = new SessionLeases(this.client, this.keys);
 		this.budget = Budgets.of(this.client).get(BudgetKind.SESSIONS, settings.prefix());
 		this.settings = settings;
 		this.temporaryKeys = new TemporaryKeys(this.client);

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.service.auth;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
@@ -142,6 +143,24 @@ public final class AuthInterceptor implements ServerInterceptor {
 				? this.auth.identify((known != null) ? known : this.reader.read(call, headers), state).user() : "";
 	}
 
+	private void check(MethodRule rule, Credentials credentials, boolean get) {
+		switch (rule) {
+			case ANYONE, PER_REQUEST -> {
+			}
+			case USER -> this.authorizer.checkUser(credentials);
+			case ADMIN -> this.authorizer.checkAdmin(credentials);
+			case USER_TO_GET -> {
+				if (get) {
+					this.authorizer.checkUser(credentials);
+				}
+				else {
+					this.authorizer.checkAdmin(credentials);
+				}
+			}
+			case NONE -> throw EtcdError.PERMISSION_DENIED.exception();
+		}
+	}
+
 	/**
 	 * Checks the permission when the request is complete, as the services do. An earlier
 	 * rejection would make gRPC reset the stream, and repeated resets look like an
@@ -187,7 +206,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 				return false;
 			}
 			try {
-				this.rule.check(AuthInterceptor.this.authorizer, this.credentials, this.get);
+				check(this.rule, this.credentials, this.get);
 				return true;
 			}
 			catch (EtcdException ex) {

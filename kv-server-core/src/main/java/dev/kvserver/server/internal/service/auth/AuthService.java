@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.service.auth;
 
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
@@ -50,27 +49,43 @@ import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.auth.Passwords;
-import io.grpc.BindableService;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 
 /**
  * {@code etcdserverpb.Auth}. Changes go through the log, and reads wait for the read
  * barrier. Passwords are hashed before they are logged.
- *
- * @param authorizer checks permissions
- * @param logins checks and hashes passwords
- * @param proposer adds requests to the log
- * @param barrier makes reads linearizable
- * @param headers creates response headers
- * @param large lets long lists wait for memory
  */
-public record AuthService(Authorizer authorizer, Logins logins, Proposer proposer, ReadBarrier barrier,
-		ResponseHeaders headers, LargeResponses large) implements AuthGrpc.AsyncService, BindableService {
+public final class AuthService extends AuthGrpc.AuthImplBase {
 
-	@Override
-	public ServerServiceDefinition bindService() {
-		return AuthGrpc.bindService(this);
+	private final Authorizer authorizer;
+
+	private final Logins logins;
+
+	private final Proposer proposer;
+
+	private final ReadBarrier barrier;
+
+	private final ResponseHeaders headers;
+
+	private final LargeResponses large;
+
+	/**
+	 * Creates the service.
+	 * @param authorizer checks permissions
+	 * @param logins checks and hashes passwords
+	 * @param proposer adds requests to the log
+	 * @param barrier makes reads linearizable
+	 * @param headers creates response headers
+	 * @param large lets long lists wait for memory
+	 */
+	public AuthService(Authorizer authorizer, Logins logins, Proposer proposer, ReadBarrier barrier,
+			ResponseHeaders headers, LargeResponses large) {
+		this.authorizer = authorizer;
+		this.logins = logins;
+		this.proposer = proposer;
+		this.barrier = barrier;
+		this.headers = headers;
+		this.large = large;
 	}
 
 	@Override
@@ -91,12 +106,14 @@ public record AuthService(Authorizer authorizer, Logins logins, Proposer propose
 	/** Requires no credentials, but rejects an invalid token. */
 	@Override
 	public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> observer) {
-		read(observer,
-				(info, state) -> AuthStatusResponse.newBuilder()
-					.setHeader(this.headers.current())
-					.setEnabled(state.enabled())
-					.setAuthRevision(state.revision())
-					.build());
+		read(observer, (info) -> {
+			AuthState state = this.authorizer.state();
+			return AuthStatusResponse.newBuilder()
+				.setHeader(this.headers.current())
+				.setEnabled(state.enabled())
+				.setAuthRevision(state.revision())
+				.build();
+		});
 	}
 
 	@Override
@@ -137,12 +154,16 @@ public record AuthService(Authorizer authorizer, Logins logins, Proposer propose
 
 	@Override
 	public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> observer) {
-		read(observer, (info, state) -> AuthReads.user(state, info, request).setHeader(this.headers.current()).build());
+		read(observer,
+				(info) -> AuthReads.user(this.authorizer.state(), info, request)
+					.setHeader(this.headers.current())
+					.build());
 	}
 
 	@Override
 	public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> observer) {
-		read(observer, (info, state) -> {
+		read(observer, (info) -> {
+			AuthState state = this.authorizer.state();
 			state.checkAdmin(info);
 			return AuthUserListResponse.newBuilder()
 				.setHeader(this.headers.current())
@@ -175,12 +196,16 @@ public record AuthService(Authorizer authorizer, Logins logins, Proposer propose
 
 	@Override
 	public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> observer) {
-		read(observer, (info, state) -> AuthReads.role(state, info, request).setHeader(this.headers.current()).build());
+		read(observer,
+				(info) -> AuthReads.role(this.authorizer.state(), info, request)
+					.setHeader(this.headers.current())
+					.build());
 	}
 
 	@Override
 	public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> observer) {
-		read(observer, (info, state) -> {
+		read(observer, (info) -> {
+			AuthState state = this.authorizer.state();
 			state.checkAdmin(info);
 			return AuthRoleListResponse.newBuilder()
 				.setHeader(this.headers.current())
@@ -214,11 +239,11 @@ public record AuthService(Authorizer authorizer, Logins logins, Proposer propose
 	 * Reads the current state after the read barrier, and identifies the caller by that
 	 * state.
 	 */
-	private <T extends Message> void read(StreamObserver<T> observer, BiFunction<AuthInfo, AuthState, Message> reader) {
+	private <T extends Message> void read(StreamObserver<T> observer, Function<AuthInfo, Message> reader) {
 		UnaryCompletion<T> completion = new UnaryCompletion<>(observer);
 		Credentials credentials = this.authorizer.ofCall();
-		this.barrier.await(RequestStep.afterLoggedRead(completion, () -> this.large.respond(completion,
-				() -> reader.apply(this.authorizer.identify(credentials), this.authorizer.state()))));
+		this.barrier.await(RequestStep.afterLoggedRead(completion,
+				() -> this.large.respond(completion, () -> reader.apply(this.authorizer.identify(credentials)))));
 	}
 
 }

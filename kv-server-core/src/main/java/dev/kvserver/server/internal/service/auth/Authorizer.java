@@ -22,10 +22,18 @@ import dev.kvserver.server.internal.store.lease.Lease;
  * volatile read. Otherwise it throws the error for the client.
  * <p>
  * Any thread; no method blocks.
- *
- * @param auth users, roles and tokens
  */
-public record Authorizer(AuthStore auth) {
+public final class Authorizer {
+
+	private final AuthStore auth;
+
+	/**
+	 * Creates the checks.
+	 * @param auth users, roles and tokens
+	 */
+	public Authorizer(AuthStore auth) {
+		this.auth = auth;
+	}
 
 	/**
 	 * The credentials of the current gRPC call. Must be called within the call of the

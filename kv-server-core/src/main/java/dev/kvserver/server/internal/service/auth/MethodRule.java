@@ -3,9 +3,6 @@ package dev.kvserver.server.internal.service.auth;
 import java.util.HashMap;
 import java.util.Map;
 
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.internal.store.auth.Credentials;
-
 /**
  * The permission that a method requires while auth is enabled (etcd-contract section
  * 2.13). A rule is found by the method that gRPC has resolved, never by the path of the
@@ -69,23 +66,6 @@ enum MethodRule {
 	/** Whether the interceptor may have to reject a call. */
 	boolean isCheckedByInterceptor() {
 		return this != ANYONE && this != PER_REQUEST;
-	}
-
-	/**
-	 * Checks a caller by a rule that is {@linkplain #isCheckedByInterceptor() checked by
-	 * the interceptor}.
-	 * @param get whether the request only reads
-	 */
-	void check(Authorizer authorizer, Credentials credentials, boolean get) {
-		if (this == NONE) {
-			throw EtcdError.PERMISSION_DENIED.exception();
-		}
-		if (this == USER || (this == USER_TO_GET && get)) {
-			authorizer.checkUser(credentials);
-		}
-		else {
-			authorizer.checkAdmin(credentials);
-		}
 	}
 
 	/** The rule of a method, by its full name without a leading slash. */

@@ -18,26 +18,30 @@ import dev.kvserver.proto.v3electionpb.ResignRequest;
 import dev.kvserver.proto.v3electionpb.ResignResponse;
 import dev.kvserver.server.internal.service.kv.KvRequests;
 import dev.kvserver.server.internal.service.rpc.OpenCalls;
-import io.grpc.BindableService;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/**
- * {@code v3electionpb.Election}.
- *
- * @param stores returns the store with the permissions of the current caller; called at
- * the start of each call
- * @param requests reads leaders. Unlike the store, it passes the memory of a response on,
- * and stops waiting for memory when the client leaves
- * @param calls ends the waiting calls when the server stops
- */
-public record ElectionService(Supplier<KvStore> stores, KvRequests requests,
-		OpenCalls calls) implements ElectionGrpc.AsyncService, BindableService {
+/** {@code v3electionpb.Election}. */
+public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
-	@Override
-	public ServerServiceDefinition bindService() {
-		return ElectionGrpc.bindService(this);
+	private final Supplier<KvStore> stores;
+
+	private final KvRequests requests;
+
+	private final OpenCalls calls;
+
+	/**
+	 * Creates the service.
+	 * @param stores returns the store with the permissions of the current caller; called
+	 * at the start of each call
+	 * @param requests reads leaders. Unlike the store, it passes the memory of a response
+	 * on, and stops waiting for memory when the client leaves
+	 * @param calls ends the waiting calls when the server stops
+	 */
+	public ElectionService(Supplier<KvStore> stores, KvRequests requests, OpenCalls calls) {
+		this.stores = stores;
+		this.requests = requests;
+		this.calls = calls;
 	}
 
 	@Override

@@ -11,22 +11,24 @@ import dev.kvserver.proto.v3lockpb.LockResponse;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
 import dev.kvserver.proto.v3lockpb.UnlockResponse;
 import dev.kvserver.server.internal.service.rpc.OpenCalls;
-import io.grpc.BindableService;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 
-/**
- * {@code v3lockpb.Lock}.
- *
- * @param stores returns the store with the permissions of the current caller; called at
- * the start of each call
- * @param calls ends the waiting calls when the server stops
- */
-public record LockService(Supplier<KvStore> stores, OpenCalls calls) implements LockGrpc.AsyncService, BindableService {
+/** {@code v3lockpb.Lock}. */
+public final class LockService extends LockGrpc.LockImplBase {
 
-	@Override
-	public ServerServiceDefinition bindService() {
-		return LockGrpc.bindService(this);
+	private final Supplier<KvStore> stores;
+
+	private final OpenCalls calls;
+
+	/**
+	 * Creates the service.
+	 * @param stores returns the store with the permissions of the current caller; called
+	 * at the start of each call
+	 * @param calls ends the waiting calls when the server stops
+	 */
+	public LockService(Supplier<KvStore> stores, OpenCalls calls) {
+		this.stores = stores;
+		this.calls = calls;
 	}
 
 	@Override

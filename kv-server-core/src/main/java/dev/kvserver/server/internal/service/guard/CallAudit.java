@@ -33,7 +33,7 @@ import dev.kvserver.proto.v3lockpb.LockResponse;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
-import dev.kvserver.server.internal.service.interceptor.NonBlockingInterceptor;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.interceptor.RequestText;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 
@@ -43,7 +43,7 @@ import dev.kvserver.server.internal.service.rpc.Statuses;
  * not logged, but logins and snapshots are. Values, passwords and tokens are never
  * logged.
  */
-public final class CallAudit implements NonBlockingInterceptor {
+public final class CallAudit implements KvServerInterceptor {
 
 	/** The log category. */
 	public static final String CATEGORY = "dev.kvserver.audit";
@@ -55,6 +55,11 @@ public final class CallAudit implements NonBlockingInterceptor {
 
 	private static final Set<Status.Code> REFUSALS = Set.of(Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED,
 			Status.Code.INVALID_ARGUMENT);
+
+	@Override
+	public boolean isNonBlocking() {
+		return true;
+	}
 
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

@@ -24,20 +24,26 @@ import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.WatchRequests;
 
-/**
- * Refuses requests by their effect, with etcd's "permission denied". Thread-safe.
- *
- * @param denied the methods of which no call passes, also of the application's services
- * @param guard judges the requests of the other methods
- * @param isNonBlocking whether the guard never blocks
- */
-public record GuardInterceptor(Predicate<String> denied, KvGuard guard,
-		boolean isNonBlocking) implements KvServerInterceptor {
+/** Refuses requests by their effect, with etcd's "permission denied". Thread-safe. */
+public final class GuardInterceptor implements KvServerInterceptor {
 
 	/** Denying one of these methods also denies its operation in all other methods. */
 	private static final Map<Operation, MethodDescriptor<?, ?>> METHODS = Map.of(Operation.READ,
 			KVGrpc.getRangeMethod(), Operation.PUT, KVGrpc.getPutMethod(), Operation.DELETE,
 			KVGrpc.getDeleteRangeMethod(), Operation.ATTACH, KVGrpc.getDeleteRangeMethod());
+
+	/** The methods of which no call passes, also of the application's services. */
+	private final Predicate<String> denied;
+
+	private final KvGuard guard;
+
+	private final boolean nonBlocking;
+
+	private GuardInterceptor(Predicate<String> denied, KvGuard guard, boolean nonBlocking) {
+		this.denied = denied;
+		this.guard = guard;
+		this.nonBlocking = nonBlocking;
+	}
 
 	/** Asks a guard of the application, which may block. */
 	public static GuardInterceptor of(KvGuard guard) {
@@ -59,6 +65,11 @@ public record GuardInterceptor(Predicate<String> denied, KvGuard guard,
 		boolean grants = denied.test(LeaseGrpc.getLeaseGrantMethod().getFullMethodName());
 		return new GuardInterceptor(denied, (effect) -> !(grants && effect.grantsLease())
 				&& operations.stream().allMatch((operation) -> effect.ranges(operation).isEmpty()), true);
+	}
+
+	@Override
+	public boolean isNonBlocking() {
+		return this.nonBlocking;
 	}
 
 	@Override

@@ -5,9 +5,11 @@ import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.extension.KvLoginLimit;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 
@@ -25,18 +27,18 @@ public final class FailedLogins implements KvLoginLimit {
 	}
 
 	@Override
-	public NonBlockingInterceptor before() {
-		return this::count;
+	public KvServerInterceptor before() {
+		return new NonBlocking(this::count);
 	}
 
 	@Override
-	public NonBlockingInterceptor after() {
-		return this::accept;
+	public KvServerInterceptor after() {
+		return new NonBlocking(this::accept);
 	}
 
 	@Override
-	public NonBlockingInterceptor afterAuthenticator() {
-		return this::acceptUser;
+	public KvServerInterceptor afterAuthenticator() {
+		return new NonBlocking(this::acceptUser);
 	}
 
 	private <Q, A> ServerCall.Listener<Q> count(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -60,6 +62,21 @@ public final class FailedLogins implements KvLoginLimit {
 			ServerCallHandler<Q, A> next) {
 		boolean failed = CallerIdentity.CURRENT.get() != null && RateLimit.user(call, headers).isEmpty();
 		return failed ? next.startCall(call, headers) : accept(call, headers, next);
+	}
+
+	private record NonBlocking(ServerInterceptor step) implements KvServerInterceptor {
+
+		@Override
+		public boolean isNonBlocking() {
+			return true;
+		}
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			return this.step.interceptCall(call, headers, next);
+		}
+
 	}
 
 }

@@ -18,16 +18,25 @@ import dev.kvserver.server.internal.store.mvcc.FolderReader;
 /**
  * Estimates from the samples of {@link TrafficSampler}. Immutable. The methods visit some
  * thousand samples, so they are not for an event loop.
- *
- * @param samples the samples
- * @param nowNanos when the report was made
- * @param observedNanos the time before that in which no sample is missing
  */
-public record TrafficReport(List<TrafficSample> samples, long nowNanos, long observedNanos) {
+public final class TrafficReport {
 
 	private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private static final long LATENCY_NANOS = 2 * SECOND_NANOS;
+
+	private final List<TrafficSample> samples;
+
+	private final long nowNanos;
+
+	/** At least 1, or the first request after the start would be a high rate. */
+	private final double observedSeconds;
+
+	TrafficReport(List<TrafficSample> samples, long nowNanos, long observedNanos) {
+		this.samples = samples;
+		this.nowNanos = nowNanos;
+		this.observedSeconds = Math.max(1, (double) observedNanos / SECOND_NANOS);
+	}
 
 	/**
 	 * Returns the latency in the last two seconds.
@@ -80,8 +89,7 @@ public record TrafficReport(List<TrafficSample> samples, long nowNanos, long obs
 	}
 
 	private void add(BusyChild.Builder child, TrafficSample sample, TrafficSample.Operation operation) {
-		// At least a second, or the first request after the start would be a high rate.
-		double requestRate = sample.weight() / Math.max(1, (double) this.observedNanos / SECOND_NANOS);
+		double requestRate = sample.weight() / this.observedSeconds;
 		if (operation.write()) {
 			child.setWriteRate(child.getWriteRate() + requestRate * operation.count());
 		}

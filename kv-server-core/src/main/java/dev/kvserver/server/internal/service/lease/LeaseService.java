@@ -228,7 +228,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
 	/** Counts the keys twice, since the response is not encoded in parts. */
 	private static long memoryBytes(List<byte[]> keys) {
-		return keys.stream().mapToLong((key) -> ELEMENT_BYTES + 2L * key.length).sum();
+		long bytes = 0;
+		for (byte[] key : keys) {
+			bytes += ELEMENT_BYTES + 2L * key.length;
+		}
+		return bytes;
 	}
 
 	private LeaseTimeToLiveResponse withKeys(LeaseTimeToLiveResponse time, List<byte[]> keys) {

@@ -7,7 +7,6 @@ import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
-import dev.kvserver.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.kvserver.proto.etcdserverpb.AlarmResponse;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.DefragmentRequest;
@@ -33,32 +32,49 @@ import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
+import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
 import dev.kvserver.server.internal.store.mvcc.KvHash;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.metrics.Histogram;
-import io.grpc.BindableService;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/**
- * {@code etcdserverpb.Maintenance} (etcd-contract section 2.12).
- *
- * @param version the reported version
- * @param state the components of this member
- * @param proposer adds requests to the log
- * @param headers creates response headers
- * @param jobs runs long operations one at a time; bounded, may reject them
- * @param snapshots executes Snapshot calls
- */
-public record MaintenanceService(String version, MaintenanceComponents state, Proposer proposer,
-		ResponseHeaders headers, Executor jobs,
-		SnapshotStreams snapshots) implements MaintenanceGrpc.AsyncService, BindableService {
+/** {@code etcdserverpb.Maintenance} (etcd-contract section 2.12). */
+public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
-	@Override
-	public ServerServiceDefinition bindService() {
-		return MaintenanceGrpc.bindService(this);
+	private final String version;
+
+	private final MaintenanceComponents state;
+
+	private final Proposer proposer;
+
+	private final ResponseHeaders headers;
+
+	private final Executor jobs;
+
+	private final SnapshotStreams snapshots;
+
+	private final Downgrades downgrades;
+
+	/**
+	 * Creates the service.
+	 * @param version the reported version
+	 * @param state the components of this member
+	 * @param proposer adds requests to the log
+	 * @param headers creates response headers
+	 * @param jobs runs long operations one at a time; bounded, may reject them
+	 * @param snapshots executes Snapshot calls
+	 */
+	public MaintenanceService(String version, MaintenanceComponents state, Proposer proposer, ResponseHeaders headers,
+			Executor jobs, SnapshotStreams snapshots) {
+		this.version = version;
+		this.state = state;
+		this.proposer = proposer;
+		this.headers = headers;
+		this.jobs = jobs;
+		this.snapshots = snapshots;
+		this.downgrades = new Downgrades(state.membership().version(), state.consensus(), proposer, headers);
 	}
 
 	@Override
@@ -104,22 +120,26 @@ public record MaintenanceService(String version, MaintenanceComponents state, Pr
 	/** Unknown alarms must not be logged. */
 	@Override
 	public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
-		UnaryCompletion<AlarmResponse> completion = new UnaryCompletion<>(observer);
-		if (request.getAlarm() == AlarmType.UNRECOGNIZED || request.getAction() == AlarmAction.UNRECOGNIZED) {
-			completion.failed(EtcdError.UNKNOWN_METHOD.exception());
+		if (request.getAlarm() == AlarmType.UNRECOGNIZED) {
+			observer.onError(Statuses.of(EtcdError.UNKNOWN_METHOD.exception()));
+			return;
 		}
-		else if (request.getAction() == AlarmAction.GET) {
-			Runnable list = () -> this.state.large().respond(completion, () -> alarms(request.getAlarm()));
-			this.state.consensus().readIndex(RequestStep.afterLoggedRead(completion, list));
+		switch (request.getAction()) {
+			case GET -> {
+				UnaryCompletion<AlarmResponse> completion = new UnaryCompletion<>(observer);
+				this.state.consensus()
+					.readIndex(RequestStep.afterLoggedRead(completion,
+							() -> this.state.large()
+								.respond(completion,
+										() -> AlarmResponse.newBuilder()
+											.setHeader(this.headers.current())
+											.addAllAlarms(this.state.alarms().active(request.getAlarm()))
+											.build())));
+			}
+			case ACTIVATE, DEACTIVATE -> this.proposer
+				.propose(InternalRaftRequest.newBuilder().setAlarm(request).build(), new UnaryCompletion<>(observer));
+			case UNRECOGNIZED -> observer.onError(Statuses.of(EtcdError.UNKNOWN_METHOD.exception()));
 		}
-		else {
-			this.proposer.propose(InternalRaftRequest.newBuilder().setAlarm(request).build(), completion);
-		}
-	}
-
-	private AlarmResponse alarms(AlarmType type) {
-		ResponseHeader header = this.headers.current();
-		return AlarmResponse.newBuilder().setHeader(header).addAllAlarms(this.state.alarms().active(type)).build();
 	}
 
 	/** The database is compacted in steps and remains available. */
@@ -144,8 +164,7 @@ public record MaintenanceService(String version, MaintenanceComponents state, Pr
 
 	@Override
 	public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> observer) {
-		new Downgrades(this.state.membership().version(), this.state.consensus(), this.proposer, this.headers)
-			.handle(request, new UnaryCompletion<>(observer));
+		this.downgrades.handle(request, new UnaryCompletion<>(observer));
 	}
 
 	@Override

@@ -89,6 +89,10 @@ final class SnapshotStream {
 		this.checkedBytes = this.remainingBytes;
 	}
 
+	boolean isEnded() {
+		return this.ended;
+	}
+
 	void onReady() {
 		if (!this.ended && this.observer.isReady() && this.sending.compareAndSet(false, true)) {
 			execute(this::sendWhileReady);
@@ -123,10 +127,10 @@ final class SnapshotStream {
 
 	private void sendFirst() {
 		if (!this.ended) {
-			SnapshotMember member = this.snapshots.member().get();
+			SnapshotMember member = this.snapshots.member();
 			this.version = member.storageVersion();
 			this.begin = Histogram.begin();
-			SnapshotFile opened = SnapshotFile.open(this.snapshots.storage(), member, () -> this.ended);
+			SnapshotFile opened = this.snapshots.open(member, this);
 			this.snapshots.metrics().snapshotsOpen().increment();
 			this.file = opened;
 			this.remainingBytes = opened.sizeBytes();
@@ -194,7 +198,7 @@ final class SnapshotStream {
 			}
 		}
 		finally {
-			this.snapshots.calls().release();
+			this.snapshots.ended();
 		}
 	}
 

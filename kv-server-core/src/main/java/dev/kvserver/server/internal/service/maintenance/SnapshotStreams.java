@@ -10,6 +10,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.store.snapshot.SnapshotFile;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.metrics.MaintenanceMetrics;
@@ -19,14 +20,25 @@ import io.grpc.stub.ServerCallStreamObserver;
  * Starts the Snapshot calls (etcd-contract section 2.12). Their number is limited, since
  * each one prevents the store from freeing space.
  */
-public record SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor,
-		Executor afterTimeout, MaintenanceMetrics metrics, Semaphore calls) {
+public final class SnapshotStreams {
 
 	/** The maximum number of concurrent calls. */
 	public static final int CALLS_MAX = 8;
 
 	/** A call is aborted if its client does not read for this time. */
 	private static final int TIMEOUT_SECONDS = 60;
+
+	private final Storage storage;
+
+	private final Supplier<SnapshotMember> member;
+
+	private final Executor executor;
+
+	private final Executor afterTimeout;
+
+	private final MaintenanceMetrics metrics;
+
+	private final Semaphore calls = new Semaphore(CALLS_MAX);
 
 	/**
 	 * Creates an instance.
@@ -44,7 +56,11 @@ public record SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, 
 	/** The second executor runs tasks after a delay. */
 	SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, Executor executor, Executor afterTimeout,
 			MaintenanceMetrics metrics) {
-		this(storage, member, executor, afterTimeout, metrics, new Semaphore(CALLS_MAX));
+		this.metrics = metrics;
+		this.storage = storage;
+		this.member = member;
+		this.executor = executor;
+		this.afterTimeout = afterTimeout;
 	}
 
 	void start(ServerCallStreamObserver<SnapshotResponse> observer) {
@@ -57,6 +73,30 @@ public record SnapshotStreams(Storage storage, Supplier<SnapshotMember> member, 
 		observer.setOnReadyHandler(stream::onReady);
 		observer.setOnCancelHandler(stream::onCancel);
 		stream.start();
+	}
+
+	SnapshotFile open(SnapshotMember saved, SnapshotStream stream) {
+		return SnapshotFile.open(this.storage, saved, stream::isEnded);
+	}
+
+	MaintenanceMetrics metrics() {
+		return this.metrics;
+	}
+
+	SnapshotMember member() {
+		return this.member.get();
+	}
+
+	Executor executor() {
+		return this.executor;
+	}
+
+	Executor afterTimeout() {
+		return this.afterTimeout;
+	}
+
+	void ended() {
+		this.calls.release();
 	}
 
 }

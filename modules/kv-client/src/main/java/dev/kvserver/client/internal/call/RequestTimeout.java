@@ -10,16 +10,16 @@ import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 
-/**
- * Applies the request timeout to futures, and waits for them.
- *
- * @param timeout how long a request may take
- * @param bounded whether the store applies the timeout itself
- * @param start no timeout begins before this is done. It never fails
- */
-public record RequestTimeout(Duration timeout, boolean bounded, CompletableFuture<Boolean> start) {
+/** Applies the request timeout to futures, and waits for them. */
+public final class RequestTimeout {
 
 	public static final Duration DEFAULT = Duration.ofSeconds(5);
+
+	private final Duration timeout;
+
+	private final boolean bounded;
+
+	private final CompletableFuture<Boolean> start;
 
 	/**
 	 * Creates it for a store.
@@ -28,6 +28,22 @@ public record RequestTimeout(Duration timeout, boolean bounded, CompletableFutur
 	 */
 	public RequestTimeout(Duration timeout, boolean bounded) {
 		this(timeout, bounded, CompletableFuture.completedFuture(true));
+	}
+
+	/** Creates it for a store that sends no request before a start. */
+	public RequestTimeout(Duration timeout, boolean bounded, CompletableFuture<Boolean> start) {
+		this.timeout = timeout;
+		this.bounded = bounded;
+		this.start = start;
+	}
+
+	/** No timeout begins before this is done. It never fails. */
+	public CompletableFuture<Boolean> start() {
+		return this.start;
+	}
+
+	public Duration timeout() {
+		return this.timeout;
 	}
 
 	/** Fails the future if it is not done in time. */

@@ -12,17 +12,22 @@ import dev.kvserver.client.watch.KvWatchListener;
  * Gives each call of a listener a span. Events do not carry the trace of their writer, so
  * the only caller is the one that has opened the watch. The spans belong to its trace as
  * long as it runs. A watch can outlive it by days, so later calls start new traces.
- *
- * @param tracer creates the spans
- * @param listener receives the events
- * @param name the name of the listener in spans
- * @param opener the context in which the watch was opened
  */
-record TracedListener(KvTracer tracer, KvWatchListener listener, String name,
-		KvTracer.@Nullable Context opener) implements KvWatchListener {
+final class TracedListener implements KvWatchListener {
+
+	private final KvTracer tracer;
+
+	private final KvWatchListener listener;
+
+	private final String name;
+
+	private final KvTracer.@Nullable Context opener;
 
 	TracedListener(KvTracer tracer, KvWatchListener listener) {
-		this(tracer, listener, name(listener.getClass()), tracer.current());
+		this.tracer = tracer;
+		this.listener = listener;
+		this.name = name(listener.getClass());
+		this.opener = tracer.current();
 	}
 
 	/** The names of lambdas and proxies have a suffix that differs between runs. */

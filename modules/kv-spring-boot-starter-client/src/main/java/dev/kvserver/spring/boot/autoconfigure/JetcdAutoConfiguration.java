@@ -12,7 +12,6 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.internal.connection.ClientFactory;
 import dev.kvserver.spring.boot.internal.connection.JetcdClientFactory;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
@@ -32,8 +31,7 @@ public final class JetcdAutoConfiguration {
 	@ConditionalOnMissingBean
 	Client jetcdClient(KvClientProperties properties, KvConnectionDetails details, ObjectProvider<SslBundles> bundles,
 			ObjectProvider<EmbeddedServer> embedded) {
-		JetcdClientFactory clients = new JetcdClientFactory(
-				new ClientFactory(properties, details, bundles.getIfAvailable()));
+		JetcdClientFactory clients = new JetcdClientFactory(properties, details, bundles.getIfAvailable());
 		EmbeddedServer server = details.getEndpoints().isEmpty() ? embedded.getIfAvailable() : null;
 		return (server != null) ? clients.embedded(server.redirect()) : clients.remote();
 	}

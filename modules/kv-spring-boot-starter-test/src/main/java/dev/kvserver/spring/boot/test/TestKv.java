@@ -37,8 +37,6 @@ import io.grpc.Status;
 import org.assertj.core.api.AssertProvider;
 import org.jspecify.annotations.Nullable;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 /**
  * Controls the server of a test: its data, its clock, and failures. Keys and values are
  * strings. AssertJ's {@code assertThat(kv)} returns a {@link KvAssert}.
@@ -91,7 +89,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		this.scopes = new TestScopes(namespace, this.plain);
 		this.interceptor = new FaultInterceptor(this.scopes.shared().faults());
 		this.store = new ScopedKvStore(this.scopes);
-		this.scopes.shared().startRevision().set(revision() + 1);
+		this.scopes.shared().setStartRevision(revision() + 1);
 	}
 
 	void setRecovery(ApplicationRecovery recovery) {
@@ -166,7 +164,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	/** Waits for the application. Assertions on events only see later changes. */
 	void awaitReady() {
 		awaitRecovery();
-		this.scopes.current().startRevision().set(revision() + 1);
+		this.scopes.current().setStartRevision(revision() + 1);
 	}
 
 	/** Resets the server without waiting for the application. */
@@ -514,7 +512,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 */
 	EventLog events() {
 		TestScope scope = this.scopes.current();
-		EventLog log = new EventLog(this.plain, scope.namespace(), scope.startRevision().get());
+		EventLog log = new EventLog(this.plain, scope.namespace(), scope.startRevision());
 		scope.watches().add(log);
 		return log;
 	}

@@ -13,11 +13,16 @@ import dev.kvserver.spring.boot.internal.config.KvConfigWatch;
 
 /**
  * The endpoint {@code kv} of an application without an embedded server.
- *
- * @param beans has the beans, which are requested for each report
  */
 @Endpoint(id = "kv", defaultAccess = Access.READ_ONLY)
-public record KvClientEndpoint(BeanFactory beans) {
+public final class KvClientEndpoint {
+
+	private final BeanFactory beans;
+
+	/** Creates the endpoint, which requests the beans for each report. */
+	public KvClientEndpoint(BeanFactory beans) {
+		this.beans = beans;
+	}
 
 	/**
 	 * Returns the current state of this instance.

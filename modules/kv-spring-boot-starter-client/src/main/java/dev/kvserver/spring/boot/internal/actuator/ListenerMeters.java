@@ -12,10 +12,14 @@ import dev.kvserver.spring.boot.internal.listener.ListenerInvoker;
 /**
  * Meters for annotated listeners of keys and of queues. Unlike observations, they need no
  * tracing.
- *
- * @param listeners finds the listeners
  */
-public record ListenerMeters(ObjectProvider<KvListenerBeanPostProcessor> listeners) implements MeterBinder {
+public final class ListenerMeters implements MeterBinder {
+
+	private final ObjectProvider<KvListenerBeanPostProcessor> listeners;
+
+	public ListenerMeters(ObjectProvider<KvListenerBeanPostProcessor> listeners) {
+		this.listeners = listeners;
+	}
 
 	@Override
 	public void bindTo(MeterRegistry registry) {

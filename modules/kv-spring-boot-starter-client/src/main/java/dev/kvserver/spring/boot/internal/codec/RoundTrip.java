@@ -55,11 +55,8 @@ import org.springframework.util.ReflectionUtils;
  * The fields of containers and of classes with a serializer of their own count, too. But
  * many of those come from libraries, which keep the same content in different ways. So if
  * the elements or {@code equals} vouch for the content, only visible fields are compared.
- *
- * @param mapper the mapper that writes and reads the values
- * @param fields the fields that are compared
  */
-record RoundTrip(JsonMapper mapper, BeanFields fields) {
+final class RoundTrip {
 
 	private static final String LOST = "another value. Give it a getter, and a setter or a constructor parameter of "
 			+ "the same name, or annotate the field with @JsonProperty, without an access. If it need not be stored, "
@@ -71,6 +68,15 @@ record RoundTrip(JsonMapper mapper, BeanFields fields) {
 
 	private static final Set<Class<?>> BOXES = Set.of(Byte.class, Short.class, Integer.class, Long.class,
 			BigInteger.class, Float.class, Double.class);
+
+	private final JsonMapper mapper;
+
+	private final BeanFields fields;
+
+	RoundTrip(JsonMapper mapper, BeanFields fields) {
+		this.mapper = mapper;
+		this.fields = fields;
+	}
 
 	/**
 	 * Describes the first difference, or returns {@code null} if there is none. The text

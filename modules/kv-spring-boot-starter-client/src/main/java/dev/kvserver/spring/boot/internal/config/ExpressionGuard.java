@@ -20,12 +20,16 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
  * the same value is harmless elsewhere. So an expression is checked just before it is
  * evaluated: letters of an imported value must be inside of strings. Single words, such
  * as 'true', are accepted unless they name a bean.
- *
- * @param untrusted the imported properties that must not be code
  */
-record ExpressionGuard(Supplier<List<ImportedProperty>> untrusted) implements BeanDefinitionRegistryPostProcessor {
+final class ExpressionGuard implements BeanDefinitionRegistryPostProcessor {
 
 	private static final Pattern WORD = Pattern.compile("\\s*+[\\p{L}\\d_]++\\s*+");
+
+	private final Supplier<List<ImportedProperty>> untrusted;
+
+	ExpressionGuard(Supplier<List<ImportedProperty>> untrusted) {
+		this.untrusted = untrusted;
+	}
 
 	/** Called before conditions, which also evaluate expressions. */
 	@Override

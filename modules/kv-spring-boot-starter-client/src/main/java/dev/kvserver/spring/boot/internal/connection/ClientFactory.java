@@ -27,12 +27,8 @@ import org.springframework.util.ClassUtils;
 /**
  * Creates clients from {@code kv.client} and the connection details. An exception for an
  * invalid value contains the name of the property.
- *
- * @param properties the settings of the client
- * @param details the endpoints and credentials
- * @param bundles the application's SSL bundles, if it has any
  */
-public record ClientFactory(KvClientProperties properties, KvConnectionDetails details, @Nullable SslBundles bundles) {
+public final class ClientFactory {
 
 	/** The problem of an application that has no server to use. */
 	public static final String NO_ENDPOINTS = "The property 'kv.client.endpoints' is not set, "
@@ -48,6 +44,18 @@ public record ClientFactory(KvClientProperties properties, KvConnectionDetails d
 	private static final String PREFIX = "kv.client.";
 
 	private static final String JETCD = "io.etcd.jetcd.Client";
+
+	private final KvClientProperties properties;
+
+	private final KvConnectionDetails details;
+
+	private final @Nullable SslBundles bundles;
+
+	public ClientFactory(KvClientProperties properties, KvConnectionDetails details, @Nullable SslBundles bundles) {
+		this.properties = properties;
+		this.details = details;
+		this.bundles = bundles;
+	}
 
 	/** Returns a builder of a client of the store, with the properties applied. */
 	public KvClientBuilder client(KvStore store) {

@@ -10,16 +10,28 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.grpc.ClientInterceptor;
 import io.netty.handler.ssl.SslContext;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.ssl.SslBundles;
 
+import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 
-/**
- * Creates jetcd's client from the properties of the {@code KvClient} bean.
- *
- * @param source has those properties
- */
-public record JetcdClientFactory(ClientFactory source) {
+/** Creates jetcd's client from the properties of the {@code KvClient} bean. */
+public final class JetcdClientFactory {
+
+	private final KvClientProperties properties;
+
+	private final KvConnectionDetails details;
+
+	private final ClientFactory source;
+
+	public JetcdClientFactory(KvClientProperties properties, KvConnectionDetails details,
+			@Nullable SslBundles bundles) {
+		this.properties = properties;
+		this.details = details;
+		this.source = new ClientFactory(properties, details, bundles);
+	}
 
 	/** Creates a client of the external servers. */
 	public Client remote() {
@@ -45,19 +57,17 @@ public record JetcdClientFactory(ClientFactory source) {
 	}
 
 	private ClientBuilder builder(List<URI> endpoints) {
-		KvClientProperties properties = this.source.properties();
 		ClientBuilder builder = Client.builder()
 			.endpoints(endpoints)
-			.connectTimeout(properties.getConnectTimeout())
-			.keepaliveTime(properties.getKeepalive().getTime())
-			.keepaliveTimeout(properties.getKeepalive().getTimeout())
-			.keepaliveWithoutCalls(properties.getKeepalive().isWithoutCalls())
-			.loadBalancerPolicy(properties.getLoadBalancing().policy())
-			.namespace(bytes(Objects.requireNonNullElse(properties.getNamespace(), "")));
-		String username = this.source.details().getUsername();
+			.connectTimeout(this.properties.getConnectTimeout())
+			.keepaliveTime(this.properties.getKeepalive().getTime())
+			.keepaliveTimeout(this.properties.getKeepalive().getTimeout())
+			.keepaliveWithoutCalls(this.properties.getKeepalive().isWithoutCalls())
+			.loadBalancerPolicy(this.properties.getLoadBalancing().policy())
+			.namespace(bytes(Objects.requireNonNullElse(this.properties.getNamespace(), "")));
+		String username = this.details.getUsername();
 		if (username != null) {
-			builder.user(bytes(username))
-				.password(bytes(Objects.requireNonNullElse(this.source.details().getPassword(), "")));
+			builder.user(bytes(username)).password(bytes(Objects.requireNonNullElse(this.details.getPassword(), "")));
 		}
 		return builder;
 	}

@@ -9,10 +9,14 @@ import dev.kvserver.client.concurrency.KvLocks;
 
 /**
  * Spring Integration's {@link LockRegistry}, based on {@link KvLocks}.
- *
- * @param locks the locks of the client
  */
-public record KvLockRegistry(KvLocks locks) implements LockRegistry<Lock> {
+public final class KvLockRegistry implements LockRegistry<Lock> {
+
+	private final KvLocks locks;
+
+	public KvLockRegistry(KvLocks locks) {
+		this.locks = locks;
+	}
 
 	@Override
 	public Lock obtain(Object lockKey) {

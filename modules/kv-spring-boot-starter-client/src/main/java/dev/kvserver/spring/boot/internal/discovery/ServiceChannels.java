@@ -19,15 +19,9 @@ import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
  * failed calls is left out for a while. The properties of a channel take precedence.
  *
  * @param <T> the type of channel builder
- * @param services finds the instances of a service
- * @param properties the application's channels
- * @param placeholders resolves placeholders in targets
- * @param attempts the maximum number of attempts for a call
- * @param outlierInterval the interval at which failures of instances are compared
  */
-public record ServiceChannels<T extends ManagedChannelBuilder<T>>(KvServices services, GrpcClientProperties properties,
-		PropertyResolver placeholders, int attempts,
-		Duration outlierInterval) implements GrpcChannelBuilderCustomizer<T>, GrpcClientDefaultServiceConfigCustomizer {
+public final class ServiceChannels<T extends ManagedChannelBuilder<T>>
+		implements GrpcChannelBuilderCustomizer<T>, GrpcClientDefaultServiceConfigCustomizer {
 
 	private static final String SCHEME = "etcd:";
 
@@ -39,11 +33,35 @@ public record ServiceChannels<T extends ManagedChannelBuilder<T>>(KvServices ser
 		LoadBalancerRegistry.getDefaultRegistry().register(new OutlierDetection());
 	}
 
-	public ServiceChannels {
+	private final KvServices services;
+
+	private final GrpcClientProperties properties;
+
+	private final PropertyResolver placeholders;
+
+	private final int attempts;
+
+	private final Duration outlierInterval;
+
+	/**
+	 * Creates the customizer.
+	 * @param services the services
+	 * @param properties the properties of the channels
+	 * @param placeholders resolves placeholders in targets
+	 * @param attempts the maximum number of attempts for a call
+	 * @param outlierInterval the interval at which failures of instances are compared
+	 */
+	public ServiceChannels(KvServices services, GrpcClientProperties properties, PropertyResolver placeholders,
+			int attempts, Duration outlierInterval) {
 		if (attempts < 1 || attempts > ATTEMPTS_MAX) {
 			throw new InvalidConfigurationPropertyValueException("kv.discovery.max-attempts", attempts,
 					"It must be from 1 to " + ATTEMPTS_MAX + ".");
 		}
+		this.services = services;
+		this.properties = properties;
+		this.placeholders = placeholders;
+		this.attempts = attempts;
+		this.outlierInterval = outlierInterval;
 	}
 
 	@Override

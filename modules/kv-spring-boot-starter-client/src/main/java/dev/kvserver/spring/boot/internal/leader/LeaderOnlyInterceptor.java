@@ -24,17 +24,19 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 
-/**
- * Only proceeds with calls while this instance is the leader.
- *
- * @param roles finds the role of a method
- */
-record LeaderOnlyInterceptor(Function<Method, LeaderRole> roles) implements MethodInterceptor {
+/** Only proceeds with calls while this instance is the leader. */
+final class LeaderOnlyInterceptor implements MethodInterceptor {
 
 	private static final boolean REACTIVE = ClassUtils.isPresent("org.reactivestreams.Publisher",
 			LeaderOnlyInterceptor.class.getClassLoader());
 
 	private static final Log logger = LogFactory.getLog(LeaderOnlyInterceptor.class);
+
+	private final Function<Method, LeaderRole> roles;
+
+	LeaderOnlyInterceptor(Function<Method, LeaderRole> roles) {
+		this.roles = roles;
+	}
 
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {

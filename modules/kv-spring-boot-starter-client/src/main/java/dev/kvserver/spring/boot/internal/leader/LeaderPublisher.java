@@ -15,10 +15,17 @@ import org.springframework.core.ReactiveAdapterRegistry;
  * returns a publisher only once, and subscribes to it repeatedly.
  *
  * @param <T> what is published
- * @param role the role whose leadership is needed
- * @param publisher the result of the method
  */
-record LeaderPublisher<T>(LeaderRole role, Publisher<T> publisher) implements Publisher<T> {
+final class LeaderPublisher<T> implements Publisher<T> {
+
+	private final LeaderRole role;
+
+	private final Publisher<T> publisher;
+
+	private LeaderPublisher(LeaderRole role, Publisher<T> publisher) {
+		this.role = role;
+		this.publisher = publisher;
+	}
 
 	static boolean isSupported(Class<?> type) {
 		ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(type);

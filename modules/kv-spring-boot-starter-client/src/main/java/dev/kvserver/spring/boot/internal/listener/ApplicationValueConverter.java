@@ -15,19 +15,22 @@ import org.springframework.util.unit.DataSize;
 
 import static java.util.Objects.requireNonNull;
 
-/**
- * Converts values with the conversion service and the JSON mapper of the application.
- *
- * @param conversions converts simple types
- * @param json reads all other types, if the application has a mapper
- */
-public record ApplicationValueConverter(ConversionService conversions,
-		@Nullable JsonValues json) implements KvValueConverter {
+/** Converts values with the conversion service and the JSON mapper of the application. */
+public final class ApplicationValueConverter implements KvValueConverter {
 
 	private static final TypeDescriptor TEXT = TypeDescriptor.valueOf(String.class);
 
 	/** The time to parse a number grows with the square of its length. */
 	private static final int SIMPLE_BYTES_MAX = 10_000;
+
+	private final ConversionService conversions;
+
+	private final @Nullable JsonValues json;
+
+	public ApplicationValueConverter(ConversionService conversions, @Nullable JsonValues json) {
+		this.conversions = conversions;
+		this.json = json;
+	}
 
 	@Override
 	public boolean supports(Type type) {

@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call of a suspending function of Kotlin. It only needs Kotlin's standard library,
  * whereas Spring's {@code CoroutinesUtils} also needs Reactor and Kotlin's reflection.
- *
- * @param end completed when the function has ended
  */
-record SuspendingCall(CompletableFuture<Void> end) implements Continuation<Object> {
+final class SuspendingCall implements Continuation<Object> {
+
+	private final CompletableFuture<Void> end;
+
+	private SuspendingCall(CompletableFuture<Void> end) {
+		this.end = end;
+	}
 
 	/** Calls the function until it first suspends. Completes the future at its end. */
 	static void start(Object bean, Method function, @Nullable Object[] arguments, CompletableFuture<Void> end)

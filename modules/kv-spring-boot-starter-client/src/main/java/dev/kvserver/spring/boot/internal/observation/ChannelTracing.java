@@ -18,13 +18,17 @@ import io.micrometer.core.instrument.binder.grpc.ObservationGrpcClientIntercepto
  * background work, and calls of the {@code KvStore} bean. Unary calls in a trace become
  * observations {@code grpc.client}. All others tell the server that they are not sampled,
  * since it would start a trace for each of them.
- *
- * @param tracer knows the current observation
  */
-public record ChannelTracing(ObservationTracer tracer) implements ClientInterceptor {
+public final class ChannelTracing implements ClientInterceptor {
 
 	private static final Metadata.Key<String> TRACE_PARENT = Metadata.Key.of("traceparent",
 			Metadata.ASCII_STRING_MARSHALLER);
+
+	private final ObservationTracer tracer;
+
+	public ChannelTracing(ObservationTracer tracer) {
+		this.tracer = tracer;
+	}
 
 	@Override
 	public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {

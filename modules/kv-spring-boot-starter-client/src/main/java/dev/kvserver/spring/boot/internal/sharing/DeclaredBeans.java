@@ -15,10 +15,14 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Inspects the beans of a context without creating them. Until a bean exists, only the
  * type in its definition is known.
- *
- * @param beans the factory with the definitions
  */
-public record DeclaredBeans(ConfigurableListableBeanFactory beans) {
+public final class DeclaredBeans {
+
+	private final ConfigurableListableBeanFactory beans;
+
+	public DeclaredBeans(ConfigurableListableBeanFactory beans) {
+		this.beans = beans;
+	}
 
 	/** Whether there is a bean of a type. */
 	public boolean has(Class<?> type) {

@@ -33,10 +33,8 @@ import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
  * Rejects unknown properties, as etcd rejects unknown flags: with a misspelled data
  * directory, for example, the data would be kept in memory. Unknown environment variables
  * only cause a warning, as in etcd, since they may belong to other programs.
- *
- * @param environment the properties to check
  */
-public record UnknownPropertyCheck(Environment environment) implements BeanFactoryPostProcessor {
+public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
 	private static final Log logger = LogFactory.getLog(UnknownPropertyCheck.class);
 
@@ -44,6 +42,12 @@ public record UnknownPropertyCheck(Environment environment) implements BeanFacto
 	private static final Pattern OF_KUBERNETES = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\\d+_.*)");
 
 	private static final Pattern OF_SERVER = Pattern.compile("(?i)kv[._](server|cluster|backup|console)[._].*");
+
+	private final Environment environment;
+
+	public UnknownPropertyCheck(Environment environment) {
+		this.environment = environment;
+	}
 
 	@Override
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
