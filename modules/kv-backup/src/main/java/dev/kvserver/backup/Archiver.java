@@ -197,7 +197,13 @@ final class Archiver {
 	private void readOthers(boolean again) {
 		NavigableSet<String> names = this.repository.timelines();
 		this.known.keySet().retainAll(names);
-		names.stream().filter((name) -> again || !this.known.containsKey(name)).forEach(this::read);
+		for (String name : names) {
+			Manifest cached = this.known.get(name);
+			// The first write of a client makes an unused timeline a competitor.
+			if (again || cached == null || cached.history().isUnused()) {
+				read(name);
+			}
+		}
 	}
 
 	private @Nullable Manifest read(String name) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -91,7 +92,12 @@ final class BackupChain {
 			repository.readSupported(timeline.name());
 		}
 		BackupException damage = null;
-		for (BackupObject snapshot : Lists.reverse(timeline.snapshots())) {
+		List<BackupObject> snapshots = new ArrayList<>(timeline.snapshots());
+		if (point.time() != null) {
+			// One that was taken while the clock was behind comes before all times.
+			snapshots.sort(Comparator.comparing((each) -> each.end().time()));
+		}
+		for (BackupObject snapshot : Lists.reverse(snapshots)) {
 			if (isAfter(snapshot.end(), point)) {
 				continue;
 			}

@@ -3,6 +3,7 @@ package dev.kvserver.backup;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.api.KvSpi;
@@ -40,6 +41,12 @@ public interface BackupStore extends AutoCloseable {
 	 * @return the sizes in bytes by the whole names
 	 */
 	Map<String, Long> list(String folder);
+
+	/**
+	 * Lists the folders at the top, without visiting all of their objects.
+	 * @return their names, without a slash. Some may be empty
+	 */
+	List<String> folders();
 
 	/**
 	 * Deletes an object if it exists.

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -115,10 +115,14 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 
 	/** See {@link KvBackup#heads()}. Only lists all objects if a manifest may be lost. */
 	static List<TimelineHead> readHeads(Repository repository) {
-		Set<String> names = repository.timelines();
+		NavigableSet<String> names = repository.timelines();
 		List<Manifest> manifests = names.stream().map(repository::read).filter(Objects::nonNull).toList();
-		return (!names.isEmpty() && manifests.size() == names.size())
-				? Manifest.heads(manifests).stream().map(Manifest::asHead).toList()
+		boolean complete = !names.isEmpty() && manifests.size() == names.size()
+				&& repository.store()
+					.folders()
+					.stream()
+					.noneMatch((each) -> each.matches(Manifest.NAME) && each.compareTo(names.last()) > 0);
+		return complete ? Manifest.heads(manifests).stream().map(Manifest::asHead).toList()
 				: new Catalog(repository.location(), Timeline.readAll(repository)).owners();
 	}
 

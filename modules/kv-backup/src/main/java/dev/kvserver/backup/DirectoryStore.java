@@ -16,8 +16,10 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +102,16 @@ record DirectoryStore(Path root) implements BackupStore {
 		catch (NoSuchFileException ex) {
 			requireRoot();
 			return null;
+		}
+		catch (IOException ex) {
+			throw failure("read", ex);
+		}
+	}
+
+	@Override
+	public List<String> folders() {
+		try (Stream<Path> entries = Files.list(this.root)) {
+			return entries.filter(Files::isDirectory).map((each) -> each.getFileName().toString()).toList();
 		}
 		catch (IOException ex) {
 			throw failure("read", ex);

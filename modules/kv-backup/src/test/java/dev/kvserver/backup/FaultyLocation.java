@@ -89,6 +89,12 @@ final class FaultyLocation implements BackupLocation {
 			}
 
 			@Override
+			public List<String> folders() {
+				FaultyLocation.this.before.accept("list", "");
+				return real.folders();
+			}
+
+			@Override
 			public void delete(String name) {
 				FaultyLocation.this.before.accept("delete", name);
 				real.delete(name);

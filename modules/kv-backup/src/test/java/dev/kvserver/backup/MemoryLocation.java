@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -59,6 +60,11 @@ public record MemoryLocation(NavigableMap<String, byte[]> objects, Consumer<Bool
 		Map<String, Long> sizes = new TreeMap<>();
 		this.objects.subMap(folder, folder + "~").forEach((name, content) -> sizes.put(name, (long) content.length));
 		return sizes;
+	}
+
+	@Override
+	public List<String> folders() {
+		return list("").keySet().stream().map((name) -> name.split("/", -1)[0]).distinct().toList();
 	}
 
 	@Override

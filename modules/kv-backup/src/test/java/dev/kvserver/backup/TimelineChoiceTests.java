@@ -216,16 +216,24 @@ class TimelineChoiceTests extends BackupFixture {
 
 	@Test
 	@Tag("integration")
-	void aRunningCopyWithoutWritesOfClientsDoesNotStopTheOriginal() {
+	void theOriginalDoesNotServeBesideItsRunningCopy() {
 		write(startVerified("blue"), "old");
 		KvServer green = restoring("green");
 		awaitArchived(green);
-		KvServer blue = start("blue");
-		archive(blue, "k", "new");
-		awaitArchived(blue);
-		awaitStatus(green, (status) -> status.problems().toString().contains("Another cluster"));
-		assertThat(status(blue).problems()).isEmpty();
-		assertThat(restored(RestorePoint.LATEST)).isEqualTo(StoreContent.of(blue));
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
+			.withMessageContainingAll("no client has written since its recovery", "stop it, and then restart this one");
+		green.close();
+		assertThat(get(start("blue"), "k")).isEqualTo("old");
+	}
+
+	@Test
+	void aDeletedManifestDoesNotHideTheNewestTimeline() throws IOException {
+		write(startVerified("blue"), "old");
+		write(restoring("green"), "new");
+		Files.delete(bucket().resolve(Manifest.FOLDER + backups().list().get(1).name()));
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
+			.withMessageContaining("manifest is missing");
+		assertThat(get(start("green"), "k")).isEqualTo("new");
 	}
 
 	@Test

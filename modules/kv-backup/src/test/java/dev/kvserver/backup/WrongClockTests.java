@@ -80,6 +80,17 @@ class WrongClockTests extends BackupFixture {
 		assertAmbiguous(-525);
 	}
 
+	@Test
+	void aSnapshotOfAClockThatWasBehindDoesNotAnswerForEarlierTimes() {
+		KvServer server = startAt(null, -600);
+		long revision = writeAt(server, -590);
+		writeAt(server, -580);
+		this.offset = Duration.ofDays(-30);
+		awaitStatus(server, (status) -> status.lastSnapshot() != null && status.lastSnapshot().isBefore(at(-600)));
+		server.close();
+		assertThat(revisionAt(-585)).isEqualTo(revision);
+	}
+
 	private Instant at(long minute) {
 		return this.start.plus(Duration.ofMinutes(minute));
 	}

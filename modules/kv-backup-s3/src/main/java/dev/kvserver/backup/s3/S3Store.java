@@ -190,6 +190,21 @@ final class S3Store implements BackupStore {
 	}
 
 	@Override
+	public List<String> folders() {
+		try {
+			return this.client
+				.listObjectsV2Paginator((list) -> list.bucket(this.bucket).prefix(this.root).delimiter("/"))
+				.commonPrefixes()
+				.stream()
+				.map((each) -> each.prefix().substring(this.root.length(), each.prefix().length() - 1))
+				.toList();
+		}
+		catch (SdkException | UncheckedIOException ex) {
+			throw failure("listed", ex);
+		}
+	}
+
+	@Override
 	public Map<String, Long> list(String folder) {
 		Map<String, Long> sizes = new HashMap<>();
 		try {

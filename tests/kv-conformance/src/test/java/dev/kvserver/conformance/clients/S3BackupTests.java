@@ -95,6 +95,7 @@ class S3BackupTests {
 			}
 			IntStream.range(0, 1_001).parallel().forEach((number) -> store.put("many/" + number, small));
 			assertThat(store.list("many/")).hasSize(1_001);
+			assertThat(store.folders()).containsExactly("many");
 			store.delete("large");
 			store.delete("large");
 			assertThat(store.get("large")).isNull();

@@ -57,6 +57,9 @@ public final class BackupLocationReader {
 
 	private String warning = "";
 
+	/** The first failure of a probe. Later ones name other temporary files. */
+	private String probeFailure = "";
+
 	/** Takes {@code null} for a server without backups. */
 	public BackupLocationReader(@Nullable KvBackup backup, BackupOwner self, Clock clock, Executor executor) {
 		this.backup = (backup != null && !backup.readOnly()) ? backup : null;
@@ -173,8 +176,9 @@ public final class BackupLocationReader {
 			return true;
 		}
 		catch (RuntimeException ex) {
+			this.probeFailure = this.probeFailure.isEmpty() ? String.valueOf(ex.getMessage()) : this.probeFailure;
 			warnOnce("The owner of the backup location cannot be asked whether it runs, and counts as stopped unless "
-					+ "it archives a change: " + ex.getMessage());
+					+ "it archives a change: " + this.probeFailure);
 			return false;
 		}
 	}

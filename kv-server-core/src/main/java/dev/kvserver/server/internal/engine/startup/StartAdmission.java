@@ -13,9 +13,8 @@ import dev.kvserver.server.backup.TimelineHead;
 
 /**
  * The result of checking local data against the backup location, which happens at every
- * start. A server must not serve if the backups have writes of clients that it lacks.
- * Data that is empty, restored or forced must not take the place of an owner that still
- * runs.
+ * start. A server must not serve if the backups have writes of clients that it lacks, nor
+ * take the place of an owner that still runs.
  */
 public sealed interface StartAdmission {
 
@@ -49,9 +48,10 @@ public sealed interface StartAdmission {
 		if (recovering || heads.stream()
 			.map(TimelineHead::history)
 			.noneMatch((each) -> each.id() == own.id() && own.contains(each))) {
-			// The wait also lets a living owner archive its last writes.
+			// Beside a living owner, both would acknowledge writes to the same store.
 			StartAdmission takeOver = ofTakeOver(location);
-			boolean yields = recovering || !heads.stream().allMatch((each) -> outranks(own, each));
+			boolean yields = recovering || own.isBlank()
+					|| !heads.stream().allMatch((each) -> each.history().isBlank());
 			if (takeOver instanceof Pending || (takeOver instanceof Refused && yields)) {
 				return takeOver;
 			}
@@ -76,16 +76,6 @@ public sealed interface StartAdmission {
 		}
 		long known = heads.stream().mapToLong((each) -> each.history().revision()).max().orElse(0);
 		return (recovering || !replaced.isEmpty()) ? new Recovery(replaced, known, loss) : new Granted();
-	}
-
-	/**
-	 * Whether data may serve beside a living owner, since no client has written to that.
-	 * A forced cluster is the operator's word that the older data must not serve.
-	 */
-	private static boolean outranks(EpochHistory own, TimelineHead head) {
-		EpochHistory theirs = head.history();
-		return !own.isBlank() && (theirs.isBlank()
-				|| !(head.isAheadOf(own) || own.contains(theirs) || theirs.forcedFrom(own) != null));
 	}
 
 	/** Decides whether a new history may begin at a location. */

@@ -40,18 +40,11 @@ class StartAdmissionTests {
 	void onlyDataThatWasInUseServesBesideALivingOwnerWithoutWrites() {
 		Owner blank = owner(EpochHistory.BLANK.withId(3), Presence.ALIVE);
 		assertThat(admit(OLD, blank)).isEqualTo(GRANTED);
-		assertThat(admit(OLD, owner(COPY, Presence.ALIVE)))
+		assertThat(admit(OLD, owner(COPY, Presence.GONE)))
 			.isEqualTo(new StartAdmission.Recovery(List.of(COPY), 99, false));
 		assertThat(List.of(admit(EpochHistory.BLANK, blank), admit(COPY, owner(OLD, Presence.ALIVE)),
-				admit(OLD, owner(LATER, Presence.ALIVE)), recover(OLD, blank)))
+				admit(OLD, owner(COPY, Presence.ALIVE)), admit(OLD, owner(LATER, Presence.ALIVE)), recover(OLD, blank)))
 			.allMatch((each) -> message(each).contains("is running"));
-	}
-
-	@Test
-	void olderDataYieldsToAForcedClusterThatRuns() {
-		EpochHistory forced = OLD
-			.after(new StartAdmission.Recovery(List.of(), 0, true).request(OLD, true, 4, Instant.now()));
-		assertThat(message(admit(OLD, owner(forced, Presence.ALIVE)))).contains("is running");
 	}
 
 	@Test
