@@ -101,7 +101,7 @@ final class BackupMaintenance {
 		}
 		if (this.retentionDue) {
 			this.retentionDue = false;
-			new Retention(this.repository, this.archiver, now(), this.options.retention()).apply(manifest);
+			new Retention(this.repository, this.archiver, now(), this.options).apply(manifest);
 		}
 	}
 

@@ -134,8 +134,13 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		}
 		TimedPosition end = requireNonNull(last.end());
 		EpochHistory unknown = EpochHistory.BLANK.then(last.name().hashCode(), end.position().revision(), 0);
-		EpochHistory history = heads().stream().map(Manifest::history).reduce(unknown, EpochHistory::replacing);
-		return List.of(new TimelineHead(last.name(), history, end.time(), 0, Duration.ZERO, true));
+		List<Manifest> heads = heads();
+		EpochHistory history = heads.stream().map(Manifest::history).reduce(unknown, EpochHistory::replacing);
+		// A raised revision without later changes only shows a restore.
+		boolean unused = last.segments().isEmpty() && heads.size() == 1
+				&& end.position().revision() - heads.get(0).history().revision() >= EpochHistory.REVISION_MARGIN;
+		return List.of(new TimelineHead(last.name(), unused ? history.unusedAfter(heads.get(0).history()) : history,
+				end.time(), 0, Duration.ZERO, !unused));
 	}
 
 	private List<Manifest> heads() {
@@ -200,14 +205,15 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		return Iterables.getLast(heads, null);
 	}
 
-	/** Prefers the owner's timeline, or a later one whose manifest is missing. */
+	/** Prefers the owner's timeline, or one beyond it whose manifest is missing. */
 	private @Nullable Timeline newest() {
 		Manifest head = head();
 		return this.timelines.stream()
 			.filter((each) -> !each.snapshots().isEmpty())
 			.max(Comparator
-				.comparing((Timeline each) -> head != null && (head.equals(each.manifest())
-						|| (each.manifest() == null && each.name().compareTo(head.name()) > 0)))
+				.comparing((Timeline each) -> head != null && (head.equals(each.manifest()) || (each.manifest() == null
+						&& each.name().compareTo(head.name()) > 0
+						&& requireNonNull(each.end()).position().revision() >= head.head().position().revision())))
 				.thenComparing(Timeline::name))
 			.orElse(null);
 	}

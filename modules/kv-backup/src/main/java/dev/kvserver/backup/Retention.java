@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
+import com.google.common.collect.Comparators;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * @param repository the location
  * @param archiver the writer of the manifest
  * @param now the present time
- * @param window how far back a restore must be possible
+ * @param options the retention, and the interval of snapshots
  */
-record Retention(Repository repository, Archiver archiver, Instant now, Duration window) {
+record Retention(Repository repository, Archiver archiver, Instant now, BackupOptions options) {
 
 	private static final Logger logger = LoggerFactory.getLogger(Retention.class);
 
@@ -31,7 +32,9 @@ record Retention(Repository repository, Archiver archiver, Instant now, Duration
 		for (Manifest parent = parent(own); parent != null; parent = parent(parent)) {
 			ancestors.add(0, parent);
 		}
-		RetentionPlan plan = RetentionPlan.of(ancestors, own, this.now, this.window);
+		Duration window = this.options.retention();
+		RetentionPlan plan = RetentionPlan.of(ancestors, own, this.now, window,
+				Comparators.max(window, this.options.snapshotInterval()).multipliedBy(2));
 		// The manifest comes first, so that it never names a deleted object.
 		Manifest manifest = this.archiver.update(own.name(), (each) -> each
 			.with(each.snapshots().stream().filter((snapshot) -> !plan.snapshots().contains(snapshot)).toList()));

@@ -23,8 +23,8 @@ import com.google.common.collect.Comparators;
  *   age in days          3   2   1    0
  * </pre>
  *
- * Against a clock that jumps again and again, a pass only deletes twice as much as is
- * added between two passes.
+ * Further steps do not count either if they are too long for a server that runs. Against
+ * many small jumps, a pass only deletes twice as much as is added between two passes.
  *
  * @param timelines the ancestors to delete, oldest first, so that an interruption leaves
  * no orphan
@@ -40,8 +40,9 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 	/**
 	 * Decides about a timeline and its ancestors, which are given oldest first.
 	 * @param window how far back a restore must be possible
+	 * @param stepMax more than the time between two snapshots of a server that runs
 	 */
-	static RetentionPlan of(List<Manifest> ancestors, Manifest own, Instant now, Duration window) {
+	static RetentionPlan of(List<Manifest> ancestors, Manifest own, Instant now, Duration window, Duration stepMax) {
 		Manifest.Verified verified = own.verified();
 		if (verified == null) {
 			return new RetentionPlan(List.of(), List.of());
@@ -49,19 +50,21 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 		List<BackupObject> all = new ArrayList<>();
 		ancestors.forEach((each) -> all.addAll(each.snapshots()));
 		all.addAll(own.snapshots());
-		List<BackupObject> expired = olderThan(window, all, now);
+		List<BackupObject> expired = olderThan(window, all, now, stepMax);
 		// A timeline is needed for the time up to the first snapshot of a later one.
 		List<Manifest> ended = ancestors.stream()
 			.takeWhile((each) -> expired.stream().anyMatch((later) -> later.timeline().compareTo(each.name()) > 0))
 			.limit(DELETED_MAX)
 			.toList();
+		List<BackupObject> daily = olderThan(DAY, own.snapshots(), now, stepMax);
 		return new RetentionPlan(ended,
-				unneeded(own.snapshots(), verified, expired, now).stream().limit(DELETED_MAX - ended.size()).toList());
+				unneeded(own.snapshots(), verified, expired, daily, now).stream()
+					.limit(DELETED_MAX - ended.size())
+					.toList());
 	}
 
 	private static List<BackupObject> unneeded(List<BackupObject> all, Manifest.Verified verified,
-			List<BackupObject> expired, Instant now) {
-		List<BackupObject> daily = olderThan(DAY, all, now);
+			List<BackupObject> expired, List<BackupObject> daily, Instant now) {
 		List<BackupObject> kept = new ArrayList<>();
 		for (BackupObject snapshot : all) {
 			if (snapshot.index() <= verified.snapshotIndex() && expired.contains(snapshot)) {
@@ -84,13 +87,17 @@ record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
 	/**
 	 * Returns the snapshots up to the last one of that age, which is never the newest.
 	 */
-	private static List<BackupObject> olderThan(Duration age, List<BackupObject> snapshots, Instant now) {
+	private static List<BackupObject> olderThan(Duration age, List<BackupObject> snapshots, Instant now,
+			Duration stepMax) {
 		Duration longestStep = Duration.ZERO;
+		Duration jumps = Duration.ZERO;
 		Instant next = now;
 		for (int i = snapshots.size() - 1; i >= 0; i--) {
 			Instant time = snapshots.get(i).end().time();
-			longestStep = Comparators.max(longestStep, Duration.between(time, next));
-			if (Duration.between(time, now).minus(longestStep).compareTo(age) >= 0) {
+			Duration step = Duration.between(time, next);
+			longestStep = Comparators.max(longestStep, step);
+			jumps = (step.compareTo(stepMax) > 0) ? jumps.plus(step) : jumps;
+			if (Duration.between(time, now).minus(Comparators.max(longestStep, jumps)).compareTo(age) >= 0) {
 				return snapshots.subList(0, i + 1);
 			}
 			next = time;

@@ -32,6 +32,11 @@ class RetentionPlanTests {
 	}
 
 	@Test
+	void severalLongJumpsAddNothing() {
+		assertThat(deleted(verified("a", 1, 2, MONTH, MONTH + 1, 2 * MONTH), 2 * MONTH + 1, WEEK)).isEmpty();
+	}
+
+	@Test
 	void aPassDeletesAtMostTwoSnapshotsOrTimelines() {
 		Manifest own = verified("d", 10, 11, 12, 13, 14, 15);
 		assertThat(deleted(own, 16, 1)).containsExactly(1L, 2L);
@@ -109,7 +114,7 @@ class RetentionPlanTests {
 	}
 
 	private static RetentionPlan plan(List<Manifest> ancestors, Manifest own, long now, long window) {
-		return RetentionPlan.of(ancestors, own, at(now), Duration.ofHours(window));
+		return RetentionPlan.of(ancestors, own, at(now), Duration.ofHours(window), Duration.ofDays(14));
 	}
 
 	private static Manifest verified(String name, long... hours) {

@@ -237,6 +237,15 @@ class TimelineChoiceTests extends BackupFixture {
 	}
 
 	@Test
+	void anUnusedCopyWithoutItsManifestOutranksNothing() throws IOException {
+		write(startVerified("blue"), "old");
+		restoring("green").close();
+		Files.delete(bucket().resolve(Manifest.FOLDER + backups().list().get(1).name()));
+		write(start("blue"), "new");
+		assertThat(get(restoring(null), "k")).isEqualTo("new");
+	}
+
+	@Test
 	@Tag("integration")
 	void anOlderCopyIsNotAdvisedToDiscardTheWritesOfAnOwnerThatRuns() throws IOException {
 		write(startVerified("data"), "old");

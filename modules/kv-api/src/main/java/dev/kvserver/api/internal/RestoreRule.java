@@ -39,15 +39,15 @@ public final class RestoreRule {
 
 	private static final Pattern INSTANT = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}Z");
 
-	private static final Pattern COUNTER_NAME = Pattern.compile("counters/|/cell-\\d\\d\\z");
+	private static final Pattern COUNTER_NAME = Pattern.compile("(?<![a-z])counters/");
 
 	private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}");
 
 	private static final Pattern PADDED_NUMBER = Pattern.compile("[-0]0\\d{19}");
 
-	/** Any key of a queue with the default prefix, or an item with a generated id. */
+	/** Any key of a queue with the default prefix, a waiting item, or a generated id. */
 	private static final Pattern QUEUE = Pattern.compile("queues/[^/]+/(format\\z|(queued|delayed|failed)/)"
-			+ "|/(queued|delayed/\\w{12}/\\d+|failed)/[0-9a-f]{16}-[0-9a-f]{12}-[0-9a-f]{16}\\z");
+			+ "|/queued/[^/]+\\z|/(delayed/\\w{12}/\\d+|failed)/[0-9a-f]{16}-[0-9a-f]{12}-[0-9a-f]{16}\\z");
 
 	/** The v2 API has no deeper directories, even with the slashes of its prefix. */
 	private static final int DIRECTORIES_MAX = 100;

@@ -128,21 +128,23 @@ class PrefixRestoreTests {
 	void countersAndQueuesOnlyReturnIfAsked(String counterPrefix, String queuePrefix) throws Exception {
 		KvCounters counters = new KvCounters(this.client, counterPrefix);
 		KvQueue<String> queue = new KvQueues(this.client, queuePrefix, HOUR).queue("mail", KvCodec.text());
-		List<String> others = List.of("/size", "/orders/failed/17");
+		List<String> others = List.of("/size", "/orders/failed/17", "/encounters/42", "/sheet/cell-01");
 		others.forEach((key) -> this.client.put(key, "10"));
 		counters.counter("order").idGenerator(1).next();
 		queue.add("done");
+		this.client.put(queuePrefix + "other/queued/order-17", "done");
 		long revision = archive();
 		long id = counters.counter("order").idGenerator(1).next();
 		counters.counter("newer").addAndGet(-5);
 		counters.adder("views").increment();
 		queue.take().acknowledge();
+		this.client.delete(queuePrefix + "other/queued/order-17");
 		queue.add("waiting");
 		queue.add("delayed", HOUR);
 		others.forEach((key) -> this.client.put(key, "20"));
 
-		assertThat(restore(revision, " --only-missing")).contains("1 (counter or queue)");
-		assertThat(restore(revision, "")).contains("6 (counter or queue)", counterPrefix + "order",
+		assertThat(restore(revision, " --only-missing")).contains("2 (counter or queue)");
+		assertThat(restore(revision, "")).contains("7 (counter or queue)", counterPrefix + "order",
 				queuePrefix + "mail/queued/", "--counters-and-queues");
 		assertThat(counters.counter("order").idGenerator(1).next()).isGreaterThan(id);
 		assertThat(counters.counter("newer").get()).isEqualTo(-5);
