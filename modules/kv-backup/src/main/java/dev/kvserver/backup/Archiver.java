@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import com.google.common.collect.Comparators;
 import org.jspecify.annotations.Nullable;
@@ -322,10 +323,14 @@ final class Archiver {
 		StorePosition position = this.source.position();
 		TimedPosition now = BackupObject.inMillis(new TimedPosition(position, this.source.owner().clock().now()));
 		// The timeline comes after all others, even if the clocks of their writers were
-		// ahead.
-		Instant start = this.known.values()
+		// ahead, or their manifests are lost.
+		Stream<Instant> begun = this.repository.store()
+			.folders()
 			.stream()
-			.map((each) -> each.lastUse().plusMillis(1))
+			.filter((name) -> name.matches(Manifest.NAME))
+			.map(Manifest::start);
+		Instant start = Stream.concat(begun, this.known.values().stream().map(Manifest::lastUse))
+			.map((time) -> time.plusMillis(1))
 			.reduce(now.time(), Comparators::max);
 		Manifest next = new Manifest(Manifest.newName(start), new Manifest.Origin(parent, restored != null),
 				writer(history, 0, start), new Manifest.Head(now, now.time(), 0), List.of(), null);

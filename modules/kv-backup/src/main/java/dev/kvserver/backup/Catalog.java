@@ -134,12 +134,16 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 		}
 		TimedPosition end = requireNonNull(last.end());
 		EpochHistory unknown = EpochHistory.BLANK.then(last.name().hashCode(), end.position().revision(), 0);
-		List<Manifest> heads = heads();
-		EpochHistory history = heads.stream().map(Manifest::history).reduce(unknown, EpochHistory::replacing);
+		EpochHistory history = heads().stream().map(Manifest::history).reduce(unknown, EpochHistory::replacing);
+		List<TimelineHead> earlier = last.segments().isEmpty()
+				? new Catalog(this.location, this.timelines.subList(0, this.timelines.size() - 1)).owners() : List.of();
 		// A raised revision without later changes only shows a restore.
-		boolean unused = last.segments().isEmpty() && heads.size() == 1
-				&& end.position().revision() - heads.get(0).history().revision() >= EpochHistory.REVISION_MARGIN;
-		return List.of(new TimelineHead(last.name(), unused ? history.unusedAfter(heads.get(0).history()) : history,
+		boolean unused = earlier.size() == 1
+				&& unknown.revision() - earlier.get(0).history().revision() >= EpochHistory.REVISION_MARGIN;
+		if (unused && earlier.get(0).damaged()) {
+			return earlier;
+		}
+		return List.of(new TimelineHead(last.name(), unused ? history.unusedAfter(earlier.get(0).history()) : history,
 				end.time(), 0, Duration.ZERO, !unused));
 	}
 

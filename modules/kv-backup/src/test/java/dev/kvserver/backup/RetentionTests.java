@@ -50,7 +50,7 @@ class RetentionTests extends BackupFixture {
 
 	@Test
 	void theVerifiedChainRemainsWhileNoOtherIsVerified() {
-		this.options = this.options.toBuilder().retention(Duration.ofHours(1)).build();
+		this.options = this.options.toBuilder().retention(Duration.ofHours(36)).build();
 		KvServer server = startVerified(null);
 		this.location.before = (operation, name) -> {
 			if (operation.equals("get") && name.contains("/snapshots/")) {
@@ -114,9 +114,9 @@ class RetentionTests extends BackupFixture {
 			copy("other/" + name, "bucket/" + name);
 		}
 		assertThat(backups().list()).hasSize(4);
-		verifyAfter(server, Duration.ofDays(2));
+		verifyAfter(server, Duration.ofHours(36));
 		assertThat(backups().list()).hasSize(4);
-		verifyAfter(server, Duration.ofDays(2));
+		verifyAfter(server, Duration.ofHours(36));
 		await("the deletion").until(() -> backups().list().stream().map(TimelineSummary::name).toList(),
 				List.of(unrelated, status(server).timeline())::equals);
 	}

@@ -242,8 +242,8 @@ final class ClusterSimulation implements Clock {
 		trace("the faults end");
 		this.staging.kill();
 		if (this.harmless) {
-			// A cluster without writes has nothing that would outrank a living owner.
-			if (!this.rules.hasWrites() && this.production.stream().anyMatch((each) -> each.sawOwner)) {
+			// A server that has seen the second cluster own the location needs a restart.
+			if (this.secondCluster && !calm() && this.production.stream().anyMatch((each) -> each.sawOwner)) {
 				this.operator.restartAll();
 			}
 			HistoryRules.require(calm(), "the cluster needs an operator although no disk was lost: " + reason());

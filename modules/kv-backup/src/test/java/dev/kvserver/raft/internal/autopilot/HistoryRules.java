@@ -79,10 +79,6 @@ final class HistoryRules {
 		numbers(entry.writes()).forEach((number) -> this.histories.put(number, entry.history()));
 	}
 
-	boolean hasWrites() {
-		return this.acknowledged.signum() != 0;
-	}
-
 	void requireAllWrites() {
 		require(this.world.leaders().anyMatch((each) -> has(each.last().writes(), this.acknowledged)),
 				"the cluster has lost writes");
@@ -245,20 +241,18 @@ final class HistoryRules {
 			this.forcedNanos = this.world.nanoTime();
 		}
 		if (location.timelines().stream().noneMatch((each) -> location.proven(each).logId() == own.logId())) {
-			requireNoOwner(member, recovered || member.isRestored());
+			requireNoOwner(member);
 		}
 	}
 
-	private void requireNoOwner(ModelMember newcomer, boolean recovered) {
+	private void requireNoOwner(ModelMember newcomer) {
 		long longAgo = this.world.nanoTime() - SteppedBackups.RESPONSE_TIME.toNanos();
 		ModelEntry own = newcomer.last();
 		this.owners.forEach((owner, since) -> {
 			if (since < longAgo && owner.ownsTimeline()
 					&& !this.world.clusterOf(newcomer.replica).contains(owner.replica)) {
-				// Data may return beside an owner that has nothing more.
-				boolean blank = this.world.location.proven(owner.timeline()).history().isBlank();
-				require(!own.history().isBlank()
-						&& (blank || (!recovered && has(own.writes(), proven(owner.timeline())))),
+				// Data may start beside an owner that has none.
+				require(!own.history().isBlank() && this.world.location.proven(owner.timeline()).history().isBlank(),
 						"a newcomer takes the location of an owner that runs");
 			}
 		});

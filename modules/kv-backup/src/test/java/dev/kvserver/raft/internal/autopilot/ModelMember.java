@@ -84,10 +84,6 @@ final class ModelMember {
 		return this.start.forced();
 	}
 
-	boolean isRestored() {
-		return this.start.restore() != null;
-	}
-
 	boolean leads() {
 		return equals(this.leader) && equals(this.replica.member);
 	}
