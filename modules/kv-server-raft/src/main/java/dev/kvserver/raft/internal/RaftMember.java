@@ -47,6 +47,7 @@ import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
+import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.PeerOptions;
 
 /**
@@ -228,8 +229,13 @@ final class RaftMember implements RaftConsensus {
 			return (this.state.appliedIndex() == 0) ? configured.values().stream().flatMap(List::stream).toList()
 					: List.of();
 		}
-		List<String> moved = (id != this.memberId) ? configured.getOrDefault(member.getName(), List.of()) : List.of();
-		return Stream.concat(member.getPeerURLsList().stream(), moved.stream()).toList();
+		// A spare is a member until the leader has removed it.
+		AutopilotOptions autopilot = this.options.autopilot();
+		Stream<String> moved = Stream
+			.of(configured, (autopilot != null) ? autopilot.spares() : Map.<String, List<String>>of())
+			.filter((places) -> id != this.memberId)
+			.flatMap((places) -> places.getOrDefault(member.getName(), List.of()).stream());
+		return Stream.concat(member.getPeerURLsList().stream(), moved).toList();
 	}
 
 	@Override

@@ -26,6 +26,7 @@ import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.SimulatedMemberFiles;
 import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 
 import static java.util.Objects.requireNonNull;
@@ -104,9 +105,10 @@ final class ModelMember {
 	/** A member tries the listed address of another one, and the one for its name. */
 	private boolean knowsAddressOf(ModelMember peer) {
 		Member listed = (this.replica.log != null) ? last().member(peer.id()) : null;
+		PeerOptions peers = requireNonNull(this.replica.options().cluster().peers());
 		return equals(peer) || listed == null || listed.getPeerURLsList().contains(peer.replica.url)
-				|| requireNonNull(this.replica.options().cluster().peers()).initialMembers()
-					.containsKey(listed.getName());
+				|| peers.initialMembers().containsKey(listed.getName())
+				|| requireNonNull(peers.autopilot()).spares().containsKey(listed.getName());
 	}
 
 	private boolean hasLeader() {
