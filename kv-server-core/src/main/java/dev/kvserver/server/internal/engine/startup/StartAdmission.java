@@ -86,8 +86,8 @@ public sealed interface StartAdmission {
 						"Another server or cluster is running, or was when this one started. It writes "
 								+ owner.describe() + " to the backup location",
 						"To keep both, give this one its own " + LOCATION + ". To start with a copy of the other's "
-								+ "data, start empty with 'kv.backup.restore=read-only' (etcd: --backup-restore). To replace the "
-								+ "other one, stop it, and then restart this one");
+								+ "data, start empty with 'kv.backup.restore=read-only' (etcd: --backup-restore). "
+								+ "To replace the other one, stop it, and then restart this one");
 			}
 			if (owner.presence() == BackupLocationView.Presence.UNKNOWN) {
 				return new Pending("Waiting to learn whether the owner of the timeline " + owner.head().name()
