@@ -52,8 +52,8 @@ public final class SteppedBackups {
 	/** Takes the first snapshot of the timeline, unless it has one. */
 	public boolean snapshot() {
 		Manifest manifest = this.archiver.current();
-		return manifest != null && (manifest.newestSnapshot() != null
-				|| attempt(() -> this.maintenance.snapshotNow(manifest.name())));
+		return manifest != null
+				&& (manifest.newestSnapshot() != null || attempt(() -> this.maintenance.snapshotNow(manifest.name())));
 	}
 
 	/** Does the last round of a member, and returns whether that reports no error. */

@@ -38,7 +38,7 @@ public final class RevisionTimes implements Agent {
 	 * How much of the time between the last saved row and a start counts. Only the time
 	 * of day tells it, and that can be far ahead.
 	 */
-	private static final long PAUSE_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
+	private static final long PAUSE_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
 
 	private final Clock clock;
 

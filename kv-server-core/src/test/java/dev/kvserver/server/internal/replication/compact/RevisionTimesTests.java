@@ -159,15 +159,15 @@ class RevisionTimesTests implements Clock {
 	}
 
 	@Test
-	void startWithAClockThatIsAheadAddsAtMostTenMinutesToAnAge() {
+	void startWithAClockThatIsAheadAddsAtMostAnHourToAnAge() {
 		RevisionTimes before = open(1);
 		apply(before, 2, 2000);
 		apply(before, 3, 62_000);
 		before.onClose();
 		this.aheadMillis = Duration.ofDays(30).toMillis();
 		RevisionTimes times = open(3);
-		assertThat(times.newestOfAge(Duration.ofHours(1))).isZero();
-		assertThat(times.newestOfAge(Duration.ofMinutes(11))).isEqualTo(2);
+		assertThat(times.newestOfAge(Duration.ofHours(2))).isZero();
+		assertThat(times.newestOfAge(Duration.ofMinutes(61))).isEqualTo(2);
 	}
 
 	@Test

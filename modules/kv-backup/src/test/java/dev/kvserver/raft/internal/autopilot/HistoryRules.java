@@ -42,6 +42,9 @@ final class HistoryRules {
 	/** The histories that have made or imported each write. The operator names these. */
 	private final ListMultimap<Integer, EpochHistory> histories = ArrayListMultimap.create();
 
+	/** Whether a cluster has begun with a snapshot that has no history. */
+	private boolean imported;
+
 	private long highestRevision;
 
 	/** When the last forced cluster has begun to serve; 0 if there was none. */
@@ -76,6 +79,7 @@ final class HistoryRules {
 	}
 
 	void onImport(ModelEntry entry) {
+		this.imported |= entry.beginning().isRecoveryDue();
 		numbers(entry.writes()).forEach((number) -> this.histories.put(number, entry.history()));
 	}
 
@@ -221,9 +225,10 @@ final class HistoryRules {
 			replica.sawOwner = true;
 		}
 		else if (message.contains("The backup has writes") && replica.writes().signum() != 0) {
-			// A snapshot of etcdctl has no history, so it cannot show that it has them
-			// all.
-			require(this.uploaded.andNot(replica.writes()).signum() != 0
+			// A snapshot of etcdctl has no history, so it cannot be compared with any
+			// other
+			// data.
+			require(this.uploaded.andNot(replica.writes()).signum() != 0 || this.imported
 					|| requireNonNull(replica.log).beginning().isRecoveryDue(),
 					"a server is refused although it lacks no write of a client: " + message);
 		}

@@ -28,6 +28,8 @@ final class SimulatedOperator {
 
 	private static final Pattern FORCE = Pattern.compile("set 'kv.cluster.force-new-cluster=(\\w+)'");
 
+	private static final Pattern NEWER = Pattern.compile("lacks data that is on (\\w+)");
+
 	private static final Pattern BY_HAND = Pattern.compile("[Rr]estore (\\w+ )*by hand");
 
 	/** All branches that the operator has named. They stay in the configuration. */
@@ -88,6 +90,7 @@ final class SimulatedOperator {
 		String log = replica.isUp() ? String.join(". ", replica.status().warnings()) : "";
 		List<String> branches = EpochHistory.BRANCH.matcher(log).results().map(MatchResult::group).toList();
 		Matcher force = FORCE.matcher(log);
+		Matcher newer = NEWER.matcher(log);
 		this.world.trace(replica.name + " says: " + log);
 		if (log.contains(LIVING_OWNER)) {
 			restartAll();
@@ -103,7 +106,10 @@ final class SimulatedOperator {
 		else if (!branches.isEmpty() && Collections.disjoint(branches, this.discarded)) {
 			this.discarded.add(this.world.any(branches));
 			this.world.trace("the operator discards " + this.discarded);
-			if (log.contains("Its manifest is missing")) {
+			SimulatedLocation location = this.world.location;
+			if (location.restorable()
+				.stream()
+				.anyMatch((each) -> log.contains(each) && !location.timelines().contains(each))) {
 				this.world.rules.onDiscardOfDamagedTimeline();
 			}
 			restartAll();
@@ -111,6 +117,11 @@ final class SimulatedOperator {
 		else if (log.contains("Remove it") || log.contains("remove the option")) {
 			this.forced = null;
 			restartAll();
+		}
+		else if (newer.find()) {
+			this.world.trace("the operator gives up the data of " + newer.group(1));
+			this.world.rules.volumeLost = true;
+			this.replicas.stream().filter((each) -> each.name.equals(newer.group(1))).forEach(SimulatedReplica::wipe);
 		}
 		else if (force.find()) {
 			this.world.rules.onAdviceToForce(replica);

@@ -52,10 +52,14 @@ final class ForceNewClusterPolicy {
 			return new StartAction.Wait("This member continues alone unless the others return within %d seconds"
 				.formatted(UNREACHABLE_TIMEOUT.toSeconds()), true);
 		}
-		String newer = ClusterView
-			.names(view.holders().filter((each) -> !each.getVacant() && ClusterView.isAhead(each, view.self())));
+		// The log of a replica without a member cannot be compared, but its writes can.
+		String newer = ClusterView.names(view.holders()
+			.filter((each) -> each.getVacant()
+					? ClusterView.history(view.self()).lacksClientWritesOf(ClusterView.history(each))
+					: ClusterView.isAhead(each, view.self())));
 		if (!newer.isEmpty()) {
-			return refuse("this member lacks data that is on " + newer + ". Name the member with the newest data");
+			return refuse("this member lacks data that is on " + newer + ". Name the member with the newest data. "
+					+ "To give that data up, move it away");
 		}
 		return StartPolicy.admitted(now.admission(true), new StartAction.Force(
 				now.isNamedToForce() ? OPTION + " names it" : "the history of the majority was discarded"));

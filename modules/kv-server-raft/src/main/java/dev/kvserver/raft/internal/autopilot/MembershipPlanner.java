@@ -84,7 +84,8 @@ final class MembershipPlanner {
 	Optional<Step> next() {
 		Optional<Member> learner = this.members.stream().filter(Member::getIsLearner).findFirst();
 		if (learner.isPresent()) {
-			return next(learner.get());
+			// A learner that has moved cannot catch up until it is found.
+			return move(learner.get()).findFirst().or(() -> next(learner.get()));
 		}
 		return this.members.stream()
 			.flatMap(this::move)
@@ -104,7 +105,7 @@ final class MembershipPlanner {
 				&& SpaceRule.hasSpace(requireNonNull(this.view.running(learner)))) {
 			return Optional.of(new Step(Action.PROMOTE, learner, "which has caught up"));
 		}
-		boolean blocks = add().isPresent() || this.members.stream().anyMatch(this::isLost);
+		boolean blocks = add().isPresent() || this.members.stream().anyMatch((each) -> isLost(each) || isSurplus(each));
 		if (blocks && this.view.withSpares() && this.view.isSpare(learner) && !this.view.isWanted(learner)) {
 			return Optional.of(new Step(Action.REMOVE, learner, "which is beyond the size of the cluster"));
 		}

@@ -48,6 +48,7 @@ class StartPolicyTests {
 	void noClusterIsForcedIfARunningMemberHasNewerData() {
 		this.forced = "m1";
 		assertThat(decide(member(1, OLD), member(2, LATER)).reason()).contains("lacks data that is on m2");
+		assertThat(decide(member(1, OLD), member(2, LATER).setVacant(true)).reason()).contains("move it away");
 		assertThat(decide(member(1, LATER), member(2, OLD))).isInstanceOf(StartAction.Force.class);
 		assertThat(decide(member(1, OLD), member(2, OLD))).isInstanceOf(StartAction.Force.class);
 		assertThat(decide(member(1, OLD), member(2, OLD).setLastRead(false))).isInstanceOf(StartAction.Wait.class);
