@@ -43,6 +43,7 @@ class EpochHistoryTests {
 	@Test
 	void allEarlierEpochsThatBothKeepAreCompared() {
 		assertThat(LATER.then(0xd, 50, 0).then(0xe, 60, 0).continues(OLD.then(0xd, 50, 0).then(0xe, 60, 0))).isFalse();
+		assertThat(LATER.then(0xd, 50, 0).then(0xe, 60, 0).continues(LATER.then(0xd, 50, 0))).isTrue();
 		assertThat(LATER.contains(EpochHistory.BLANK.then(0xb, 27, 0))).isTrue();
 	}
 
@@ -82,6 +83,14 @@ class EpochHistoryTests {
 		assertThat(recovered.revision()).isEqualTo(100);
 		assertThat(recovered.after(RecoveryRequest.newBuilder().setId(2).setRevision(200).build()))
 			.isEqualTo(recovered);
+	}
+
+	@Test
+	void aHistoryOnlyCountsAsForcedIfItsFirstOwnEpochIs() {
+		EpochHistory forced = OLD
+			.after(RecoveryRequest.newBuilder().setId(1).setRevision(100).setForcedMillis(7).build());
+		assertThat(forced.forcedFrom(LATER)).isEqualTo(Instant.ofEpochMilli(7));
+		assertThat(forced.then(0xd, 101, 0).forcedFrom(forced)).isNull();
 	}
 
 	@Test

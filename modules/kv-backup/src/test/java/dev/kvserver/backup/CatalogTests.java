@@ -1,9 +1,13 @@
 package dev.kvserver.backup;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Test;
@@ -13,6 +17,7 @@ import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.backup.TimedPosition;
+import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.options.ClusterOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +33,8 @@ class CatalogTests {
 	private static final EpochHistory OTHER = OLD.then(0xc, 15, 0);
 
 	private static final EpochHistory COPY = EpochHistory.BLANK.replacing(OLD).unusedAfter(OLD).then(0xd, 99, 1);
+
+	private final List<Boolean> accesses = new ArrayList<>();
 
 	@Test
 	void aLaterTimelineTakesOverIfItHasTheWritesOrIsTheChild() {
@@ -47,6 +54,8 @@ class CatalogTests {
 	@Test
 	void aTimelineWithoutWritesOfClientsOutranksNothing() {
 		assertThat(heads(manifest(1, OLD, 0), manifest(2, EpochHistory.BLANK, 0))).containsExactly(name(1));
+		Manifest blankRival = manifest(2, OLD, 0).with(writer(EpochHistory.BLANK, 2, List.of(name(1))));
+		assertThat(heads(manifest(1, COPY, 0), blankRival)).containsExactly(name(1));
 		assertThat(heads(manifest(1, LATER, 0), manifest(2, COPY, 0))).containsExactly(name(1));
 		assertThat(heads(manifest(1, COPY, 0), manifest(2, EpochHistory.BLANK.then(0xe, 5, 0), 0))).hasSize(2);
 	}
@@ -117,6 +126,7 @@ class CatalogTests {
 		assertThat(catalog(first, timeline(manifest(2, LATER, 1))).find(RestorePoint.LATEST)).isEqualTo(first);
 		assertThat(catalog(first, timeline(manifest(2, OLD, 1)), timeline(manifest(3, LATER, 2), 12))
 			.find(RestorePoints.at(5))).isEqualTo(first);
+		assertRefused("There is no backup", () -> catalog(timeline(manifest(1, OLD, 0))).find(RestorePoint.LATEST));
 		Timeline blank = timeline(manifest(1, EpochHistory.BLANK, 0), 1);
 		assertThat(catalog(blank).find(RestorePoint.LATEST)).isEqualTo(blank);
 		assertRefused("No backup has",
@@ -132,6 +142,67 @@ class CatalogTests {
 		EpochHistory ofLost = catalog(first, lost(2, 30)).successor();
 		assertThat(ofLost.contains(LATER)).isTrue();
 		assertThat(ofLost).isNotEqualTo(catalog(first).successor());
+	}
+
+	@Test
+	void aTimelineThatNamesItselfAsItsParentHasNone() {
+		assertRefused("No backup has", () -> catalog(timeline(manifest(1, OLD, 1), 5)).find(RestorePoints.at(4)));
+	}
+
+	@Test
+	void aRefusalListsTheTenNewestRanges() {
+		List<Timeline> timelines = new ArrayList<>();
+		for (int hour = 1; hour <= 11; hour++) {
+			BackupObject snapshot = snapshot(name(hour), 5);
+			timelines.add(new Timeline(name(hour), null, Map.of(snapshot, 1L), List.of(snapshot), List.of()));
+			assertThat(catalog(timelines.toArray(Timeline[]::new)).refusal("No")).hasMessageContaining(name(hour))
+				.hasMessageEndingWith((hour <= 10) ? name(1) : name(2) + "; and older ones");
+		}
+	}
+
+	@Test
+	void theHeadsAreReadWithoutAListOfAllObjectsIfNoManifestIsLost() {
+		Manifest manifest = manifest(1, LATER, 0);
+		assertThat(readHeads(timeline(manifest, 5))).containsExactly(manifest.asHead());
+		assertThat(this.accesses).as("the folders, the names of the manifests, and one of them").hasSize(3);
+	}
+
+	@Test
+	void aLostTimelineMayHaveWritesUnlessItOnlyShowsARestore() {
+		Timeline first = timeline(manifest(1, LATER, 0), 5);
+		long raised = 20 + EpochHistory.REVISION_MARGIN;
+		assertThat(readHeads(first, lost(2, raised))).singleElement()
+			.matches((head) -> !head.damaged() && !head.isAheadOf(LATER) && head.isAheadOf(OLD));
+		assertThat(readHeads(first, lost(2, raised - 1))).map(TimelineHead::damaged).containsExactly(true);
+		BackupObject segment = new BackupObject(name(2), false, raised, position(raised + 1, at(2)), BackupKeys.PLAIN,
+				"0");
+		Timeline written = new Timeline(name(2), null, Map.of(), lost(2, raised).snapshots(), List.of(segment));
+		assertThat(readHeads(first, written)).map(TimelineHead::damaged).containsExactly(true);
+		assertThat(readHeads(lost(1, 20), lost(2, raised))).map(TimelineHead::name).containsExactly(name(1));
+	}
+
+	@Test
+	void aManifestIsOnlyReadIfItIsIntactAndHasItsName() {
+		List<BackupObject> snapshots = List.of(snapshot(name(1), 5), snapshot(name(1), 7));
+		Manifest manifest = manifest(1, OLD, 0).with(snapshots).with(new Manifest.Verified(at(2), 7, 5));
+		assertThat(Manifest.parse(name(1), manifest.toText())).isEqualTo(manifest);
+		assertThat(manifest.newestSnapshot()).isEqualTo(snapshots.get(1));
+		assertThat(Manifest.parse(name(2), manifest.toText())).isNull();
+		assertThat(Manifest.parse(name(1), manifest.toText().replace("revision=10", "revision=11"))).isNull();
+	}
+
+	private List<TimelineHead> readHeads(Timeline... timelines) {
+		NavigableMap<String, byte[]> objects = new TreeMap<>();
+		for (Timeline timeline : timelines) {
+			timeline.snapshots().forEach((each) -> objects.put(each.name(), new byte[0]));
+			timeline.segments().forEach((each) -> objects.put(each.name(), new byte[0]));
+			Manifest manifest = timeline.manifest();
+			if (manifest != null) {
+				objects.put(Manifest.FOLDER + manifest.name(), manifest.toText().getBytes(StandardCharsets.UTF_8));
+			}
+		}
+		return Catalog.readHeads(new Repository(new MemoryLocation(objects, this.accesses::add, (name) -> {
+		}), BackupKeys.NONE));
 	}
 
 	private static void assertRefused(String reason, Runnable choice) {
@@ -157,7 +228,8 @@ class CatalogTests {
 	}
 
 	private static BackupObject snapshot(String timeline, long revision) {
-		return new BackupObject(timeline, true, revision, position(revision, Manifest.start(timeline)), "", "");
+		return new BackupObject(timeline, true, revision, position(revision, Manifest.start(timeline)),
+				BackupKeys.PLAIN, "0");
 	}
 
 	private static Manifest manifest(int hour, EpochHistory history, int parentHour) {

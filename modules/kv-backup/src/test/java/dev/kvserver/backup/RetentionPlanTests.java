@@ -37,6 +37,12 @@ class RetentionPlanTests {
 	}
 
 	@Test
+	void aStepOfTwoWeeksIsTheLongestThatCounts() {
+		assertThat(deleted(verified("a", 0, 1, 1 + 2 * WEEK), 1 + 4 * WEEK, WEEK)).containsExactly(1L);
+		assertThat(deleted(verified("a", 0, 1, 2 + 2 * WEEK), 3 + 4 * WEEK, WEEK)).isEmpty();
+	}
+
+	@Test
 	void aPassDeletesAtMostTwoSnapshotsOrTimelines() {
 		Manifest own = verified("d", 10, 11, 12, 13, 14, 15);
 		assertThat(deleted(own, 16, 1)).containsExactly(1L, 2L);

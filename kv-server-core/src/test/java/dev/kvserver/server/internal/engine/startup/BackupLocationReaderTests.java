@@ -14,18 +14,23 @@ import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.TimelineHead;
+import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.tls.CapturedLog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class BackupLocationReaderTests {
+
+	private static final BackupOwner SELF = new BackupOwner(1, "token", "name", true, null, Clock.system());
 
 	private final Owned location = new Owned();
 
 	private long nanos;
 
-	private final BackupLocationReader reader = new BackupLocationReader(this.location,
-			new BackupOwner(1, "token", "name", true, null, Clock.system()), () -> this.nanos, Runnable::run);
+	private final BackupLocationReader reader = new BackupLocationReader(this.location, SELF, () -> this.nanos,
+			Runnable::run);
 
 	@Test
 	void anOwnerIsGoneWhenItsTimeToRespondHasPassed() {
@@ -60,6 +65,79 @@ class BackupLocationReaderTests {
 		this.location.readable = false;
 		this.reader.forget();
 		assertThat(presenceAfter(60)).isEqualTo(BackupLocationView.Presence.ALIVE);
+	}
+
+	@Test
+	void theTimeOfAnOutageDoesNotCountAgainstTheOwner() {
+		this.location.running = false;
+		presenceAfter(15);
+		this.location.readable = false;
+		presenceAfter(10);
+		this.location.readable = true;
+		assertThat(presenceAfter(21)).isEqualTo(BackupLocationView.Presence.UNKNOWN);
+		assertThat(presenceAfter(1)).isEqualTo(BackupLocationView.Presence.GONE);
+	}
+
+	@Test
+	void theLocationIsReadAtOnceAndThenEverySecond() {
+		this.reader.refresh();
+		assertThat(this.reader.view().pending()).isFalse();
+		presenceAfter(1);
+		assertThat(this.location.sequence).isEqualTo(1);
+		this.reader.refresh();
+		assertThat(presenceAfter(0)).isEqualTo(BackupLocationView.Presence.UNKNOWN);
+		assertThat(presenceAfter(1)).isEqualTo(BackupLocationView.Presence.ALIVE);
+	}
+
+	@Test
+	void aViewIsValidForFifteenSeconds() {
+		this.reader.refresh();
+		this.nanos += TimeUnit.SECONDS.toNanos(15);
+		assertThat(this.reader.view().pending()).isFalse();
+		this.nanos++;
+		assertThat(this.reader.view().pending()).isTrue();
+	}
+
+	@Test
+	void aLocationThatFailsOrHangsIsNoEvidence() {
+		this.location.readable = false;
+		this.reader.refresh();
+		assertThat(this.reader.view()).isEqualTo(BackupLocationView.NONE);
+		BackupLocationReader hanging = new BackupLocationReader(this.location, SELF, () -> this.nanos, (read) -> {
+		});
+		hanging.refresh();
+		this.nanos += TimeUnit.SECONDS.toNanos(16);
+		assertThat(hanging.view()).isEqualTo(BackupLocationView.NONE);
+	}
+
+	@Test
+	void eachFailureIsLoggedOnce() {
+		try (CapturedLog log = CapturedLog.of(BackupLocationReader.class)) {
+			this.location.writable = false;
+			presenceAfter(5);
+			assertThat(log.messages("The owner")).singleElement().asString().endsWith("The location is full");
+			this.location.readable = false;
+			presenceAfter(5);
+			assertThat(log.messages("The data")).singleElement().asString().endsWith("The location does not respond");
+		}
+	}
+
+	@Test
+	void aSingleServerReadsWhileItWaitsAndCanBeInterrupted() {
+		Thread.currentThread().interrupt();
+		assertThatExceptionOfType(HistoryConflictException.class)
+			.isThrownBy(() -> this.reader.await(StartAdmission::ofTakeOver))
+			.withMessageContaining("interrupted");
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(this.reader.view().pending()).isFalse();
+	}
+
+	@Test
+	void aSingleServerEndsItsStartWithARefusal() {
+		assertThat(this.reader.await((view) -> new StartAdmission.Granted())).isEqualTo(new StartAdmission.Granted());
+		presenceAfter(3);
+		assertThatExceptionOfType(HistoryConflictException.class)
+			.isThrownBy(() -> this.reader.await(StartAdmission::ofTakeOver));
 	}
 
 	private BackupLocationView.Presence presenceAfter(int seconds) {

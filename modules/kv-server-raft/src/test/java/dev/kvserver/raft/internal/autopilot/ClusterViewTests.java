@@ -1,5 +1,6 @@
 package dev.kvserver.raft.internal.autopilot;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -53,6 +54,7 @@ class ClusterViewTests {
 		ReplicaState leader = member(2, 2, 1, 2, 3).build();
 		ReplicaState follower = member(3, 2, 1, 2, 3).build();
 		assertThat(isSuperseded(outdated, leader, follower)).isTrue();
+		assertThat(isSuperseded(outdated.toBuilder().addRemovedIds(9).build(), leader)).isTrue();
 		assertThat(isSuperseded(leader, outdated, follower)).isFalse();
 		assertThat(isSuperseded(follower, outdated, leader)).isFalse();
 	}
@@ -146,6 +148,84 @@ class ClusterViewTests {
 	void aRemovedMemberIsStillKnown() {
 		ReplicaState replica = member(1, 1, 1).addRemovedIds(2).build();
 		assertThat(LongStream.of(1, 2, 3).filter((id) -> ClusterView.knows(replica, id))).containsExactly(1L, 2L);
+	}
+
+	@Test
+	void aVoteNeedsUsableDataWithTheSameLogThatIsNotKnownToBeAhead() {
+		ReplicaState candidate = holder(1, 5, 1, 2, 3).setLogId(1).build();
+		ReplicaState ahead = holder(2, 6, 9).build();
+		assertThat(view(candidate, holder(2, 5, 9).build()).hasMajority()).isTrue();
+		assertThat(view(candidate, holder(2, 5, 9).setVacant(true).build()).hasMajority()).isFalse();
+		assertThat(view(candidate, holder(2, 5, 9).setLogId(2).build()).hasMajority()).isFalse();
+		assertThat(view(candidate, ahead).hasMajority()).isFalse();
+		assertThat(view(candidate, ahead.toBuilder().setLastRead(false).build()).hasMajority()).isTrue();
+		assertThat(view(candidate.toBuilder().setLastRead(false).build(), ahead).hasMajority()).isTrue();
+	}
+
+	@Test
+	void noMemberGivesWayToALeaderThatLacksItsWrites() {
+		ReplicaState leader = holder(1, 5, 1, 2).setLeaderId(1).build();
+		assertThat(isSuperseded(holder(3, 6, 1, 2, 3).build(), leader)).isFalse();
+		assertThat(isSuperseded(holder(3, 5, 1, 2, 3).build(), leader)).isTrue();
+	}
+
+	@Test
+	void aMajorityIsMissingUnlessAMemberOfThisClusterKnowsALeader() {
+		ReplicaState self = holder(1, 5, 1, 2, 3, 4, 5).build();
+		ReplicaState.Builder follower = holder(2, 5, 1, 2, 3, 4, 5).setLeaderId(3);
+		assertThat(view(self, follower.build()).missingMajority()).isEmpty();
+		assertThat(view(self, follower.setClusterId(8).build()).missingMajority()).contains("too few");
+		ClusterView.PollFailure failure = new ClusterView.PollFailure("down", ClusterView.Cause.UNREACHABLE,
+				Duration.ZERO);
+		assertThat(new ClusterView(List.of(self), Map.of("m2", failure), true).missingMajority())
+			.isEqualTo("waiting for m2 (down)");
+	}
+
+	@Test
+	void withoutALeaderTheMembersAreThoseOfTheNewestReplicaThatRunsInThisCluster() {
+		ReplicaState newest = holder(2, 6, 1, 2).setAppliedIndex(6).build();
+		ClusterView view = view(holder(1, 5, 1).build(), newest,
+				holder(3, 7, 3).setAppliedIndex(7).setRunning(false).build(),
+				holder(4, 8, 4).setAppliedIndex(8).setClusterId(8).build());
+		assertThat(view.members()).isEqualTo(newest.getMembersList());
+		assertThat(view.memberAt(place("m2", "m2"))).isEqualTo(newest.getMembers(1));
+	}
+
+	@Test
+	void aMemberHasARevisionEvenIfItDoesNotRun() {
+		ReplicaState self = holder(1, 9, 1, 2).setCurrent(true).build();
+		ClusterView view = view(self, holder(2, 5).setRunning(false).build());
+		assertThat(self.getMembersList()).map(view::running).containsExactly(self, null);
+		assertThat(self.getMembersList()).map(view::isCurrent).containsExactly(true, false);
+		assertThat(self.getMembersList()).map(view::revision).containsExactly(9L, 5L);
+	}
+
+	@Test
+	void aPlaceIsUnfilledIfItShouldVoteAndIsNoSpareOfAnyReplica() {
+		ReplicaState leader = leaderOf(1, 3);
+		ReplicaState other = holder(2, 5, 2).addSpares(place("m3", "m3")).build();
+		assertThat(view(leader, other).unfilled()).containsExactly(place("m2", "m2"));
+		assertThat(view(other.toBuilder().clearHistory().build(), leader).unfilled())
+			.containsExactly(place("m2", "m2"));
+		assertThat(holder(1, 5, 1, 4).getMembersList()).map(view(other, leader)::isWanted).containsExactly(true, false);
+	}
+
+	@Test
+	void callsAreOnlyForwardedToAReplicaThatHasWhatClientsMayHaveSeen() {
+		ReplicaState behind = holder(2, 4).build();
+		assertThat(view(holder(1, 4).build()).mayForwardTo(behind)).isTrue();
+		assertThat(view(holder(1, 5).build()).mayForwardTo(behind)).isFalse();
+		assertThat(view(holder(1, 5).setReleased(true).build()).mayForwardTo(behind)).isTrue();
+		ClusterView following = view(holder(1, 5).setLeaderId(3).build());
+		assertThat(following.mayForwardTo(behind)).isFalse();
+		assertThat(following.mayForwardTo(behind.toBuilder().setLeaderId(3).build())).isTrue();
+	}
+
+	@Test
+	void aSideOfAChoiceHasItsRevisionItsLastWriteAndWhetherItServes() {
+		assertThat(ClusterView.describe(holder(1, 5).setLastWriteMillis(1000).setCurrent(true).build()))
+			.isEqualTo("(revision 5, last write at about 1970-01-01T00:00:01Z, serving)");
+		assertThat(ClusterView.describe(holder(1, 5).build())).isEqualTo("(revision 5, no known write, not serving)");
 	}
 
 	private static ClusterView view(ReplicaState... replicas) {
