@@ -324,9 +324,8 @@ final class Archiver {
 		TimedPosition now = BackupObject.inMillis(new TimedPosition(position, this.source.owner().clock().now()));
 		// The timeline comes after all others, even if the clocks of their writers were
 		// ahead, or their manifests are lost.
-		Stream<Instant> begun = this.repository.store()
-			.folders()
-			.stream()
+		Stream<Instant> begun = Stream
+			.concat(this.repository.timelines().stream(), this.repository.store().folders().stream())
 			.filter((name) -> name.matches(Manifest.NAME))
 			.map(Manifest::start);
 		Instant start = Stream.concat(begun, this.known.values().stream().map(Manifest::lastUse))

@@ -281,7 +281,7 @@ class ArchiverTests {
 	void anotherFormatEndsTheRoundsOnlyIfItIsNewerThanAllThatIsKnown() throws IOException {
 		Manifest old = new Node(OLD).round().own();
 		store(old, 1, 99);
-		this.now = this.now.plusSeconds(1);
+		this.now = this.now.minusSeconds(1);
 		assertThatExceptionOfType(UnsupportedFormatException.class).isThrownBy(() -> new Catalog(this.repository));
 		Node leader = new Node(LATER).round().round();
 		assertThat(new Catalog(this.repository).timelines()).hasSize(2);
