@@ -133,8 +133,10 @@ class EmbeddedClientTests {
 				KvOwnership lock = context.getBean(KvLocks.class).acquire("a");
 				context.stop();
 				assertThat(lock.isHeld()).isFalse();
-				assertThat(context.getBean(KvClient.class).getAll("")).extracting(KvEntry::keyText)
-					.containsExactly("secret-checks/application/cards/");
+				// The stop does not wait for the responses to its releases.
+				await().untilAsserted(
+						() -> assertThat(context.getBean(KvClient.class).getAll("")).extracting(KvEntry::keyText)
+							.containsExactly("secret-checks/application/cards/"));
 				context.start();
 				cards(context).put("a", "private");
 				assertThat(context.getBean(Cards.class).received.poll(30, TimeUnit.SECONDS)).isEqualTo("private");
