@@ -131,16 +131,17 @@ class ClusterBackupTests extends BackupFixture {
 	void membersThatStopInTurnArchiveTheirWritesAlsoIfAnOlderManifestArrivesLast() {
 		int leader = startWithRareRounds();
 		KvServer first = member((leader + 1) % 3);
-		put(first, "a", "1");
+		putAndApply(first, "a");
 		first.close();
 		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("a");
 		startMembers((leader + 1) % 3);
-		put(member((leader + 1) % 3), "b", "1");
+		awaitVoters();
+		putAndApply(member((leader + 1) % 3), "b");
 		CountDownLatch packed = new CountDownLatch(1);
 		location((leader + 1) % 3).before = (operation, name) -> {
 			if (operation.equals("put") && packed.getCount() > 0) {
 				packed.countDown();
-				put(member((leader + 2) % 3), "c", "1");
+				putAndApply(member((leader + 2) % 3), "c");
 				member((leader + 2) % 3).close();
 			}
 		};
@@ -286,6 +287,12 @@ class ClusterBackupTests extends BackupFixture {
 						.cluster(cluster(0, peers))
 						.build())
 			.withMessageContaining("with the autopilot");
+	}
+
+	/** A member that lags forwards the write, and only archives what it has applied. */
+	private static void putAndApply(KvServer member, String key) {
+		long revision = put(member, key, "1");
+		await("the member").until(() -> member.status().revision() >= revision && member.health().reason().isEmpty());
 	}
 
 	private KvServer member(int number) {

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CancellationException;
 
-import com.google.common.collect.Iterables;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.backup.BackupOwner;
@@ -108,9 +107,9 @@ public final class SteppedBackups {
 	}
 
 	private static Choice choose(Catalog catalog, Timeline timeline, Instant now) {
-		BackupObject snapshot = Iterables.getLast(timeline.snapshots());
-		return new Choice(timeline.name(), Iterables.getLast(timeline.segmentsAfter(snapshot), snapshot).name(),
-				catalog.safeRevision(now), catalog.successor());
+		BackupObject snapshot = timeline.snapshots().get(timeline.snapshots().size() - 1);
+		BackupObject last = timeline.segmentsAfter(snapshot).stream().reduce(snapshot, (earlier, later) -> later);
+		return new Choice(timeline.name(), last.name(), catalog.safeRevision(now), catalog.successor());
 	}
 
 	/**

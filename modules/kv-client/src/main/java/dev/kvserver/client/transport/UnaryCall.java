@@ -170,7 +170,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 		}
 		else if (lost) {
 			this.future.completeExceptionally(new KvNoMajorityException(
-					"The servers that respond have no leader, so they lack a majority or their database", false));
+					"No majority or database is available: the servers that respond have no leader", false));
 		}
 		else {
 			retry(ELECTION_POLL, failure);

@@ -155,7 +155,7 @@ class PrefixRestoreTests {
 
 		assertThat(restore(revision, " --counters-and-queues")).doesNotContain("Left alone");
 		assertThat(counters.counter("order").get()).isOne();
-		assertThat(this.client.getAll(queuePrefix)).extracting(KvEntry::text).containsExactly("done");
+		assertThat(this.client.getAll(queuePrefix)).extracting(KvEntry::text).containsExactly("done", "done");
 	}
 
 	@Test

@@ -210,7 +210,8 @@ class ClusterSafetyTests {
 	void serverWithDataWarnsThatItContinuesAlone() {
 		this.cluster.startAlone(0);
 		this.cluster.stop(0);
-		awaitLog("dev.kvserver.raft.internal.member.RaftLogSource", "continues alone", () -> this.cluster.start(0));
+		awaitLog("dev.kvserver.server.internal.engine.supervision.SettingNotices", "its number of members is 1",
+				() -> this.cluster.start(0));
 	}
 
 	/** Its own member is only in its log, not yet in its store. */

@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-import com.google.common.collect.Iterables;
-
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.TimelineHead;
@@ -72,7 +70,7 @@ public sealed interface StartAdmission {
 			loss |= givenUp;
 		}
 		if (!current) {
-			return behind(own, lastWrite, Iterables.getLast(location.owners()));
+			return behind(own, lastWrite, location.owners().get(heads.size() - 1));
 		}
 		long known = heads.stream().mapToLong((each) -> each.history().revision()).max().orElse(0);
 		return (recovering || !replaced.isEmpty()) ? new Recovery(replaced, known, loss) : new Granted();

@@ -23,6 +23,8 @@ class AutopilotSimulationTests {
 
 	private final Logger engine = (Logger) LoggerFactory.getLogger("dev.kvserver");
 
+	private final Level usual = this.engine.getLevel();
+
 	/** A failure has a trace of its own. */
 	@BeforeEach
 	void stopLogging() {
@@ -31,7 +33,7 @@ class AutopilotSimulationTests {
 
 	@AfterEach
 	void logAgain() {
-		this.engine.setLevel(null);
+		this.engine.setLevel(this.usual);
 	}
 
 	@Test
