@@ -18,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
@@ -143,7 +144,8 @@ abstract class SharedStoreContract {
 			put(writer, "large", i + LARGE);
 		}
 		this.instances.network(reader).thaw();
-		assertThat(get(reader, "large").getVersion()).isEqualTo(5);
+		assertThat(await().ignoreExceptionsInstanceOf(KvNoMajorityException.class)
+			.until(() -> get(reader, "large").getVersion(), (first) -> true)).isEqualTo(5);
 	}
 
 	/** The last five bytes are the message after which PostgreSQL commits by itself. */
@@ -186,7 +188,7 @@ abstract class SharedStoreContract {
 		assertThat(this.instances.number("SELECT SUM(LENGTH(payload)) FROM kv_log")).isLessThan(2 << 20);
 		assertThat(value(this.instances.start(), "key")).isEqualTo(8 + LARGE);
 		this.instances.network(behind).thaw();
-		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> value(behind, "key").startsWith("8"));
+		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> value(behind, "key").startsWith("8"));
 		assertThat(put(behind, "key", "")).isEqualTo(11);
 		assertThat(Instances.metric(behind, "kvserver_database_losses_total")).isZero();
 
