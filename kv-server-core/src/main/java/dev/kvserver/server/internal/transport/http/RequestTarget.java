@@ -8,8 +8,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -26,9 +24,6 @@ record RequestTarget(String escapedPath, String path, String query) {
 
 	/** Further parameters are ignored. */
 	private static final int MAX_PARAMETERS = 256;
-
-	/** The start of a target in absolute form. The group is its authority. */
-	private static final Pattern ABSOLUTE = Pattern.compile("^https?://([^/?]*)", Pattern.CASE_INSENSITIVE);
 
 	/**
 	 * Reads the target of a request line. Targets for the whole server, which only
@@ -65,8 +60,11 @@ record RequestTarget(String escapedPath, String path, String query) {
 	 * clean
 	 */
 	@Nullable String redirect() {
+		if (this.path.equals("*")) {
+			return null;
+		}
 		String clean = clean(this.escapedPath);
-		if (this.path.equals("*") || clean.equals(this.escapedPath)) {
+		if (clean.equals(this.escapedPath)) {
 			return null;
 		}
 		return this.query.isEmpty() ? clean : clean + '?' + this.query;
@@ -101,6 +99,9 @@ record RequestTarget(String escapedPath, String path, String query) {
 	 */
 	Map<String, List<String>> parameters() {
 		Map<String, List<String>> parameters = new LinkedHashMap<>();
+		if (this.query.isEmpty()) {
+			return parameters;
+		}
 		String[] pairs = this.query.split("&", MAX_PARAMETERS + 1);
 		for (int i = 0; i < Math.min(pairs.length, MAX_PARAMETERS); i++) {
 			String pair = pairs[i];
@@ -115,10 +116,21 @@ record RequestTarget(String escapedPath, String path, String query) {
 		return parameters;
 	}
 
+	private static boolean isAbsolute(String uri) {
+		return uri.regionMatches(true, 0, "http://", 0, 7) || uri.regionMatches(true, 0, "https://", 0, 8);
+	}
+
 	/** The authority of a target in absolute form, {@code null} for another form. */
 	static @Nullable String authority(String uri) {
-		Matcher absolute = ABSOLUTE.matcher(uri);
-		return absolute.lookingAt() ? absolute.group(1) : null;
+		if (!isAbsolute(uri)) {
+			return null;
+		}
+		int begin = uri.indexOf("//") + 2;
+		int end = begin;
+		while (end < uri.length() && uri.charAt(end) != '/' && uri.charAt(end) != '?') {
+			end++;
+		}
+		return uri.substring(begin, end);
 	}
 
 	private static String withoutAuthority(String uri) {
@@ -146,6 +158,9 @@ record RequestTarget(String escapedPath, String path, String query) {
 
 	/** Decodes percent-encoding. Only in a query, '+' is a space. */
 	private static @Nullable String decode(String text, boolean query) {
+		if (text.indexOf('%') < 0 && text.indexOf('+') < 0) {
+			return text;
+		}
 		try {
 			return URLDecoder.decode(query ? text : text.replace("+", "%2B"), StandardCharsets.UTF_8);
 		}

@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.extension.KvHttpResponse;
@@ -27,6 +28,14 @@ import dev.kvserver.server.extension.KvHttpResponse;
  * Go. Thread-safe.
  */
 final class ResponseEncoder {
+
+	private static final AsciiString CONTENT_TYPE = AsciiString.of("Content-Type");
+
+	private static final AsciiString CONTENT_LENGTH = AsciiString.of("Content-Length");
+
+	private static final AsciiString TRANSFER_ENCODING = AsciiString.of("Transfer-Encoding");
+
+	private static final AsciiString CONNECTION = AsciiString.of("Connection");
 
 	private ResponseEncoder() {
 	}
@@ -69,13 +78,13 @@ final class ResponseEncoder {
 		HttpHeaders headers = response.headers();
 		boolean old = response.protocolVersion().minorVersion() == 0;
 		if (!old && !(response instanceof FullHttpResponse)) {
-			headers.set("Transfer-Encoding", HttpHeaderValues.CHUNKED);
+			headers.set(TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
 		}
 		if (keepAlive && old) {
-			headers.set("Connection", HttpHeaderValues.KEEP_ALIVE);
+			headers.set(CONNECTION, HttpHeaderValues.KEEP_ALIVE);
 		}
 		if (!keepAlive && !old) {
-			headers.set("Connection", HttpHeaderValues.CLOSE);
+			headers.set(CONNECTION, HttpHeaderValues.CLOSE);
 		}
 	}
 
@@ -94,7 +103,7 @@ final class ResponseEncoder {
 		addHeaders(response.headers(), origin, reply);
 		// In a 304 response, the length would describe the client's cached body.
 		if (reply.status() != HttpResponseStatus.NOT_MODIFIED.code() && reply.stream() == null) {
-			response.headers().setInt("Content-Length", reply.body().size());
+			response.headers().setInt(CONTENT_LENGTH, reply.body().size());
 		}
 		return response;
 	}
@@ -109,9 +118,9 @@ final class ResponseEncoder {
 				HttpResponseStatus.valueOf(refusal.status()), wrap(ByteString.copyFromUtf8(refusal.text())));
 		HttpHeaders headers = response.headers();
 		if (!refusal.text().isEmpty()) {
-			headers.set("Content-Type", "text/plain; charset=utf-8");
+			headers.set(CONTENT_TYPE, "text/plain; charset=utf-8");
 		}
-		headers.setInt("Content-Length", refusal.text().length());
+		headers.setInt(CONTENT_LENGTH, refusal.text().length());
 		return response;
 	}
 
