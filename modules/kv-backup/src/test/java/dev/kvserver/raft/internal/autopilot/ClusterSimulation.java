@@ -256,10 +256,7 @@ final class ClusterSimulation implements Clock {
 			}
 			this.operator.followAdvice(this.production.get(advice % this.production.size()));
 		}
-		// A known limit: the data of a removed member needs a snapshot, made by hand.
-		boolean removed = reason().contains("cannot open its member: the member has been permanently removed");
-		HistoryRules.require(removed || hasNamelessMemberAtFormerAddress(),
-				"the advice does not lead to a cluster: " + reason());
+		HistoryRules.require(hasNamelessMemberAtFormerAddress(), "the advice does not lead to a cluster: " + reason());
 	}
 
 	/** A known limit: a first member that has never run is only known by its address. */
