@@ -13,7 +13,6 @@ import java.util.regex.Pattern;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.InvalidProtocolBufferException;
-import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
@@ -134,7 +133,8 @@ public record EpochHistory(Epochs epochs) {
 		for (int theirs = other.epochs.getOwnCount() - 1; mine > 0 && theirs > 0; mine--, theirs--) {
 			Epoch own = this.epochs.getOwn(mine - 1);
 			Epoch another = other.epochs.getOwn(theirs - 1);
-			if (own.getId() != 0 && another.getId() != 0 && !own.equals(another)) {
+			if (own.getId() != 0 && another.getId() != 0
+					&& (own.getId() != another.getId() || end(own) != end(another))) {
 				return false;
 			}
 		}
@@ -255,16 +255,6 @@ public record EpochHistory(Epochs epochs) {
 			.parseLong(parts.group(2));
 	}
 
-	/**
-	 * Returns when this history was split off by forcing a new cluster, if it was.
-	 * @return the time, otherwise {@code null}
-	 */
-	public @Nullable Instant forcedFrom(EpochHistory other) {
-		int first = firstNotIn(other);
-		long millis = (first < this.epochs.getOwnCount()) ? this.epochs.getOwn(first).getForcedMillis() : 0;
-		return (millis != 0) ? Instant.ofEpochMilli(millis) : null;
-	}
-
 	/** Returns a copy with another {@link #id()}. */
 	public EpochHistory withId(long id) {
 		return new EpochHistory(this.epochs.toBuilder().setId(id).build());
@@ -275,13 +265,10 @@ public record EpochHistory(Epochs epochs) {
 		if (revision == revision() && otherWrites == 0) {
 			return this;
 		}
-		return then(Epoch.newBuilder().setId(epochId).setRevision(revision).setOtherWrites(otherWrites).build());
-	}
-
-	private EpochHistory then(Epoch epoch) {
+		Epoch epoch = Epoch.newBuilder().setId(epochId).setRevision(revision).setOtherWrites(otherWrites).build();
 		Epochs.Builder next = this.epochs.toBuilder();
 		if (!isBlank() && last().getId() == epoch.getId()) {
-			next.setOwn(next.getOwnCount() - 1, epoch.toBuilder().setForcedMillis(last().getForcedMillis()));
+			next.setOwn(next.getOwnCount() - 1, epoch);
 		}
 		else if (next.addOwn(epoch).getOwnCount() > EPOCHS_MAX) {
 			next.removeOwn(0);
@@ -310,11 +297,7 @@ public record EpochHistory(Epochs epochs) {
 			return this;
 		}
 		EpochHistory next = withId(recovery.getId()).unusedAfter(this)
-			.then(Epoch.newBuilder()
-				.setId(recovery.getId())
-				.setRevision(recovery.getRevision())
-				.setForcedMillis(recovery.getForcedMillis())
-				.build());
+			.then(recovery.getId(), recovery.getRevision(), 0);
 		for (String replaced : recovery.getReplacedList()) {
 			next = next.replacing(decode(replaced));
 		}

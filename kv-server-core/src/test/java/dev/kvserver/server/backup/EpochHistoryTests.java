@@ -86,14 +86,6 @@ class EpochHistoryTests {
 	}
 
 	@Test
-	void aHistoryOnlyCountsAsForcedIfItsFirstOwnEpochIs() {
-		EpochHistory forced = OLD
-			.after(RecoveryRequest.newBuilder().setId(1).setRevision(100).setForcedMillis(7).build());
-		assertThat(forced.forcedFrom(LATER)).isEqualTo(Instant.ofEpochMilli(7));
-		assertThat(forced.then(0xd, 101, 0).forcedFrom(forced)).isNull();
-	}
-
-	@Test
 	void aForgottenEpochIsNoEvidenceOfOtherWrites() {
 		EpochHistory history = OLD;
 		for (int epoch = 100; epoch < 1200; epoch++) {

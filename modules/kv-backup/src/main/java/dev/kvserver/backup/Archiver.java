@@ -286,8 +286,10 @@ final class Archiver {
 	 */
 	private String findConflict(boolean uploading) {
 		Manifest mine = this.current;
-		List<Manifest> heads = Manifest.heads(this.known.values());
-		Manifest competing = heads.stream()
+		// A timeline without a manifest can be the reason why nothing is archived.
+		List<TimelineHead> heads = (uploading && mine == null) ? Catalog.readHeads(this.repository)
+				: Manifest.heads(this.known.values()).stream().map(Manifest::asHead).toList();
+		TimelineHead competing = heads.stream()
 			.filter((each) -> mine == null || !each.name().equals(mine.name()))
 			.findFirst()
 			.orElse(null);
@@ -304,8 +306,8 @@ final class Archiver {
 					history().describe((mine != null) ? mine.head().end().time() : Instant.EPOCH, "serving"),
 					competing.name(),
 					competing.history()
-						.describe(competing.head().end().time(),
-								competing.writer().responseTime().isZero() ? "not serving" : "may be serving"),
+						.describe(competing.lastWrite(),
+								competing.responseTime().isZero() ? "not serving" : "may be serving"),
 					(mine != null) ? "An automatic restore does not choose between them" : "Nothing is archived",
 					remedy);
 	}

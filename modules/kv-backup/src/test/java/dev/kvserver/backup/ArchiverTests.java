@@ -23,15 +23,15 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.StoredChange;
 import dev.kvserver.server.backup.TimedPosition;
 import dev.kvserver.server.backup.TimelineHead;
-import dev.kvserver.server.backup.StoredChange;
-import dev.kvserver.api.internal.format.UnsupportedFormatException;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -106,6 +106,17 @@ class ArchiverTests {
 		this.objects.clear();
 		assertThat(other.round().archiver.conflict()).isEmpty();
 		assertThat(other.own().name()).isNotEqualTo(owner.own().name());
+	}
+
+	@Test
+	void aTimelineWithoutAManifestThatIsAheadIsReported() throws IOException {
+		Manifest lost = new Node(LATER).round().own();
+		this.objects.put(new BackupObject(lost.name(), true, 0, lost.head().end(), BackupKeys.PLAIN, "0").name(),
+				new byte[0]);
+		this.objects.remove(Manifest.FOLDER + lost.name());
+		Archiver behind = new Node(OLD).round().archiver;
+		assertThat(behind.current()).isNull();
+		assertThat(behind.conflict()).contains(lost.name(), "Nothing is archived", "discard-history=");
 	}
 
 	@Test

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +113,7 @@ final class Events {
 
 	/** The options of a recovery stay in the template until that is changed anyway. */
 	private Template template() {
-		return this.set.template().without(Template.FORCE).without(Template.RESTORE);
+		return this.set.template().without(Template.FORCE).without(Template.RESTORE).without(Template.DISCARD);
 	}
 
 	private void startInOrder() {
@@ -227,6 +230,7 @@ final class Events {
 				() -> this.set.status(newest).voters().containsKey(newest) && this.set.status(newest).leader() != 0);
 		lost.forEach((name) -> Node.delete(this.node.volume(name).resolve("data/set-aside")));
 		lost.forEach((name) -> this.set.pod(name).kill());
+		discardFurtherWrites(lost);
 		Map<String, Long> voters = this.set.settle();
 		for (String name : lost) {
 			assertThat(this.node.volume(name).resolve("data/set-aside"))
@@ -241,6 +245,27 @@ final class Events {
 		this.set.pause(TEMPTATION);
 		lost.forEach((name) -> this.set.pod(name).kill());
 		assertThat(this.set.settle()).as("the voters after a second start with the option").isEqualTo(voters);
+	}
+
+	/** A member that returns with writes that the cluster lacks waits for a decision. */
+	private void discardFurtherWrites(List<String> returning) {
+		Pattern advice = Pattern.compile("not serving\\), set '" + Template.DISCARD + "=([^']+)'");
+		Set<String> branches = new TreeSet<>();
+		for (String name : returning) {
+			this.set.await("the return of " + name, () -> {
+				Matcher choice = advice.matcher(this.set.status(name).warnings());
+				boolean asks = choice.find();
+				if (asks) {
+					branches.add(choice.group(1));
+				}
+				return asks || Files.exists(this.node.volume(name).resolve("data/set-aside"));
+			});
+		}
+		if (!branches.isEmpty()) {
+			logger.info("The writes {} are given up", branches);
+			this.set.update(this.set.template().with(Template.DISCARD, String.join(",", branches)));
+			returning.forEach((name) -> this.set.pod(name).delete());
+		}
 	}
 
 	private void cutOff(List<String> names) throws IOException {

@@ -16,6 +16,8 @@ record Template(PodSpec spec, Map<String, String> properties) {
 
 	static final String FORCE = "kv.cluster.force-new-cluster";
 
+	static final String DISCARD = "kv.server.store.discard-history";
+
 	static final String RESTORE = "kv.server.store.restore-from";
 
 	static final String RESTORE_BACKUP = "kv.backup.restore";

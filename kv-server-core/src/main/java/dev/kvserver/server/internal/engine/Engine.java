@@ -275,7 +275,7 @@ public final class Engine implements AutoCloseable {
 		RecoveryProposer.catchUp(consensus());
 		EpochHistory own = history();
 		if (!own.contains(other)) {
-			RecoveryProposer.propose(own, recovery, false, this.state, consensus(), clock());
+			RecoveryProposer.propose(own, recovery, this.state, consensus(), clock());
 		}
 	}
 

@@ -41,9 +41,9 @@ final class RecoveryProposer {
 	}
 
 	/** Returns {@code false} if the recovery of another member has come first. */
-	static boolean propose(EpochHistory own, StartAdmission.Recovery recovery, boolean forced, ReplicatedState state,
+	static boolean propose(EpochHistory own, StartAdmission.Recovery recovery, ReplicatedState state,
 			Consensus consensus, Clock clock) {
-		RecoveryRequest request = recovery.request(own, forced, new SecureRandom().nextLong(), clock.now());
+		RecoveryRequest request = recovery.request(own, new SecureRandom().nextLong(), clock.now());
 		InternalRaftRequest entry = InternalRaftRequest.newBuilder().setRecovery(request).build();
 		FutureCompletion.of(Message.class, (done) -> consensus.proposer().propose(entry, done))
 			.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)

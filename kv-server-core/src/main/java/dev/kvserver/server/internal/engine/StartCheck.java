@@ -181,7 +181,7 @@ final class StartCheck implements Agent {
 			this.location.refresh();
 		}
 		else if (!(admission instanceof StartAdmission.Recovery recovery) || RecoveryProposer
-			.propose(position.history(), recovery, this.forced, this.state, this.consensus, this.options.clock())) {
+			.propose(position.history(), recovery, this.state, this.consensus, this.options.clock())) {
 			this.opener.admitted();
 			this.reason = "";
 			this.passed = true;

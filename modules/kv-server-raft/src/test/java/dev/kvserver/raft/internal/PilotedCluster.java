@@ -57,6 +57,8 @@ final class PilotedCluster implements AutoCloseable {
 
 	int size;
 
+	boolean autopilot = true;
+
 	/** Returns the last part of the address of a replica. */
 	IntUnaryOperator hosts = (replica) -> replica + 1;
 
@@ -117,7 +119,8 @@ final class PilotedCluster implements AutoCloseable {
 		PeerOptions peers = PeerOptions.builder(voters)
 			.snapshotEntries(ServerCluster.SNAPSHOT_ENTRIES)
 			.catchUpEntries(ServerCluster.SNAPSHOT_ENTRIES)
-			.autopilot(AutopilotOptions.builder().spares(spares).forcedMember(this.forced).build())
+			.autopilot(
+					this.autopilot ? AutopilotOptions.builder().spares(spares).forcedMember(this.forced).build() : null)
 			.build();
 		return KvServerOptions.builder()
 			.name(name(replica))

@@ -1,10 +1,14 @@
 package dev.kvserver.raft.internal;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,6 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
+import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.TlsOptions;
@@ -67,6 +74,60 @@ class TwoHistoriesTests {
 			assertThat(cluster.has(2, "majority")).isTrue();
 			assertThat(cluster.has(2, "forced")).isFalse();
 			assertThat(cluster.get(0).status().compactRevision()).isGreaterThan(token);
+		}
+	}
+
+	@Test
+	void aMemberThatReturnsAfterAForceKeepsItsFurtherWrites() {
+		try (PilotedCluster cluster = start()) {
+			cluster.stop(2);
+			cluster.put(0, "further");
+			cluster.stop(0, 1);
+			cluster.forced = "app-2";
+			cluster.start(2);
+			cluster.put(2, "forced");
+			cluster.start(0, 1);
+			discardWritesOf("app-2", cluster);
+			assertThat(cluster.has(2, "further")).isTrue();
+		}
+	}
+
+	@Test
+	void theDataOfARemovedMemberIsRestoredIfItIsTheLastCopy() throws IOException {
+		try (PilotedCluster cluster = start()) {
+			// Without the autopilot, the data of a removed member stays in place.
+			cluster.stop(2);
+			cluster.autopilot = false;
+			cluster.start(2);
+			cluster.put(2, "last");
+			ManagedChannel channel = ManagedChannelBuilder
+				.forAddress(cluster.peerAddress(2).getHostString(), cluster.get(2).port())
+				.usePlaintext()
+				.build();
+			MemberRemoveRequest removal = MemberRemoveRequest.newBuilder()
+				.setID(cluster.get(2).status().memberId())
+				.build();
+			await("the removal").ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+				.until(() -> !cluster.get(2).health().up()
+						|| ClusterGrpc.newBlockingStub(channel).memberRemove(removal) == null);
+			channel.shutdownNow();
+			cluster.stop(2);
+			cluster.lose(0, 1);
+			cluster.autopilot = true;
+			cluster.forced = "app-2";
+			cluster.startAll();
+			cluster.awaitWarning(2, "save its data with 'etcd data snapshot'");
+
+			cluster.stop(2);
+			cluster.snapshot = new KvDataDirectory(cluster.directory(2), null)
+				.saveSnapshot(this.directory.resolve("last.db"))
+				.file();
+			FileTrees.delete(cluster.directory(2));
+			cluster.lose(0, 1);
+			cluster.forced = null;
+			cluster.startAll();
+			cluster.awaitVoters(3);
+			assertThat(cluster.has(0, "last")).isTrue();
 		}
 	}
 

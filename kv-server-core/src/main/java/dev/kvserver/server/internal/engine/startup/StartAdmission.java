@@ -151,12 +151,11 @@ public sealed interface StartAdmission {
 	record Recovery(List<EpochHistory> replaced, long knownRevision, boolean loss) implements StartAdmission {
 
 		/** Returns the entry of the log, which begins the epoch with a random id. */
-		public RecoveryRequest request(EpochHistory own, boolean forced, long id, Instant now) {
+		public RecoveryRequest request(EpochHistory own, long id, Instant now) {
 			return RecoveryRequest.newBuilder()
 				.setPreviousId(own.id())
 				.setId(id)
 				.setRevision(EpochHistory.safeRevision(Math.max(own.revision(), this.knownRevision), now))
-				.setForcedMillis(forced ? now.toEpochMilli() : 0)
 				.addAllReplaced(this.replaced.stream().map(EpochHistory::encode).toList())
 				.build();
 		}

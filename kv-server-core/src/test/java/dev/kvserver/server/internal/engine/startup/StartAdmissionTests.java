@@ -82,13 +82,6 @@ class StartAdmissionTests {
 			.isEqualTo(new StartAdmission.Recovery(List.of(), 20, true));
 	}
 
-	@Test
-	void onlyTheRecoveryOfAForcedClusterHasATimeUpToWhichWritesAreGivenUp() {
-		StartAdmission.Recovery recovery = new StartAdmission.Recovery(List.of(), 0, true);
-		assertThat(recovery.request(OLD, true, 1, Instant.ofEpochMilli(7)).getForcedMillis()).isEqualTo(7);
-		assertThat(recovery.request(OLD, false, 1, Instant.ofEpochMilli(7)).getForcedMillis()).isZero();
-	}
-
 	private static StartAdmission admit(EpochHistory own, Owner owner) {
 		return StartAdmission.of(own, Instant.EPOCH, false, List.of(), new BackupLocationView(false, List.of(owner)));
 	}

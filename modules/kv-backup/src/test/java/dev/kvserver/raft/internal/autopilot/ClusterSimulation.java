@@ -309,7 +309,7 @@ final class ClusterSimulation implements Clock {
 					int number = this.writes++;
 					if (leader.commit((entry) -> entry.write(number))) {
 						trace(leader.replica.name + " acknowledges the write " + number);
-						this.rules.onWrite(number, leader.last());
+						this.rules.onWrite(number, leader);
 					}
 				}
 			}
@@ -329,8 +329,12 @@ final class ClusterSimulation implements Clock {
 		return this.secondCluster;
 	}
 
+	boolean isProduction(SimulatedReplica replica) {
+		return !replica.equals(this.staging);
+	}
+
 	List<SimulatedReplica> clusterOf(SimulatedReplica replica) {
-		return replica.equals(this.staging) ? List.of(this.staging) : this.production;
+		return isProduction(replica) ? this.production : List.of(this.staging);
 	}
 
 	<T> T any(List<T> choices) {

@@ -4,6 +4,8 @@ import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,6 +41,10 @@ final class HistoryRules {
 	/** The writes of which the location has ever been told. */
 	private BigInteger uploaded = BigInteger.ZERO;
 
+	/** What {@link #uploaded} was from each time on. */
+	private final NavigableMap<Long, BigInteger> uploadedByNanos = new TreeMap<>(
+			Map.of(Long.MIN_VALUE, BigInteger.ZERO));
+
 	/** The histories that have made or imported each write. The operator names these. */
 	private final ListMultimap<Integer, EpochHistory> histories = ArrayListMultimap.create();
 
@@ -46,9 +52,6 @@ final class HistoryRules {
 	private boolean imported;
 
 	private long highestRevision;
-
-	/** When the last forced cluster has begun to serve; 0 if there was none. */
-	private long forcedNanos;
 
 	/** Since when each leader has been able to answer probes without a break. */
 	private final Map<ModelMember, Long> owners = new HashMap<>();
@@ -66,16 +69,14 @@ final class HistoryRules {
 		this.world = world;
 	}
 
-	void onWrite(int number, ModelEntry entry) {
+	void onWrite(int number, ModelMember leader) {
+		ModelEntry entry = leader.last();
 		this.acknowledged = this.acknowledged.setBit(number);
 		this.histories.put(number, entry.history());
-		// A known limit: a member that returns after a force compares the time of its
-		// last write with that of the force, which is from another clock.
-		if (this.forcedNanos != 0
-				&& this.world.nanoTime() - this.forcedNanos < SimulatedReplica.SKEW_MAX.multipliedBy(2).toNanos()) {
-			this.risked = this.risked.setBit(number);
+		// Nothing can know the revisions of a second cluster that has no timeline.
+		if (this.world.isProduction(leader.replica) || !leader.timeline().isEmpty()) {
+			this.highestRevision = Math.max(this.highestRevision, entry.position().revision());
 		}
-		this.highestRevision = Math.max(this.highestRevision, entry.position().revision());
 	}
 
 	void onImport(ModelEntry entry) {
@@ -90,6 +91,7 @@ final class HistoryRules {
 
 	void onUpload(SimulatedReplica writer) {
 		this.uploaded = this.uploaded.or(requireNonNull(writer.log).writes());
+		this.uploadedByNanos.put(this.world.nanoTime(), this.uploaded);
 		this.uploads.put(writer, this.world.nanoTime());
 	}
 
@@ -132,7 +134,12 @@ final class HistoryRules {
 			require(!isRefused(replica), "a cluster is forced although a peer is alive");
 			// The data of a cluster with another id is never replaced.
 			requireWritesOfPeers(replica, own, (peer) -> peer.clusterId() == replica.clusterId(), "a force");
-			requireWritesOfBackup(own, "a force loses writes that the backup has");
+			// A decision uses the reading of the round before. What was archived since
+			// then
+			// is found before the member serves, which onAdmission checks.
+			BigInteger unread = this.uploaded
+				.andNot(requireNonNull(this.uploadedByNanos.floorEntry(replica.previousStepNanos)).getValue());
+			requireWritesOfBackup(own.or(unread), "a force loses writes that the backup has");
 		}
 		risk(own);
 		this.volumeLost = true;
@@ -202,10 +209,8 @@ final class HistoryRules {
 		require(!replica.sawOwner || !(action instanceof StartAction.Restore), "a refusal has expired");
 		if (action instanceof StartAction.SetAside) {
 			this.volumeLost = true;
-			BigInteger kept = replica.applied.andNot(this.risked).andNot(this.replaced);
-			boolean misdated = this.clockJumped && this.forcedNanos != 0
-					&& requireNonNull(replica.options().cluster().autopilot()).forcedMember() != null;
-			require(misdated || this.world.leaders()
+			BigInteger kept = replica.applied.andNot(this.replaced);
+			require(this.world.leaders()
 				.anyMatch((each) -> replica.reaches(each.replica) && has(each.last().writes(), kept)),
 					"data is set aside although the cluster lacks its writes");
 		}
@@ -243,7 +248,6 @@ final class HistoryRules {
 		if (member.isForced()) {
 			// The others can have acknowledged more since the force has begun.
 			risk(own.writes());
-			this.forcedNanos = this.world.nanoTime();
 		}
 		if (location.timelines().stream().noneMatch((each) -> location.proven(each).logId() == own.logId())) {
 			requireNoOwner(member);

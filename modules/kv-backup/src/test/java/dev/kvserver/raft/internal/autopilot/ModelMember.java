@@ -207,6 +207,10 @@ final class ModelMember {
 
 	private boolean accepts(ModelMember peer) {
 		ModelEntry theirs = peer.replica.log;
+		if (peer.isForced() && !equals(peer) && peer.leader == null && !peer.serving) {
+			// It has abandoned the others when it was opened.
+			return false;
+		}
 		if (theirs != null && (theirs.removed().contains(id()) || (!equals(peer.leader) && peer.hasLeader()
 				&& (theirs.logId() != last().logId() || peer.replica.term >= this.replica.term)))) {
 			return false;
@@ -259,7 +263,7 @@ final class ModelMember {
 			this.heldBack = new ClusterWarning(Level.ERROR, refused.message());
 			this.world.rules.onRefusal(this.replica, refused.message());
 		}
-		this.serving = (admission instanceof StartAdmission.Recovery recovery) ? current.recover(recovery, isForced())
+		this.serving = (admission instanceof StartAdmission.Recovery recovery) ? current.recover(recovery)
 				: admission instanceof StartAdmission.Granted;
 		if (this.serving && !this.start.admitted()) {
 			this.world.trace(this.replica.name + " serves " + last().writes().toString(2));
@@ -307,16 +311,16 @@ final class ModelMember {
 		}
 	}
 
-	boolean recover(StartAdmission.Recovery recovery, boolean forced) {
+	boolean recover(StartAdmission.Recovery recovery) {
 		return commit((entry) -> entry
-			.recover(recovery.request(entry.history(), forced, this.world.random.nextLong(), this.replica.now())));
+			.recover(recovery.request(entry.history(), this.world.random.nextLong(), this.replica.now())));
 	}
 
 	/** Does what the autopilot of a leader does. */
 	void lead(ClusterView view) {
 		MembershipPlanner plan = new MembershipPlanner(view,
 				(id) -> peers().stream().anyMatch((each) -> each.id() == id));
-		plan.lostWrites().ifPresent((lost) -> recover(MembershipPlanner.recovery(lost), false));
+		plan.lostWrites().ifPresent((lost) -> recover(MembershipPlanner.recovery(lost)));
 		plan.next().ifPresent((step) -> commit((entry) -> switch (step.action()) {
 			case ADD -> entry.with(step.member()
 				.toBuilder()

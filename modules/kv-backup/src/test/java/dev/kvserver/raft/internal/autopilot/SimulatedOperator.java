@@ -18,6 +18,8 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * Holds the configuration of a simulated cluster, and changes it as the messages of the
  * replicas advise. It knows nothing else.
@@ -100,6 +102,14 @@ final class SimulatedOperator {
 			this.world.rules.volumeLost = true;
 			this.forced = null;
 			this.snapshot = null;
+			this.replicas.forEach(SimulatedReplica::wipe);
+			restartAll();
+		}
+		else if (log.contains("'etcd data snapshot'")) {
+			this.world.trace("the operator restores the data of " + replica.name);
+			this.forced = null;
+			this.snapshot = this.world.location.saveSnapshot(requireNonNull(replica.log));
+			this.world.rules.volumeLost = true;
 			this.replicas.forEach(SimulatedReplica::wipe);
 			restartAll();
 		}

@@ -52,7 +52,7 @@ final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 
 	static final DataLayout LAYOUT = DataLayout.of(Path.of("/data"), null);
 
-	static final Duration SKEW_MAX = Duration.ofSeconds(1);
+	private static final Duration SKEW_MAX = Duration.ofSeconds(1);
 
 	private static final KvServerOptions DEFAULTS = KvServerOptions.builder().dataDirectory(LAYOUT.root()).build();
 
@@ -92,6 +92,9 @@ final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 
 	/** When it has started, by the clock of the simulation. */
 	long startNanos;
+
+	/** When it has last decided, by the same clock. */
+	long previousStepNanos;
 
 	/** Whether it was refused because the location has a living owner. */
 	boolean sawOwner;
@@ -253,7 +256,9 @@ final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 			return;
 		}
 		ClusterView view = view();
+		long beginNanos = this.world.nanoTime();
 		StartAction action = this.running.lifecycle.act(view);
+		this.previousStepNanos = beginNanos;
 		if (action instanceof StartAction.Refuse) {
 			this.world.rules.onRefusal(this, action.reason());
 		}
@@ -272,6 +277,7 @@ final class SimulatedReplica implements MemberLifecycle.Host, Clock {
 		process.lifecycle.describe(state);
 		if (this.log != null && state.getHasData()) {
 			state.setLastTerm(this.log.term()).setLastIndex(this.log.index()).setLogId(this.log.logId());
+			state.setCommittedIndex(this.log.index());
 		}
 		if (this.member != null) {
 			this.member.describe(state);

@@ -121,11 +121,24 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 			.orElse(null);
 	}
 
-	/** Logs with the same identity are compared as in an election. */
+	/** Compares the writes, unless some may only be in a log and not applied yet. */
 	static boolean isAhead(ReplicaState replica, ReplicaState other) {
-		if (!hasSameLog(replica, other) || history(replica).hasForkedFrom(history(other))) {
+		if (!hasSameLog(replica, other) || history(replica).hasForkedFrom(history(other)) || lacksWrites(other, replica)
+				|| lacksWrites(replica, other)) {
 			return !history(other).contains(history(replica));
 		}
+		return hasLaterLog(replica, other);
+	}
+
+	/** After a rollback of volumes, even a log with a later term can lack writes. */
+	private static boolean lacksWrites(ReplicaState replica, ReplicaState holder) {
+		long committed = Math.max(holder.getCommittedIndex(), holder.getAppliedIndex());
+		return !history(replica).contains(history(holder))
+				&& (committed <= replica.getAppliedIndex() || committed > replica.getLastIndex());
+	}
+
+	/** Compares two logs as in an election. */
+	private static boolean hasLaterLog(ReplicaState replica, ReplicaState other) {
 		return (replica.getLastTerm() != other.getLastTerm()) ? replica.getLastTerm() > other.getLastTerm()
 				: replica.getLastIndex() > other.getLastIndex();
 	}
@@ -183,7 +196,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		return holders().filter((each) -> is(each, voter))
 			.filter((each) -> !each.getVacant() && !history(each).hasForkedFrom(history(candidate)))
 			.anyMatch((each) -> !each.getLastRead() || !candidate.getLastRead()
-					|| (hasSameLog(each, candidate) && !isAhead(each, candidate)));
+					|| (hasSameLog(each, candidate) && !hasLaterLog(each, candidate)));
 	}
 
 	/** Matches by member ID, or by peer URL for a configured voter, which has no ID. */
@@ -196,20 +209,34 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 	}
 
 	/**
-	 * Whether this member's cluster is superseded by another one with the same ID. This
-	 * applies to the members that a forced cluster has removed, and to a member that
-	 * leads its own cluster with outdated or no data while the real leader still lists
-	 * it. A member is never superseded by a cluster that lacks its writes.
+	 * Whether another cluster has taken the place of this member's. A member is never
+	 * superseded by a cluster that lacks its writes.
 	 */
 	boolean isSuperseded() {
 		ReplicaState self = self();
-		long id = self.getMemberId();
-		return self.getRunning() && leaders().filter((other) -> other.getMemberId() != self.getLeaderId()
-				&& !self.getRemovedIdsList().contains(other.getMemberId()) && history(other).contains(history(self)))
-			.anyMatch((other) -> (self.getLeaderId() == 0) ? !lists(other, id)
-					: other.getRemovedIdsList().contains(id) || (leads(self) && lists(other, id)
-							&& !lists(self, other.getMemberId())
-							&& self.getRemovedIdsList().stream().noneMatch((removed) -> lists(other, removed))));
+		return self.getRunning()
+				&& others().filter((other) -> leads(other) && other.getMemberId() != self.getLeaderId())
+					.filter((other) -> history(other).contains(history(self)))
+					.anyMatch((other) -> (self.getLeaderId() == 0) ? !canFollow(other) : givesWayTo(other));
+	}
+
+	/** After a rollback of volumes, this member can have removed the one that leads. */
+	private boolean canFollow(ReplicaState leader) {
+		return isRelated(leader) && lists(leader, self().getMemberId())
+				&& !self().getRemovedIdsList().contains(leader.getMemberId());
+	}
+
+	/**
+	 * Applies to the members that a forced cluster has removed, and to a member that
+	 * leads its own cluster with outdated data while the real leader still lists it.
+	 */
+	private boolean givesWayTo(ReplicaState leader) {
+		ReplicaState self = self();
+		List<Long> removed = self.getRemovedIdsList();
+		return isRelated(leader) && !removed.contains(leader.getMemberId())
+				&& (leader.getRemovedIdsList().contains(self.getMemberId())
+						|| (leads(self) && lists(leader, self.getMemberId()) && !lists(self, leader.getMemberId())
+								&& removed.stream().noneMatch((id) -> lists(leader, id))));
 	}
 
 	static boolean lists(ReplicaState replica, long memberId) {

@@ -40,6 +40,10 @@ final class MemberLifecycle {
 
 	private static final Duration RETRY = Duration.ofSeconds(2);
 
+	private static final String SAVE_DATA = "No cluster can be forced from it. Stop the replicas, save its data with "
+			+ "'etcd data snapshot', move all data directories away, and restart without force-new-cluster and with "
+			+ "that file as 'kv.server.store.restore-from' (etcd: --restore-from). If it is damaged, restore a backup";
+
 	private final Host host;
 
 	/** None for a replica without a data directory. */
@@ -59,6 +63,9 @@ final class MemberLifecycle {
 
 	/** Why the request to force a cluster does nothing, or nothing. */
 	private volatile String notForced = "";
+
+	/** Why the last attempt to open the member has failed, or nothing. */
+	private volatile String notOpened = "";
 
 	private long retryNanos;
 
@@ -111,6 +118,7 @@ final class MemberLifecycle {
 			clusterWarnings.add(new ClusterWarning((action instanceof StartAction.Refuse) ? Level.ERROR : Level.WARN,
 					action.reason()));
 		}
+		clusterWarnings.add(ClusterWarning.warning(this.notOpened));
 		clusterWarnings.add(ClusterWarning.warning(this.notForced));
 		return clusterWarnings;
 	}
@@ -183,6 +191,10 @@ final class MemberLifecycle {
 		}
 		this.last = action;
 		take(action);
+		// An attempt can begin with a new reading of the backup location.
+		if (!(action instanceof StartAction.Wait wait && wait.forLocation())) {
+			this.notOpened = "";
+		}
 		return action;
 	}
 
@@ -218,7 +230,8 @@ final class MemberLifecycle {
 	/** Notes a failure of {@link #act}, which is tried again after a pause. */
 	void failed(RuntimeException failure) {
 		this.unsupported = failure instanceof UnsupportedFormatException;
-		this.last = new StartAction.Wait("This replica cannot open its member: " + failure.getMessage(), false);
+		this.notOpened = "This replica cannot open its member: " + failure.getMessage();
+		this.last = StartAction.NONE;
 		this.retryNanos = this.clock.nanoTime() + RETRY.toNanos();
 		logger.debug("The member could not be opened", failure);
 	}
@@ -279,13 +292,16 @@ final class MemberLifecycle {
 			this.host.open(start, existing);
 		}
 		catch (RuntimeException ex) {
-			if (takes(ex) && !start.forced()) {
+			boolean unusable = takes(ex);
+			if (unusable && !start.forced()) {
 				return;
 			}
 			this.own = new LocalData(this.own.directory(), false, hasData, this.own.defect(),
 					this.own.generation() + 1);
 			inspect(this.own.defect());
-			throw ex;
+			// The usual remedy for a removed or damaged member would delete the last
+			// copy.
+			throw unusable ? new MembershipException(this.own.defect(), SAVE_DATA) : ex;
 		}
 		this.listedNanos = this.clock.nanoTime();
 		this.own = new LocalData(requireNonNull(this.data).read(), true, hasData, "", this.own.generation() + 1);

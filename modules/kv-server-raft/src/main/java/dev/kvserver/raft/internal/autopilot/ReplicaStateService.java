@@ -100,6 +100,7 @@ final class ReplicaStateService extends ReplicaGrpc.ReplicaImplBase {
 		if (known != null) {
 			state.setLastTerm(known.lastTerm())
 				.setLastIndex(known.lastIndex())
+				.setCommittedIndex(known.committedIndex())
 				.setLogId(known.history().confirmed() ? known.history().id() : 0);
 		}
 		if (engine != null && engine.isUp()) {

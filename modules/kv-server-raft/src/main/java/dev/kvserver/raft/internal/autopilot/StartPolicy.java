@@ -1,7 +1,6 @@
 package dev.kvserver.raft.internal.autopilot;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 
@@ -110,9 +109,6 @@ final class StartPolicy {
 		if (this.now.superseded().compareTo(this.peers.electionTimeout().multipliedBy(ELECTIONS_SUPERSEDED)) > 0) {
 			return new StartAction.Leave(UNLISTED);
 		}
-		if (this.leader == null && this.history.isBlank() && this.view.others().anyMatch(ClusterView::leads)) {
-			return new StartAction.Leave("it has no writes, and the others have formed another cluster");
-		}
 		return (this.leader == null && this.self.getLeaderId() == 0 && !this.self.getForcing())
 				? ForceNewClusterPolicy.of(this.now, StartAction.NONE) : StartAction.NONE;
 	}
@@ -185,14 +181,8 @@ final class StartPolicy {
 								false));
 	}
 
-	/** By forcing a cluster, the operator has accepted the loss of all earlier writes. */
 	private boolean mayReplace(ReplicaState other) {
-		EpochHistory theirs = ClusterView.history(other);
-		Instant forced = theirs.forcedFrom(this.history);
-		return !other.hasHistory() || theirs.contains(this.history)
-				|| (forced != null && this.now.forcedMember() != null && !this.now.isNamedToForce()
-						&& other.getRemovedIdsList().contains(this.self.getMemberId())
-						&& this.now.own().directory().lastWrite().isBefore(forced));
+		return !other.hasHistory() || ClusterView.history(other).contains(this.history);
 	}
 
 	/**

@@ -67,6 +67,16 @@ class ClusterViewTests {
 	}
 
 	@Test
+	void memberWithoutALeaderGivesWayToALeaderThatItWouldReject() {
+		ReplicaState.Builder self = holder(3, 5, 2, 3);
+		ReplicaState.Builder leader = holder(1, 5, 1, 2, 3).setLeaderId(1);
+		assertThat(isSuperseded(self.clone().addRemovedIds(1).build(), leader.build())).isTrue();
+		assertThat(isSuperseded(self.build(), leader.setClusterId(8).build())).isTrue();
+		assertThat(isSuperseded(holder(3, 6, 2, 3).build(), leader.build())).isFalse();
+		assertThat(isSuperseded(self.setLeaderId(2).build(), leader.addRemovedIds(3).build())).isFalse();
+	}
+
+	@Test
 	void forcingIsNotAdvisedDuringAnElectionOrForSilentMembers() {
 		ReplicaState first = member(1, 0, 1, 2, 3).setLastRead(true).setLastIndex(9).addVoters(place("a", "a")).build();
 		ReplicaState second = member(2, 0, 1, 2, 3).setLastRead(true).setLastIndex(8).build();
@@ -112,12 +122,25 @@ class ClusterViewTests {
 	}
 
 	@Test
+	void aLaterTermOnlyWinsIfItsLogCanHaveTheWritesOfTheOther() {
+		ReplicaState written = holder(2, 6).setAppliedIndex(6).build();
+		ReplicaState.Builder laterTerm = holder(1, 5).setLastTerm(2).setAppliedIndex(5).setLastIndex(6);
+		assertThat(ClusterView.isAhead(laterTerm.build(), written)).isTrue();
+		assertThat(ClusterView.isAhead(written, laterTerm.build())).isFalse();
+		for (ReplicaState.Builder lacking : List.of(laterTerm.clone().setAppliedIndex(6), laterTerm.setLastIndex(5))) {
+			assertThat(ClusterView.isAhead(lacking.build(), written)).isFalse();
+			assertThat(ClusterView.isAhead(written, lacking.build())).isTrue();
+		}
+	}
+
+	@Test
 	void onlyTheSameLogIsComparedByTermAndIndex() {
-		ReplicaState laterTerm = holder(1, 5).setLastTerm(2).setLogId(1).build();
-		assertThat(ClusterView.isAhead(laterTerm, holder(2, 6).setLogId(1).build())).isTrue();
-		assertThat(ClusterView.isAhead(laterTerm, holder(2, 6).build())).isTrue();
-		assertThat(ClusterView.isAhead(holder(2, 6).build(), laterTerm)).isFalse();
-		ReplicaState otherLog = holder(2, 6).setLogId(2).build();
+		ReplicaState laterTerm = holder(1, 5).setLastTerm(2).setLastIndex(7).setLogId(1).build();
+		ReplicaState.Builder written = holder(2, 6).setCommittedIndex(6);
+		assertThat(ClusterView.isAhead(laterTerm, written.build())).isTrue();
+		assertThat(ClusterView.isAhead(written.build(), laterTerm)).isFalse();
+		assertThat(ClusterView.isAhead(laterTerm, written.setLogId(1).build())).isTrue();
+		ReplicaState otherLog = written.setLogId(2).build();
 		assertThat(ClusterView.isAhead(laterTerm, otherLog)).isFalse();
 		assertThat(ClusterView.isAhead(otherLog, laterTerm)).isTrue();
 		assertThat(ClusterView.isAhead(holder(2, 4).setHistory(EpochHistory.BLANK.then(0xb, 4, 0).epochs()).build(),

@@ -44,10 +44,8 @@ class StartPolicyTests {
 
 	private static final EpochHistory OTHER = OLD.then(0xb, 30, 0);
 
-	private static final Instant FORCED_AT = Instant.ofEpochSecond(100);
-
-	private static final EpochHistory FORCED = OLD.after(
-			RecoveryRequest.newBuilder().setId(0xf).setRevision(100).setForcedMillis(FORCED_AT.toEpochMilli()).build());
+	private static final EpochHistory FORCED = OLD
+		.after(RecoveryRequest.newBuilder().setId(0xf).setRevision(100).build());
 
 	private final StoreOptions.Builder store = StoreOptions.builder().dataDirectory(Path.of("/data"));
 
@@ -62,8 +60,6 @@ class StartPolicyTests {
 	private boolean existing;
 
 	private String defect = "";
-
-	private Instant lastWrite = Instant.EPOCH;
 
 	private BackupLocationView location = BackupLocationView.NONE;
 
@@ -153,13 +149,6 @@ class StartPolicyTests {
 		assertThat(decide(member(1, OLD))).isEqualTo(StartAction.NONE);
 		this.supersededSeconds = 4;
 		assertThat(decide(member(1, OLD))).isInstanceOf(StartAction.Leave.class);
-	}
-
-	@Test
-	void aMemberWithoutWritesGivesWayToAnotherCluster() {
-		assertThat(decide(member(1, EpochHistory.BLANK), leader(OLD).setClusterId(8)))
-			.isInstanceOf(StartAction.Leave.class);
-		assertThat(decide(member(1, OLD), leader(OLD).setClusterId(8))).isEqualTo(StartAction.NONE);
 	}
 
 	@Test
@@ -261,19 +250,14 @@ class StartPolicyTests {
 	}
 
 	@Test
-	void aForceOnlyGivesUpTheEarlierWritesOfRemovedMembersThatHaveTheOption() {
+	void aForceGivesUpNoWritesOfAMemberThatReturns() {
 		this.defect = "removed";
+		this.forced = "m2";
 		ReplicaState.Builder leader = leader(FORCED).removeMembers(0).addRemovedIds(1);
 		assertThat(decide(member(1, LATER), leader)).isInstanceOf(StartAction.Refuse.class);
-		this.forced = "m1";
-		assertThat(decide(member(1, LATER), leader)).isInstanceOf(StartAction.Refuse.class);
-		this.forced = "m2";
-		assertThat(decide(member(1, LATER), leader)).isEqualTo(new StartAction.SetAside("removed", true));
-		assertThat(decide(member(1, LATER), leader.clone().clearRemovedIds())).isInstanceOf(StartAction.Refuse.class);
-		assertThat(decide(member(1, LATER), leader.clone().setHistory(OTHER.epochs())))
-			.isInstanceOf(StartAction.Refuse.class);
-		this.lastWrite = FORCED_AT;
-		assertThat(decide(member(1, LATER), leader)).isInstanceOf(StartAction.Refuse.class);
+		assertThat(decide(member(1, OLD), leader)).isEqualTo(new StartAction.SetAside("removed", false));
+		assertThat(decide(member(1, LATER), leader.setHistory(FORCED.replacing(LATER).epochs())))
+			.isEqualTo(new StartAction.SetAside("removed", true));
 	}
 
 	@Test
@@ -341,7 +325,7 @@ class StartPolicyTests {
 		ClusterView view = view(replicas);
 		boolean hasData = view.self().getHasData();
 		DirectoryState directory = new DirectoryState(hasData ? MemberData.Kind.MEMBER : MemberData.Kind.EMPTY, null,
-				null, ClusterView.history(view.self()), this.lastWrite, this.forcing, "");
+				null, ClusterView.history(view.self()), Instant.EPOCH, this.forcing, "");
 		KvServerOptions.Builder options = KvServerOptions.builder().name("m1").store(this.store.build());
 		PeerOptions peers = PeerOptions.builder(Map.of("m1", place(1).getPeerUrlsList()))
 			.existing(this.existing)
