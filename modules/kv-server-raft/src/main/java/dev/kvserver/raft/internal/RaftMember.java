@@ -231,11 +231,11 @@ final class RaftMember implements RaftConsensus {
 		}
 		// A spare is a member until the leader has removed it.
 		AutopilotOptions autopilot = this.options.autopilot();
-		Stream<String> moved = Stream
-			.of(configured, (autopilot != null) ? autopilot.spares() : Map.<String, List<String>>of())
-			.filter((places) -> id != this.memberId)
-			.flatMap((places) -> places.getOrDefault(member.getName(), List.of()).stream());
-		return Stream.concat(member.getPeerURLsList().stream(), moved).toList();
+		Map<String, List<String>> spares = (autopilot != null) ? autopilot.spares() : Map.of();
+		List<String> moved = (id != this.memberId)
+				? configured.getOrDefault(member.getName(), spares.getOrDefault(member.getName(), List.of()))
+				: List.of();
+		return Stream.concat(member.getPeerURLsList().stream(), moved.stream()).toList();
 	}
 
 	@Override

@@ -13,26 +13,32 @@ import static dev.kvserver.server.report.MetricType.HISTOGRAM;
 /**
  * Metrics of the messages and snapshots between members. Without other members, they have
  * no samples or are 0. Thread-safe.
- *
- * @param memberId the id of this member
- * @param peers the metrics of the other members by their ids
- * @param lateHeartbeats the number of heartbeats that the leader has sent too late
- * @param slowReads the number of requests for the committed index that had no response in
- * time
- * @param failedReads the number of failed read index requests, for example after a leader
- * change
- * @param marks the time to store that the log is not needed up to an entry
- * @param fileSyncs the time to sync each file of a received snapshot
- * @param downloads the time to receive and store a whole snapshot
  */
-public record ClusterMetrics(long memberId, Map<Long, Peer> peers, Counter lateHeartbeats, Counter slowReads,
-		Counter failedReads, Histogram marks, Histogram fileSyncs, Histogram downloads) {
+public final class ClusterMetrics {
 
 	private static final String NETWORK = "etcd_network_";
 
+	private final long memberId;
+
+	private final String self;
+
+	private final Map<Long, Peer> peers = new ConcurrentSkipListMap<>(Long::compareUnsigned);
+
+	private final Counter lateHeartbeats = new Counter();
+
+	private final Counter slowReads = new Counter();
+
+	private final Counter failedReads = new Counter();
+
+	private final Histogram marks = DurationHistograms.ofDisk();
+
+	private final Histogram fileSyncs = DurationHistograms.ofDisk();
+
+	private final Histogram downloads = Histogram.ofSeconds(.1, 10);
+
 	public ClusterMetrics(long memberId) {
-		this(memberId, new ConcurrentSkipListMap<>(Long::compareUnsigned), new Counter(), new Counter(), new Counter(),
-				DurationHistograms.ofDisk(), DurationHistograms.ofDisk(), Histogram.ofSeconds(.1, 10));
+		this.memberId = memberId;
+		this.self = Long.toHexString(memberId);
 	}
 
 	/**
@@ -43,6 +49,36 @@ public record ClusterMetrics(long memberId, Map<Long, Peer> peers, Counter lateH
 	public Peer peer(long memberId) {
 		// A member connects to its own address to find duplicates, which is not counted.
 		return (memberId == this.memberId) ? new Peer() : this.peers.computeIfAbsent(memberId, (id) -> new Peer());
+	}
+
+	/** The number of heartbeats that the leader has sent too late. */
+	public Counter lateHeartbeats() {
+		return this.lateHeartbeats;
+	}
+
+	/** The number of requests for the committed index that had no response in time. */
+	public Counter slowReads() {
+		return this.slowReads;
+	}
+
+	/** The number of failed read index requests, for example after a leader change. */
+	public Counter failedReads() {
+		return this.failedReads;
+	}
+
+	/** The time to store that the log is not needed up to an entry. */
+	public Histogram marks() {
+		return this.marks;
+	}
+
+	/** The time to sync each file of a received snapshot. */
+	public Histogram fileSyncs() {
+		return this.fileSyncs;
+	}
+
+	/** The time to receive and store a whole snapshot. */
+	public Histogram downloads() {
+		return this.downloads;
 	}
 
 	void register(MetricRegistry registry) {
@@ -67,17 +103,16 @@ public record ClusterMetrics(long memberId, Map<Long, Peer> peers, Counter lateH
 	}
 
 	private void connections(MetricRegistry registry) {
-		String self = Long.toHexString(this.memberId);
 		registry.add(NETWORK + "active_peers", GAUGE, "The current number of active peer connections.",
 				(sink) -> this.peers.forEach((id, peer) -> {
 					if (peer.connected.value() > 0) {
-						sink.add(peer.connected.value() - peer.disconnected.value(), "Local", self, "Remote",
+						sink.add(peer.connected.value() - peer.disconnected.value(), "Local", this.self, "Remote",
 								Long.toHexString(id));
 					}
 				}));
 		registry.add(NETWORK + "disconnected_peers_total", COUNTER, "The total number of disconnected peers.",
-				(sink) -> this.peers.forEach((id, peer) -> sink.addIfCounted(peer.disconnected.value(), "Local", self,
-						"Remote", Long.toHexString(id))));
+				(sink) -> this.peers.forEach((id, peer) -> sink.addIfCounted(peer.disconnected.value(), "Local",
+						this.self, "Remote", Long.toHexString(id))));
 	}
 
 	private void messages(MetricRegistry registry) {

@@ -18,7 +18,7 @@ import dev.kvserver.server.internal.support.metrics.HealthMetrics;
  * {@code GET /livez} and {@code GET /readyz}, with a path for each of their checks
  * (etcd-contract section 4.3).
  */
-public record ProbeRoutes(HealthCheck health, HealthMetrics metrics) {
+public final class ProbeRoutes {
 
 	private static final String SERIALIZABLE_READ = "serializable_read";
 
@@ -26,6 +26,15 @@ public record ProbeRoutes(HealthCheck health, HealthMetrics metrics) {
 
 	/** Not a check of etcd, so it is only mentioned when it fails. */
 	private static final Outcome STARTING = new Outcome("", false).and("application", "the application is starting");
+
+	private final HealthCheck health;
+
+	private final HealthMetrics metrics;
+
+	private ProbeRoutes(HealthCheck health, HealthMetrics metrics) {
+		this.health = health;
+		this.metrics = metrics;
+	}
 
 	/**
 	 * Creates the routes.

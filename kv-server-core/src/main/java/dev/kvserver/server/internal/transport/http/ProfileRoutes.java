@@ -33,7 +33,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
  * reveal much about the application. So they have to be enabled, and only one is created
  * at a time.
  */
-public record ProfileRoutes(Executor executor, AtomicBoolean busy) {
+public final class ProfileRoutes {
 
 	private static final String PREFIX = "/debug/pprof/";
 
@@ -60,6 +60,14 @@ public record ProfileRoutes(Executor executor, AtomicBoolean busy) {
 			</ul></body></html>
 			""";
 
+	private final Executor executor;
+
+	private final AtomicBoolean busy = new AtomicBoolean();
+
+	private ProfileRoutes(Executor executor) {
+		this.executor = executor;
+	}
+
 	/**
 	 * Creates the routes.
 	 * @param executor creates the responses; may reject tasks with {@code
@@ -67,7 +75,7 @@ public record ProfileRoutes(Executor executor, AtomicBoolean busy) {
 	 * @return the routes
 	 */
 	public static List<HttpRoute> of(Executor executor) {
-		ProfileRoutes routes = new ProfileRoutes(executor, new AtomicBoolean());
+		ProfileRoutes routes = new ProfileRoutes(executor);
 		KvHttpResponse index = new KvHttpResponse(200, Map.of("Content-Type", "text/html; charset=utf-8"),
 				ByteString.copyFromUtf8(INDEX));
 		return List.of(HttpRoute.any(PREFIX, (request) -> completedFuture(index)),
