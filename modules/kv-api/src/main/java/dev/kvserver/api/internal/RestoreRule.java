@@ -39,7 +39,8 @@ public final class RestoreRule {
 
 	private static final Pattern INSTANT = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}Z");
 
-	private static final Pattern COUNTER_NAME = Pattern.compile("(?<![a-z])counters/");
+	/** A namespace can end with any letter, so only a common word is left out. */
+	private static final Pattern COUNTER_NAME = Pattern.compile("(?<!\\ben)counters/");
 
 	private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}");
 

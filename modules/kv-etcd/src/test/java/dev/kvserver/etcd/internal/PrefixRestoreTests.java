@@ -123,6 +123,15 @@ class PrefixRestoreTests {
 		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("item");
 	}
 
+	/** A client with the namespace "/app" does not know the whole key of its counter. */
+	@Test
+	void aCounterInANamespaceWithoutASeparatorIsLeftAlone() throws Exception {
+		this.client.put("/appcounters/order", "1");
+		long revision = archive();
+		this.client.put("/appcounters/order", "2");
+		assertThat(restore(revision, "")).contains("1 (counter or queue)");
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "/app/counters/, /app/queues/", "/ids/, /jobs/" })
 	void countersAndQueuesOnlyReturnIfAsked(String counterPrefix, String queuePrefix) throws Exception {
