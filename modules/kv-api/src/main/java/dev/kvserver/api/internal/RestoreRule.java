@@ -39,8 +39,7 @@ public final class RestoreRule {
 
 	private static final Pattern INSTANT = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}Z");
 
-	/** A namespace can end with any letter, so only a common word is left out. */
-	private static final Pattern COUNTER_NAME = Pattern.compile("(?<!\\ben)counters/");
+	private static final Pattern COUNTER_NAME = Pattern.compile("(?<![a-z])counters/");
 
 	private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}");
 
@@ -83,7 +82,7 @@ public final class RestoreRule {
 	/**
 	 * Returns the value of a counter. If its key does not show what it is, leading zeros
 	 * distinguish it from other numbers.
-	 * @param key the key
+	 * @param key the key, with the namespace of the client
 	 * @param value the number
 	 * @return a decimal number
 	 */

@@ -72,7 +72,7 @@ public final class KvAdder {
 				// Somebody else has changed this cell.
 				this.cell.compareAndSet(used, (used + ThreadLocalRandom.current().nextInt(1, CELLS)) % CELLS);
 			}
-			return KvCounter.changeTo(key(used), KvCounter.parse(entry) + delta);
+			return KvCounter.changeTo(this.client, key(used), KvCounter.parse(entry) + delta);
 		}));
 	}
 

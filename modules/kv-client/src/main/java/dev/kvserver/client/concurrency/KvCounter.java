@@ -78,7 +78,7 @@ public final class KvCounter {
 			if ((delta > 0) ? value > Long.MAX_VALUE - delta : value < Long.MIN_VALUE - delta) {
 				throw overflow(value, delta);
 			}
-			return changeTo(this.key, value + delta);
+			return changeTo(this.client, this.key, value + delta);
 		});
 	}
 
@@ -96,8 +96,9 @@ public final class KvCounter {
 			.formatted(this.key.toStringUtf8(), value, delta), null);
 	}
 
-	static Change<Long> changeTo(ByteString key, long value) {
-		return Change.replace(RestoreRule.counterValue(key, value), value);
+	static Change<Long> changeTo(ClientContext client, ByteString key, long value) {
+		ByteString stored = Keys.of(client.settings().namespace()).concat(key);
+		return Change.replace(RestoreRule.counterValue(stored, value), value);
 	}
 
 	static long parse(@Nullable KvEntry entry) {

@@ -17,6 +17,7 @@ import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvLocks;
@@ -123,12 +124,15 @@ class PrefixRestoreTests {
 		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("item");
 	}
 
-	/** A client with the namespace "/app" does not know the whole key of its counter. */
 	@Test
 	void aCounterInANamespaceWithoutASeparatorIsLeftAlone() throws Exception {
-		this.client.put("/appcounters/order", "1");
-		long revision = archive();
-		this.client.put("/appcounters/order", "2");
+		long revision;
+		try (KvClient namespaced = KvClient.builder(this.server.store()).namespace("/shop-en").build()) {
+			KvCounter counter = new KvCounters(namespaced).counter("order");
+			counter.incrementAndGet();
+			revision = archive();
+			counter.incrementAndGet();
+		}
 		assertThat(restore(revision, "")).contains("1 (counter or queue)");
 	}
 

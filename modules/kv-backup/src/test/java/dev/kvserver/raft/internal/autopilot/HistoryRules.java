@@ -23,17 +23,14 @@ import static java.util.Objects.requireNonNull;
  * The invariants of a {@link ClusterSimulation}. They count the writes of clients
  * themselves, and do not rely on an {@link EpochHistory} or a manifest.
  * <p>
- * A step never excuses itself. It is first checked against all copies that it can reach,
- * and only what none of them has counts as given up afterwards.
+ * A step never excuses itself: it is checked against all copies that it can reach. Only
+ * the operator gives up writes, so a force excuses no later step.
  */
 final class HistoryRules {
 
 	private final ClusterSimulation world;
 
 	private BigInteger acknowledged = BigInteger.ZERO;
-
-	/** The writes that no running replica had when a cluster was forced without them. */
-	private BigInteger risked = BigInteger.ZERO;
 
 	/** The writes that a restore could not get, or that the operator has left out. */
 	private BigInteger replaced = BigInteger.ZERO;
@@ -141,12 +138,7 @@ final class HistoryRules {
 				.andNot(requireNonNull(this.uploadedByNanos.floorEntry(replica.previousStepNanos)).getValue());
 			requireWritesOfBackup(own.or(unread), "a force loses writes that the backup has");
 		}
-		risk(own);
 		this.volumeLost = true;
-	}
-
-	private void risk(BigInteger kept) {
-		this.risked = this.risked.or(this.acknowledged.andNot(kept));
 	}
 
 	private boolean isRefused(SimulatedReplica replica) {
@@ -179,7 +171,7 @@ final class HistoryRules {
 	private void requireWritesOfPeers(SimulatedReplica replica, BigInteger own, Predicate<SimulatedReplica> affected,
 			String step) {
 		peers(replica).filter(affected)
-			.forEach((peer) -> require(has(own, peer.writes().andNot(this.risked).andNot(this.replaced)),
+			.forEach((peer) -> require(has(own, peer.writes().andNot(this.replaced)),
 					step + " loses writes that " + peer.name + " has"));
 	}
 
@@ -245,10 +237,6 @@ final class HistoryRules {
 		require(!recovered || this.clockJumped || own.position().revision() > this.highestRevision,
 				"a recovered cluster gives out revisions again");
 		requireWritesOfBackup(own.writes(), "a server serves less than its backup has");
-		if (member.isForced()) {
-			// The others can have acknowledged more since the force has begun.
-			risk(own.writes());
-		}
 		if (location.timelines().stream().noneMatch((each) -> location.proven(each).logId() == own.logId())) {
 			requireNoOwner(member);
 		}

@@ -132,9 +132,9 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 
 	/** After a rollback of volumes, even a log with a later term can lack writes. */
 	private static boolean lacksWrites(ReplicaState replica, ReplicaState holder) {
-		long committed = Math.max(holder.getCommittedIndex(), holder.getAppliedIndex());
-		return !history(replica).contains(history(holder))
-				&& (committed <= replica.getAppliedIndex() || committed > replica.getLastIndex());
+		boolean allApplied = replica.getAppliedIndex() >= Math.min(replica.getLastIndex(), holder.getLastIndex());
+		boolean tooShort = replica.getLastIndex() < Math.max(holder.getCommittedIndex(), holder.getAppliedIndex());
+		return (allApplied || tooShort) && !history(replica).contains(history(holder));
 	}
 
 	/** Compares two logs as in an election. */

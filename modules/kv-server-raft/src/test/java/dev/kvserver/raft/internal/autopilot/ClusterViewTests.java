@@ -127,10 +127,20 @@ class ClusterViewTests {
 		ReplicaState.Builder laterTerm = holder(1, 5).setLastTerm(2).setAppliedIndex(5).setLastIndex(6);
 		assertThat(ClusterView.isAhead(laterTerm.build(), written)).isTrue();
 		assertThat(ClusterView.isAhead(written, laterTerm.build())).isFalse();
-		for (ReplicaState.Builder lacking : List.of(laterTerm.clone().setAppliedIndex(6), laterTerm.setLastIndex(5))) {
+		for (ReplicaState.Builder lacking : List.of(laterTerm.clone().setAppliedIndex(6).setLastIndex(7),
+				laterTerm.setAppliedIndex(4).setLastIndex(5))) {
 			assertThat(ClusterView.isAhead(lacking.build(), written)).isFalse();
 			assertThat(ClusterView.isAhead(written, lacking.build())).isTrue();
 		}
+	}
+
+	/** After a crash, a member can have applied more than it knows to be committed. */
+	@Test
+	void aLongerLogWinsAgainstWritesThatItHasNotApplied() {
+		ReplicaState longer = holder(1, 5).setAppliedIndex(5).setLastIndex(9).build();
+		ReplicaState shorter = holder(2, 6).setAppliedIndex(5).build();
+		assertThat(ClusterView.isAhead(longer, shorter)).isTrue();
+		assertThat(ClusterView.isAhead(shorter, longer)).isFalse();
 	}
 
 	@Test
