@@ -434,8 +434,12 @@ final class Archiver {
 			.reduce(now, Comparators::max);
 		Manifest.Head head = manifest.head();
 		boolean complete = this.source.leadingTerm() != 0 && this.source.backlog(head.position()) == null;
-		Manifest next = manifest.with(writer(historyFor(manifest), manifest.writer().sequence() + 1, time))
-			.with(complete ? new Manifest.Head(head.end(), now, head.bytesUntilSnapshot()) : head);
+		Manifest.Writer writer = writer(historyFor(manifest), manifest.writer().sequence() + 1, time);
+		// A release that drops the earlier level can only restore from a later snapshot.
+		boolean raised = writer.format().level() > manifest.writer().format().level();
+		Manifest next = manifest.with(writer)
+			.with(new Manifest.Head(head.end(), complete ? now : head.complete(),
+					raised ? 0 : head.bytesUntilSnapshot()));
 		try (Workspace workspace = Workspace.of(this.source.owner())) {
 			this.repository.write(next, workspace);
 		}

@@ -143,19 +143,21 @@ final class BackupMaintenance {
 	private boolean isSnapshotDue(Manifest manifest) {
 		BackupObject newest = requireNonNull(manifest.newestSnapshot());
 		boolean due = hasPassed(newest.end().time(), this.options.snapshotInterval());
-		return (manifest.head().position().index() > newest.index()) ? due || manifest.head().bytesUntilSnapshot() <= 0
-				: due && hasPassed(newest.end().time(), this.options.retention());
+		return manifest.head().bytesUntilSnapshot() <= 0 || (due && (manifest.head().position().index() > newest.index()
+				|| hasPassed(newest.end().time(), this.options.retention())));
 	}
 
 	private Manifest takeSnapshot(String timeline) throws IOException {
 		// Fail before creating the snapshot if the location is not writable.
 		this.archiver.update(timeline, UnaryOperator.identity());
+		int level = this.source.formatLevel();
 		Repository.Packed snapshot = uploadSnapshot(timeline);
+		long bytesUntilNext = Math.max(SEGMENT_BYTES_MIN, 2 * snapshot.sizeBytes());
 		Manifest next = this.archiver.update(timeline,
 				(manifest) -> manifest
 					.with(Stream.concat(manifest.snapshots().stream(), Stream.of(snapshot.object())).toList())
 					.with(new Manifest.Head(manifest.head().end(), manifest.head().complete(),
-							Math.max(SEGMENT_BYTES_MIN, 2 * snapshot.sizeBytes()))));
+							(this.source.formatLevel() == level) ? bytesUntilNext : 0)));
 		logger.info("Saved a snapshot of revision {} with {} bytes to {}, encryption key: {}",
 				snapshot.object().revision(), snapshot.sizeBytes(), this.repository.location(),
 				snapshot.object().keyId());

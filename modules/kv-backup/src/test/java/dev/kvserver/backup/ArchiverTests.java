@@ -120,6 +120,16 @@ class ArchiverTests {
 	}
 
 	@Test
+	void aHigherFormatLevelMakesASnapshotDue() throws IOException {
+		Node leader = new Node(OLD).round();
+		leader.archiver.update(leader.own().name(),
+				(each) -> each.with(new Manifest.Head(each.head().end(), this.now, 1000)));
+		assertThat(leader.round().own().head().bytesUntilSnapshot()).isEqualTo(1000);
+		leader.level = 2;
+		assertThat(leader.round().own().head().bytesUntilSnapshot()).isZero();
+	}
+
+	@Test
 	void aCopyThatWritesTooBeginsItsOwnTimelineAndBothStayHeads() throws IOException {
 		Node first = new Node(OLD).round();
 		Node copy = new Node(OLD).round();
@@ -412,6 +422,8 @@ class ArchiverTests {
 
 		private long term = 1;
 
+		private int level = 1;
+
 		private long released;
 
 		private @Nullable String restoredFrom;
@@ -488,7 +500,7 @@ class ArchiverTests {
 
 		@Override
 		public int formatLevel() {
-			return 1;
+			return this.level;
 		}
 
 		@Override
