@@ -54,8 +54,10 @@ final class Rollouts {
 		this.set.voters().forEach(this.set::deleteVolume);
 		this.set.pods().forEach(Pod::kill);
 		acceptLoss.run();
+		// The first replica restores with its configured id, and the others join it.
 		assertThat(this.set.settle().values()).as("the restored members")
-			.doesNotContainAnyElementsOf(this.voters.values());
+			.filteredOn(this.voters::containsValue)
+			.containsExactly(this.voters.get(StatefulSet.name(0)));
 		verify("The loss of all volumes");
 	}
 
