@@ -252,7 +252,7 @@ public class StoreProperties {
 		RestoreOptions restore = options.build().restore();
 		if (restore == null && amount > 0) {
 			throw new IllegalArgumentException(
-					"it has no effect without 'kv.server.store.restore-from'. Remove it, and 'restore-mark-compacted', too");
+					"it has no effect without 'kv.server.store.restore-from'. Remove it and 'restore-mark-compacted'");
 		}
 		return (restore != null) ? options.restore(restore.toBuilder().bumpRevision(amount).build()) : options;
 	}
