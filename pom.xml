@@ -89,6 +89,7 @@
 		<bucket4j.version>8.21.0</bucket4j.version>
 		<aws-sdk.version>2.59.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
+		<blockhound.version>1.0.15.RELEASE</blockhound.version>
 		<disruptor.version>4.0.0</disruptor.version>
 		<errorprone.version>2.42.0</errorprone.version>
 		<grpc-java.version>1.84.1</grpc-java.version>
@@ -236,6 +237,11 @@
 				<groupId>io.etcd</groupId>
 				<artifactId>jetcd-core</artifactId>
 				<version>${jetcd.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>io.projectreactor.tools</groupId>
+				<artifactId>blockhound</artifactId>
+				<version>${blockhound.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>com.bucket4j</groupId>

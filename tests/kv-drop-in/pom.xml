@@ -100,7 +100,7 @@
 								<exclude>dev.kvserver:*</exclude>
 								<exclude>*:*grpc*</exclude>
 							</classpathDependencyExcludes>
-							<test>LibraryTests</test>
+							<test>LibraryTests,*ControlTests</test>
 							<reportNameSuffix>reference</reportNameSuffix>
 							<systemPropertyVariables>
 								<spring.profiles.active>reference</spring.profiles.active>
