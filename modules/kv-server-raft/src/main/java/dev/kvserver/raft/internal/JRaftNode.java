@@ -42,9 +42,6 @@ final class JRaftNode {
 
 	private static final Logger logger = LoggerFactory.getLogger(JRaftNode.class);
 
-	/** Allows an entry to be appended in any term. */
-	static final long ANY_TERM = -1;
-
 	/** SOFAJRaft's message for an entry that it has certainly not appended. */
 	private static final String NOT_LEADER = "Is not leader.";
 
@@ -224,11 +221,11 @@ final class JRaftNode {
 	/**
 	 * Appends an entry if this member leads. Any thread; does not block.
 	 * @param entry the entry, which must not be changed afterwards
-	 * @param term the only term in which it may be appended, or {@link #ANY_TERM}
+	 * @param term the only term in which it may be appended
 	 * @param notTaken run if the entry was certainly not appended and never will be
 	 */
 	void log(ByteBuffer entry, long term, Runnable notTaken) {
-		if (!this.running || (term == ANY_TERM && this.memory.isFull())) {
+		if (!this.running) {
 			notTaken.run();
 			return;
 		}
@@ -238,6 +235,11 @@ final class JRaftNode {
 			}
 		};
 		log(new Task(entry, this.memory.proposed(entry.remaining(), done), term));
+	}
+
+	/** Whether the entries that are not applied yet have used up their memory. */
+	boolean isFull() {
+		return this.memory.isFull();
 	}
 
 	/** Appends an entry if this member leads. The node must have been started. */

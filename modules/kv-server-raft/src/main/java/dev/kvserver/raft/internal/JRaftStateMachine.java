@@ -159,6 +159,11 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 		return this.broken;
 	}
 
+	/** Whether entries may count as applied that the state machine has not received. */
+	boolean hasFailed() {
+		return this.failed;
+	}
+
 	private LogEntry entry(long index, long term, ByteBuffer data) {
 		LogEntry own = (LoggedRequest.incarnation(data) == this.incarnation)
 				? this.proposals.take(LoggedRequest.id(data), index, term) : null;

@@ -175,10 +175,9 @@ final class RaftMember implements RaftConsensus {
 		this.firstStart = newFirstStart();
 		this.identityCheck = new IdentityCheck(this.memberId, this.incarnation, state, this.leadership, this.peers,
 				electionNanos, this::leave);
-		this.loop = new LoopThread("kv-raft",
-				retrying(this.proposals, this.peers, this.firstStart, this.identityCheck, this.reads, this.transfers,
-						whileRunning(this.voters), whileRunning(snapshotTrigger),
-						whileRunning(this::resetLastLeaderTime), this::updateCommittedIndex),
+		this.loop = new LoopThread("kv-raft", retrying(whileRunning(() -> reportAppliedTerm(machine)), this.proposals,
+				this.peers, this.firstStart, this.identityCheck, this.reads, this.transfers, whileRunning(this.voters),
+				whileRunning(snapshotTrigger), whileRunning(this::resetLastLeaderTime), this::updateCommittedIndex),
 				state::failed);
 		this.leadership.onChange(() -> {
 			timeouts.leaderChanged();
@@ -330,20 +329,34 @@ final class RaftMember implements RaftConsensus {
 
 	private void send(long id, InternalRaftRequest request, long term) {
 		byte[] entry = LoggedRequest.encode(this.incarnation, id, request);
-		long leaderId = this.leadership.leaderId();
 		if (term != PendingProposals.ANY_TERM) {
 			this.node.log(ByteBuffer.wrap(entry), term,
 					() -> this.proposals.refuse(id, EtcdError.LEADER_CHANGED.exception()));
+			return;
 		}
-		else if (this.node.leads()) {
-			this.voters.log(request, ByteBuffer.wrap(entry), () -> notTaken(id));
+		long current = this.leadership.term();
+		long leaderId = this.leadership.leaderId();
+		this.proposals.bind(id, current);
+		if (this.node.leads()) {
+			this.voters.log(request, ByteBuffer.wrap(entry), current, () -> notTaken(id));
 		}
 		else if (leaderId == Leadership.NO_LEADER || leaderId == this.memberId) {
 			notTaken(id);
 		}
 		else {
-			this.peers.link(leaderId).propose(id, entry, this.proposals.isSingle());
+			this.peers.link(leaderId).propose(id, entry, current, this.proposals.isSingle());
 		}
+	}
+
+	/** The first entry of a term has the voters, so the state machine does not see it. */
+	private int reportAppliedTerm(JRaftStateMachine machine) {
+		if (!this.proposals.hasApplied(this.leadership.term())) {
+			long term = this.log.termOf(this.node.appliedIndex());
+			if (!machine.hasFailed()) {
+				this.proposals.applied(term);
+			}
+		}
+		return 0;
 	}
 
 	private void notTaken(long id) {
@@ -504,10 +517,11 @@ final class RaftMember implements RaftConsensus {
 	private final class RequestsToLeader implements PeerRequests.Leading {
 
 		@Override
-		public void log(ByteBuffer entry, Runnable notTaken) {
+		public void log(ByteBuffer entry, long term, Runnable notTaken) {
 			InternalRaftRequest request = LoggedRequest.requireReadable(entry);
 			RaftMember.this.state.check(request);
-			RaftMember.this.voters.log(request, entry, notTaken);
+			RaftMember.this.voters.log(request, entry,
+					(term != PendingProposals.ANY_TERM) ? term : RaftMember.this.leadership.term(), notTaken);
 		}
 
 		@Override

@@ -107,15 +107,17 @@ final class Voters implements Agent {
 	}
 
 	/**
-	 * Appends a proposal, as {@link JRaftNode#log} in any term. Does not block.
+	 * Appends a proposal, as {@link JRaftNode#log} does, if there is memory for it. Does
+	 * not block.
 	 * @param request the request in the entry
 	 */
-	void log(InternalRaftRequest request, ByteBuffer entry, Runnable notTaken) {
-		if (!request.hasMemberAdd() && !request.hasMemberRemove()) {
-			this.node.log(entry, JRaftNode.ANY_TERM, notTaken);
+	void log(InternalRaftRequest request, ByteBuffer entry, long term, Runnable notTaken) {
+		boolean ofVoters = request.hasMemberAdd() || request.hasMemberRemove();
+		if (!ofVoters && !this.node.isFull()) {
+			this.node.log(entry, term, notTaken);
 		}
-		else if (this.leadership.isLeading()) {
-			this.changes.add(new Change(request, entry, notTaken, System.nanoTime()));
+		else if (ofVoters && this.leadership.isLeading()) {
+			this.changes.add(new Change(request, entry, term, notTaken, System.nanoTime()));
 			this.wakeUp.run();
 		}
 		else {
@@ -188,7 +190,7 @@ final class Voters implements Agent {
 		Set<Long> changed = change.applyTo(listed);
 		if (plan.mayList(listed, changed)
 				|| (!take(plan.next(changed, receivers)) && plan.onlyChangesNewMembers(listed, changed))) {
-			append(change, term);
+			append(change);
 		}
 	}
 
@@ -278,7 +280,7 @@ final class Voters implements Agent {
 		}
 	}
 
-	private void append(Change change, long term) {
+	private void append(Change change) {
 		this.changes.remove();
 		this.current = null;
 		long removed = change.request.getMemberRemove().getID();
@@ -303,11 +305,12 @@ final class Voters implements Agent {
 				}
 			}
 
-		}, term));
+		}, change.term));
 	}
 
 	/** A proposal that adds, promotes or removes a member. */
-	private record Change(InternalRaftRequest request, ByteBuffer entry, Runnable notTaken, long sinceNanos) {
+	private record Change(InternalRaftRequest request, ByteBuffer entry, long term, Runnable notTaken,
+			long sinceNanos) {
 
 		/** Returns the voters after this change. The last voter cannot be removed. */
 		Set<Long> applyTo(Set<Long> listed) {

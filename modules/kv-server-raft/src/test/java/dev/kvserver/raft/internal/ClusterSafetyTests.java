@@ -315,7 +315,7 @@ class ClusterSafetyTests {
 	private static final class NoLeader implements Following {
 
 		@Override
-		public void log(ByteBuffer entry, Runnable notTaken) {
+		public void log(ByteBuffer entry, long term, Runnable notTaken) {
 			notTaken.run();
 		}
 

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Int64Value;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
@@ -49,6 +50,8 @@ class InvalidProposalTests {
 
 	private static final byte PROPOSAL = 7;
 
+	private static final byte TERM = 13;
+
 	private static final byte ASK = 8;
 
 	private static final List<String> INVALID = List.of("", "header {}", "ID: 1", "range { key: 'a' }",
@@ -60,6 +63,8 @@ class InvalidProposalTests {
 			"member_add { peerURLs: 'http://a:1' }", "put { key: 'a' } member_remove { ID: 1 }");
 
 	private final Set<Long> refused = ConcurrentHashMap.newKeySet();
+
+	private final Set<Long> notTaken = ConcurrentHashMap.newKeySet();
 
 	private final ServerCluster cluster;
 
@@ -84,6 +89,9 @@ class InvalidProposalTests {
 			public void onMessage(byte[] message) {
 				if (message[0] == ERROR) {
 					InvalidProposalTests.this.refused.add(ByteBuffer.wrap(message).getLong(1));
+				}
+				else if (message[0] == PROPOSAL) {
+					InvalidProposalTests.this.notTaken.add(ByteBuffer.wrap(message).getLong(1));
 				}
 			}
 		}, headers(this.cluster.get(0).status()));
@@ -135,6 +143,17 @@ class InvalidProposalTests {
 			verifyMemberWorks();
 			assertThat(log.count("could not be processed")).isLessThan(50);
 		}
+	}
+
+	/** Its sender may have sent it again, since that term has ended. */
+	@Test
+	void proposalOfAnotherTermIsNotAppended() {
+		send(TERM, Int64Value.of(1_000).toByteArray());
+		long id = propose(InternalRaftRequest.newBuilder()
+			.setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("late")))
+			.build());
+		await("the notice that it was not appended").until(() -> this.notTaken.contains(id));
+		assertThat(this.cluster.get(0).status().revision()).isOne();
 	}
 
 	@Test

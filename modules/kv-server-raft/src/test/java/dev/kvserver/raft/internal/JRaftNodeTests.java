@@ -26,6 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("integration")
 class JRaftNodeTests {
 
+	private static final long ANY_TERM = -1;
+
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
 	Path directory;
@@ -48,7 +50,7 @@ class JRaftNodeTests {
 		ToyMember follower = this.cluster.follower();
 		// Alone, it cannot become the leader.
 		follower.isolate(true);
-		assertThat(JRaftNode.isNotTaken(refusal(follower, JRaftNode.ANY_TERM))).isTrue();
+		assertThat(JRaftNode.isNotTaken(refusal(follower, ANY_TERM))).isTrue();
 	}
 
 	@Test
@@ -70,7 +72,7 @@ class JRaftNodeTests {
 		this.cluster.running().stream().filter((member) -> member != leader).forEach(ToyMember::stop);
 		NodeImpl node = leader.node().jraft();
 		long last = node.getLastLogIndex();
-		CompletableFuture<Status> status = append(leader, JRaftNode.ANY_TERM);
+		CompletableFuture<Status> status = append(leader, ANY_TERM);
 		await("the entry").until(() -> node.getLastLogIndex() > last);
 		leader.node().close();
 		assertThat(status.join().getRaftError()).isEqualTo(RaftError.EPERM);

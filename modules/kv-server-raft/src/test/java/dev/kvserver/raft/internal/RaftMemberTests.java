@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -359,6 +360,35 @@ class RaftMemberTests {
 		behind.setOutdatedUrls(false);
 		behind.start(false);
 		this.cluster.awaitSameState();
+	}
+
+	@Test
+	void proposalsThatALostLeaderHasTakenAreAppliedOnce() {
+		ToyMember former = this.cluster.leader();
+		ToyMember follower = this.cluster.follower();
+		List<ToyMember> others = this.cluster.running().stream().filter((each) -> each != former).toList();
+		// Some proposals can reach a follower and survive. The last one does not.
+		long term = former.consensus().leadership().term();
+		AtomicBoolean cut = new AtomicBoolean();
+		AtomicBoolean dropped = new AtomicBoolean();
+		others.forEach((each) -> each.dropEntries((request) -> {
+			boolean drops = cut.get() && request.getTerm() == term && request.getEntriesCount() > 0;
+			dropped.compareAndSet(false, drops);
+			return drops;
+		}));
+		List<CompletableFuture<Message>> answers = new ArrayList<>();
+		for (int i = 0; i < 200; i++) {
+			answers.add(this.cluster.propose(follower));
+		}
+		cut.set(true);
+		answers.add(this.cluster.propose(follower));
+		await("entries that only the leader has").untilTrue(dropped);
+		former.isolate(true);
+		answers.forEach(CompletableFuture::join);
+		former.isolate(false);
+		this.cluster.proposeAll(follower, 1);
+		this.cluster.awaitSameState();
+		assertThat(follower.applied().numbers()).doesNotHaveDuplicates().hasSize(this.cluster.proposed());
 	}
 
 	@Test

@@ -11,6 +11,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.LogLimits;
@@ -25,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pending proposals of a member of a cluster. The leader appends them to the log.
  * When an entry is applied here, its proposal is found by the id in the entry's header. A
- * proposal that no leader has accepted is sent again. One with an unknown outcome is not.
- * The errors after a timeout are those of etcd.
+ * proposal is sent again if it is certain not to be committed: no leader has accepted it,
+ * or its term has ended without it. One with an unknown outcome is not sent again. The
+ * errors after a timeout are those of etcd.
  * <p>
  * The methods may be called by any thread, those of {@link Agent} by the agent's thread.
  */
@@ -77,6 +79,11 @@ public final class PendingProposals implements Agent, Proposer {
 
 	/** Whether there may be a new leader that accepts the proposals to be retried. */
 	private volatile boolean leaderChanged;
+
+	/**
+	 * The last term that was passed to {@link #applied}. Only used by the agent's thread.
+	 */
+	private long appliedTerm;
 
 	/** When proposals were sent again. Only used by the agent's thread. */
 	private long retriedNanos;
@@ -146,13 +153,14 @@ public final class PendingProposals implements Agent, Proposer {
 			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 			return;
 		}
-		long id = this.lastId.incrementAndGet();
-		InternalRaftRequest named = proposal.request()
-			.toBuilder()
-			.setHeader(request.getHeader().toBuilder().setID(id))
-			.build();
 		proposal.pending();
-		this.pending.put(id, new Pending(proposal, named, this.clock.nanoTime()));
+		send(proposal, request.getHeader(), this.clock.nanoTime(), term);
+	}
+
+	private void send(Proposal proposal, RequestHeader header, long sinceNanos, long term) {
+		long id = this.lastId.incrementAndGet();
+		InternalRaftRequest named = proposal.request().toBuilder().setHeader(header.toBuilder().setID(id)).build();
+		this.pending.put(id, new Pending(proposal, named, sinceNanos));
 		this.sender.send(id, named, term);
 		if (this.stopped) {
 			refuse(id, EtcdError.STOPPED.exception());
@@ -194,6 +202,32 @@ public final class PendingProposals implements Agent, Proposer {
 		boolean first = !this.retrying;
 		this.retrying = true;
 		return first;
+	}
+
+	/**
+	 * Notes that a proposal can only be appended in one term. Called by
+	 * {@link Sender#send} before each attempt.
+	 */
+	public void bind(long id, long term) {
+		Pending waiting = this.pending.get(id);
+		if (waiting != null) {
+			waiting.term = term;
+		}
+	}
+
+	/** Whether {@link #applied} has been told of a term. Agent's thread. */
+	public boolean hasApplied(long term) {
+		return this.appliedTerm >= term;
+	}
+
+	/**
+	 * Makes the agent send those proposals again that are {@linkplain #bind bound} to an
+	 * earlier term than an applied entry. The terms of a log never decrease, so they
+	 * cannot be committed any more. Agent's thread.
+	 * @param term the term of an entry up to which all were passed to {@link #take}
+	 */
+	public void applied(long term) {
+		this.appliedTerm = term;
 	}
 
 	/**
@@ -275,6 +309,12 @@ public final class PendingProposals implements Agent, Proposer {
 				waiting.unsent = false;
 				this.sender.send(entry.getKey(), waiting.request, ANY_TERM);
 			}
+			else if (!waiting.unsent && waiting.term < this.appliedTerm
+					&& this.pending.remove(entry.getKey(), waiting)) {
+				// With a new id, a late refusal of the old leader cannot cause a third
+				// attempt.
+				send(waiting.proposal, waiting.request.getHeader(), waiting.sinceNanos, ANY_TERM);
+			}
 		}
 		return work;
 	}
@@ -322,6 +362,9 @@ public final class PendingProposals implements Agent, Proposer {
 		private final long sinceNanos;
 
 		private volatile boolean unsent;
+
+		/** The only term in which its last attempt can be appended, if there is one. */
+		private volatile long term = Long.MAX_VALUE;
 
 		Pending(Proposal proposal, InternalRaftRequest request, long sinceNanos) {
 			this.proposal = proposal;

@@ -93,6 +93,26 @@ class PendingProposalsTests {
 	}
 
 	@Test
+	void proposalIsSentOnceMoreWhenItsTermHasEndedWithoutIt() {
+		List.of("lost", "later", "unbound").forEach(this::propose);
+		long lost = ids().get(0);
+		this.proposals.bind(lost, 2);
+		this.proposals.bind(ids().get(1), 3);
+		this.proposals.applied(2);
+		this.proposals.doWork();
+		assertThat(this.sent).hasSize(3);
+		this.proposals.applied(3);
+		this.proposals.doWork();
+		assertThat(this.proposals.notTaken(lost)).as("a late refusal of the first attempt").isFalse();
+		this.proposals.doWork();
+		assertThat(ids()).hasSize(4).doesNotHaveDuplicates();
+		assertThat(this.sent.get(3).getHeader().getUsername()).isEqualTo("user");
+		requireNonNull(requireNonNull(this.proposals.take(ids().get(3), 4, 3)).completion())
+			.done(EmptyResponse.getDefaultInstance());
+		assertThat(this.outcomes).containsExactly("lost");
+	}
+
+	@Test
 	void leaderThatRejectsProposalsIsNotFloodedWithThem() {
 		propose("a");
 		assertThat(this.proposals.notTaken(ids().get(0))).isTrue();

@@ -50,7 +50,14 @@ enum MessageKind {
 	CALL_BACK(11),
 
 	/** The same for a connection on which the sender of probes sends a snapshot. */
-	CALL_BACK_WITH_SNAPSHOT(12);
+	CALL_BACK_WITH_SNAPSHOT(12),
+
+	/**
+	 * The only term in which the following proposals of this stream may be appended. So
+	 * their sender knows that they are lost when a later term has begun without them.
+	 * There is no response.
+	 */
+	TERM(13);
 
 	private static final MessageKind[] KINDS = values();
 

@@ -110,11 +110,12 @@ final class PeerConnection {
 	 * Sends a proposal. There is only a response if it was not appended.
 	 * @param id the id of the proposal
 	 * @param entry the entry as it is logged
+	 * @param term the only term in which it may be appended
 	 * @param single whether the other member has received all earlier ones
 	 */
-	void propose(long id, byte[] entry, boolean single) {
+	void propose(long id, byte[] entry, long term, boolean single) {
 		byte[] message = PeerMessage.encode(MessageKind.PROPOSAL, id, entry);
-		stream(StreamType.PROPOSALS).send(message, single && message.length <= DIRECT_BYTES_MAX);
+		stream(StreamType.PROPOSALS).propose(message, term, single && message.length <= DIRECT_BYTES_MAX);
 	}
 
 	/** Sends a message without a response. */

@@ -1,6 +1,7 @@
 package dev.kvserver.raft.internal.peer;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import com.google.protobuf.MessageLite;
@@ -22,6 +23,8 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 
 	/** The time in which a member usually receives the entry with its removal. */
 	private static final long REMOVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+	private final AtomicLong proposalTerm = new AtomicLong();
 
 	private final ServerCall<byte[], byte[]> call;
 
@@ -109,6 +112,11 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 			this.memberNanos = now;
 		}
 		return now - this.memberNanos > REMOVAL_NANOS;
+	}
+
+	@Override
+	public AtomicLong proposalTerm() {
+		return this.proposalTerm;
 	}
 
 	@Override

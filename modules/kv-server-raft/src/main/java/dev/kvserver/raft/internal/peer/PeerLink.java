@@ -126,15 +126,16 @@ public final class PeerLink {
 	 * Sends an entry to the leader, which appends it to the log.
 	 * @param id the id of the proposal
 	 * @param entry the entry as it is logged
+	 * @param term the only term in which the leader may append it
 	 * @param single whether the leader has received all earlier ones
 	 */
-	public void propose(long id, byte[] entry, boolean single) {
+	public void propose(long id, byte[] entry, long term, boolean single) {
 		PeerConnection current = connection();
 		if (current == null) {
 			this.peer.notTaken().accept(id);
 			return;
 		}
-		current.propose(id, entry, single);
+		current.propose(id, entry, term, single);
 	}
 
 	/** Whether the member is connected. Starts to connect if it is not. */

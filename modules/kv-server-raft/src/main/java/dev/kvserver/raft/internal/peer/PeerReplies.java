@@ -1,5 +1,7 @@
 package dev.kvserver.raft.internal.peer;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 import com.google.protobuf.MessageLite;
 
 /** Sends messages to the member from which requests have arrived. */
@@ -10,5 +12,8 @@ interface PeerReplies {
 	 * the call has ended.
 	 */
 	void send(MessageKind kind, long id, MessageLite content);
+
+	/** Holds the last {@link MessageKind#TERM} of this stream, or 0 before the first. */
+	AtomicLong proposalTerm();
 
 }

@@ -23,6 +23,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.google.protobuf.Any;
 import com.google.protobuf.Empty;
+import com.google.protobuf.Int64Value;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
@@ -83,8 +84,11 @@ public final class PeerRequests {
 		long id = PeerMessage.id(message);
 		try {
 			if (kind == MessageKind.PROPOSAL) {
-				this.leading.log(PeerMessage.content(message),
+				this.leading.log(PeerMessage.content(message), from.proposalTerm().get(),
 						() -> from.send(MessageKind.PROPOSAL, id, Empty.getDefaultInstance()));
+			}
+			else if (kind == MessageKind.TERM) {
+				from.proposalTerm().set(PeerMessage.content(message, Int64Value.parser()).getValue());
 			}
 			else if (kind == MessageKind.ASK) {
 				handleCall(PeerMessage.content(message, Any.parser()), new Reply(from, id));
@@ -213,9 +217,10 @@ public final class PeerRequests {
 		/**
 		 * Appends an entry to the log. Does not block.
 		 * @param entry the entry
+		 * @param term the only term in which it may be appended; 0 for the current one
 		 * @param notTaken run if the entry was certainly not appended
 		 */
-		void log(ByteBuffer entry, Runnable notTaken);
+		void log(ByteBuffer entry, long term, Runnable notTaken);
 
 		/** Whether this member has taken part in a cluster, or was a single server. */
 		boolean hasData();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
+import com.google.protobuf.Int64Value;
 import io.grpc.Metadata;
 import io.grpc.Status;
 
@@ -27,6 +28,9 @@ final class PeerStream implements PeerCall.Listener {
 	 * guarded by this.
 	 */
 	private final List<byte[]> early = new ArrayList<>();
+
+	/** The term of the last proposal; guarded by this. */
+	private long proposalTerm;
 
 	private volatile long answeredNanos;
 
@@ -56,6 +60,15 @@ final class PeerStream implements PeerCall.Listener {
 			}
 		}
 		dropped(message);
+	}
+
+	/** Sends a proposal like any message, after its term if that has changed. */
+	synchronized void propose(byte[] message, long term, boolean direct) {
+		if (term != this.proposalTerm) {
+			this.proposalTerm = term;
+			send(PeerMessage.encode(MessageKind.TERM, 0, Int64Value.of(term)), false);
+		}
+		send(message, direct);
 	}
 
 	/** Reports an unsent proposal. Other requests fail when the connection closes. */

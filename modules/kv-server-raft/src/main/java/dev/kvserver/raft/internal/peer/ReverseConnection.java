@@ -2,6 +2,7 @@ package dev.kvserver.raft.internal.peer;
 
 import java.io.IOException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import com.google.protobuf.MessageLite;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * receives requests on it, or sends a snapshot.
  */
 final class ReverseConnection implements PeerCall.Listener, PeerReplies, SnapshotSink {
+
+	private final AtomicLong proposalTerm = new AtomicLong();
 
 	private final long memberId;
 
@@ -75,6 +78,11 @@ final class ReverseConnection implements PeerCall.Listener, PeerReplies, Snapsho
 			throw new IllegalStateException("this member is not running");
 		}
 		return receiver;
+	}
+
+	@Override
+	public AtomicLong proposalTerm() {
+		return this.proposalTerm;
 	}
 
 	@Override

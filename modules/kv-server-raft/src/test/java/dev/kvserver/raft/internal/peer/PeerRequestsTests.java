@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
@@ -13,6 +14,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,19 @@ class PeerRequestsTests {
 
 	private final List<byte[]> sent = new ArrayList<>();
 
-	private final PeerReplies replies = (kind, id, content) -> this.sent.add(PeerMessage.encode(kind, id, content));
+	private final PeerReplies replies = new PeerReplies() {
+
+		@Override
+		public void send(MessageKind kind, long id, MessageLite content) {
+			PeerRequestsTests.this.sent.add(PeerMessage.encode(kind, id, content));
+		}
+
+		@Override
+		public AtomicLong proposalTerm() {
+			return new AtomicLong();
+		}
+
+	};
 
 	@Test
 	void failureOfBlockingWorkIsSentToTheCaller() {
@@ -100,7 +114,7 @@ class PeerRequestsTests {
 		}
 
 		@Override
-		public void log(ByteBuffer entry, Runnable notTaken) {
+		public void log(ByteBuffer entry, long term, Runnable notTaken) {
 			throw new UnsupportedOperationException();
 		}
 

@@ -211,7 +211,7 @@ class PeerServiceTests {
 	private static final class NotLeading implements Following {
 
 		@Override
-		public void log(ByteBuffer entry, Runnable notTaken) {
+		public void log(ByteBuffer entry, long term, Runnable notTaken) {
 			notTaken.run();
 		}
 
