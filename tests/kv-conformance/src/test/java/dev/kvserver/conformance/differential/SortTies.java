@@ -30,7 +30,8 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * </pre>
  *
  * If keys without values are sorted by value, all of them are equal, and only the set of
- * keys is compared.
+ * keys is compared. Other keys without values lose their leases, which etcd 3.7 leaves
+ * out by mistake.
  */
 final class SortTies {
 
@@ -75,6 +76,14 @@ final class SortTies {
 	}
 
 	private static RangeResponse resolved(RangeRequest request, RangeResponse response) {
+		RangeResponse.Builder defined = response.toBuilder();
+		if (request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE) {
+			defined.getKvsBuilderList().forEach(KeyValue.Builder::clearLease);
+		}
+		return ordered(request, defined.build());
+	}
+
+	private static RangeResponse ordered(RangeRequest request, RangeResponse response) {
 		if (request.getSortTarget() == SortTarget.KEY || response.getKvsCount() == 0) {
 			return response;
 		}

@@ -46,13 +46,14 @@ final class KeyValues {
 			.build();
 	}
 
-	/** The message without value and lease, as in the response to a keys-only range. */
+	/** The message without the value, as in the response to a keys-only range. */
 	static KeyValue keyOnly(KeyIndex key) {
 		return KeyValue.newBuilder()
 			.setKey(Bytes.wrap(key.key()))
 			.setCreateRevision(key.createRevision())
 			.setModRevision(key.modRevision())
 			.setVersion(key.version())
+			.setLease(key.lease())
 			.build();
 	}
 

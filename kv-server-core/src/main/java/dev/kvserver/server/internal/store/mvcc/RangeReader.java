@@ -246,16 +246,7 @@ final class RangeReader {
 	}
 
 	private KeyValue message(KeyIndex key) {
-		KeyValue message;
-		if (!this.request.getKeysOnly()) {
-			message = this.values.keyValue(key);
-		}
-		else if (this.request.getSortTarget() != RangeRequest.SortTarget.VALUE) {
-			message = KeyValues.keyOnly(key);
-		}
-		else {
-			message = this.values.keyValue(key).toBuilder().clearValue().build();
-		}
+		KeyValue message = this.request.getKeysOnly() ? KeyValues.keyOnly(key) : this.values.keyValue(key);
 		this.memory.add(KeyValues.memoryBytes(message));
 		return message;
 	}

@@ -168,11 +168,10 @@ final class ReferenceStore {
 		}
 		found = found.stream().filter((kv) -> passes(request, kv)).sorted(order(request)).toList();
 		boolean more = found.size() > limit;
-		boolean withoutLease = request.getSortTarget() != RangeRequest.SortTarget.VALUE;
 		for (KeyValue kv : found.stream().limit(limit).toList()) {
 			KeyValue.Builder answered = kv.toBuilder();
 			if (request.getKeysOnly()) {
-				answered.clearValue().setLease(withoutLease ? 0 : kv.getLease());
+				answered.clearValue();
 			}
 			response.addKvs(answered);
 		}
