@@ -78,6 +78,8 @@ class ClientFixtureTests {
 		mails(this.client, 3, DAY).take().close();
 		await("the delay of the retry").until(() -> written.statistics().delayed() == 2);
 
+		// Reasons are optional, and have their own fixture.
+		this.client.deleteAll("queues/mails%2Fout/reasons/");
 		FormatFixtures.checkKeys("queue", this.store, ClientFixtureTests::withoutRandomEnd, () -> {
 			assertThat(written.statistics()).hasToString("Statistics[depth=2, delayed=2, failed=1, age=PT0S]");
 			assertThat(written.failed().list().map(KvTypedEntry::value)).containsExactly("failed");
@@ -92,6 +94,21 @@ class ClientFixtureTests {
 				assertThat(queue.poll(Duration.ZERO)).isNull();
 			}
 		});
+	}
+
+	@Test
+	void reasonOfAFailedItem() throws Exception {
+		KvQueue<String> queue = new KvQueues(this.client, KvQueues.DEFAULT_PREFIX, DAY, "one").queue("mails",
+				KvCodec.text(), 1);
+		this.client.put("queues/mails/queued/x", "failed");
+		Exception cause = new IllegalStateException("No server");
+		cause.setStackTrace(new StackTraceElement[] { new StackTraceElement("Mailer", "send", "Mailer.java", 7) });
+		queue.take().fail(cause);
+		FormatFixtures.checkKeys("queue-reason", this.store, ClientFixtureTests::withoutRandomEnd,
+				() -> assertThat(queue.failure("x"))
+					.extracting(KvQueue.Failure::time, KvQueue.Failure::instance, KvQueue.Failure::reason)
+					.containsExactly(Instant.parse("2030-01-01T00:00:01Z"), "one",
+							"java.lang.IllegalStateException: No server\n\tat Mailer.send(Mailer.java:7)"));
 	}
 
 	@Test

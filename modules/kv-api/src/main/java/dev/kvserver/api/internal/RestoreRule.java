@@ -46,8 +46,8 @@ public final class RestoreRule {
 	private static final Pattern PADDED_NUMBER = Pattern.compile("[-0]0\\d{19}");
 
 	/** Any key of a queue with the default prefix, a waiting item, or a generated id. */
-	private static final Pattern QUEUE = Pattern.compile("queues/[^/]+/(format\\z|(queued|delayed|failed)/)"
-			+ "|/queued/[^/]+\\z|/(delayed/\\w{12}/\\d+|failed)/[0-9a-f]{16}-[0-9a-f]{12}-[0-9a-f]{16}\\z");
+	private static final Pattern QUEUE = Pattern.compile("queues/[^/]+/(format\\z|(queued|delayed|failed|reasons)/)"
+			+ "|/queued/[^/]+\\z|/(delayed/\\w{12}/\\d+|failed|reasons)/[0-9a-f]{16}-[0-9a-f]{12}-[0-9a-f]{16}\\z");
 
 	/** The v2 API has no deeper directories, even with the slashes of its prefix. */
 	private static final int DIRECTORIES_MAX = 100;

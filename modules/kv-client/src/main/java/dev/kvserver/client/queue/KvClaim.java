@@ -24,13 +24,13 @@ public final class KvClaim<T> implements KvOwnership {
 
 	private final T value;
 
-	private final Runnable release;
+	private final KvQueue<T> queue;
 
-	KvClaim(QueueItems.Claimed claimed, T value, Runnable release) {
+	KvClaim(KvQueue<T> queue, QueueItems.Claimed claimed, T value) {
 		this.ownership = claimed.ownership();
 		this.claimed = claimed;
 		this.value = value;
-		this.release = release;
+		this.queue = queue;
 	}
 
 	/**
@@ -76,6 +76,34 @@ public final class KvClaim<T> implements KvOwnership {
 		return Futures.await(this.ownership.releaseWith(List.of(Requests.deleteOp(entry().key()))));
 	}
 
+	/**
+	 * Ends the claim like {@link #close()}, because the work has failed. If this was the
+	 * last attempt, the call blocks until the item is one of the failed ones, and
+	 * {@link KvQueue#failure} then has the exception.
+	 * @param cause why the work has failed
+	 * @throws dev.kvserver.api.KvException if a request fails. The claim ends anyway, and
+	 * the next worker gives the item up
+	 */
+	public void fail(Throwable cause) {
+		try {
+			this.queue.failIfLastAttempt(this.claimed, cause);
+		}
+		finally {
+			close();
+		}
+	}
+
+	/**
+	 * Returns the item to the queue without a delay, and does not count this attempt. Use
+	 * it if the worker has to stop. Blocks until that is durable. Has no effect if the
+	 * claim has ended.
+	 * @throws dev.kvserver.api.KvException if the request fails. The item returns anyway,
+	 * but the attempt may count
+	 */
+	public void putBack() {
+		this.queue.putBack(this.claimed);
+	}
+
 	@Override
 	public String name() {
 		return this.ownership.name();
@@ -108,7 +136,7 @@ public final class KvClaim<T> implements KvOwnership {
 	 */
 	@Override
 	public void close() {
-		this.release.run();
+		this.queue.release(this.claimed);
 	}
 
 }

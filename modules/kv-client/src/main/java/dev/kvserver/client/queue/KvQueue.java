@@ -1,7 +1,9 @@
 package dev.kvserver.client.queue;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -9,6 +11,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
@@ -62,16 +65,20 @@ public final class KvQueue<T> {
 
 	private final KvRetryPolicy policy;
 
+	private final String identity;
+
 	/** The consumers that have found no item, in order. */
 	private final Deque<QueueConsumer> idle = new ConcurrentLinkedDeque<>();
 
-	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, KvRetryPolicy policy) {
+	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, KvRetryPolicy policy,
+			String identity) {
 		this.client = client;
 		this.context = KvClient.contextOf(client);
 		this.items = items;
 		this.consumers = consumers;
 		this.codec = codec;
 		this.policy = policy;
+		this.identity = identity;
 	}
 
 	/**
@@ -188,19 +195,18 @@ public final class KvQueue<T> {
 	/** Returns {@code null} if the item has failed, or is not claimed any more. */
 	private @Nullable KvClaim<T> accept(QueueConsumer consumer, QueueItems.Claimed claimed)
 			throws InterruptedException {
-		consumer.claimed(claimed.ownership(), claimed.ended());
+		consumer.claimed(claimed.ownership(), claimed.ended(), () -> this.items.putBackRevoked(claimed));
 		KvClaim<T> claim = null;
 		try {
 			consumer.check();
 			if (claimed.attempt() > this.policy.maxAttempts()) {
-				fail(consumer, claimed,
-						"It was claimed " + (claimed.attempt() - 1) + " times without an acknowledgement");
+				String reason = "It was claimed " + (claimed.attempt() - 1) + " times without an acknowledgement";
+				fail(consumer, claimed, reason, reason);
 			}
 			else {
 				T value = decode(consumer, claimed);
 				if (this.items.countAttempt(consumer, claimed)) {
-					claim = new KvClaim<>(claimed, value,
-							() -> this.items.release(claimed, this.policy.delayAfter(claimed.attempt())));
+					claim = new KvClaim<>(this, claimed, value);
 				}
 			}
 		}
@@ -210,7 +216,7 @@ public final class KvQueue<T> {
 				consumer.await(claimed.ownership().release());
 			}
 			else {
-				fail(consumer, claimed, reason);
+				fail(consumer, claimed, reason, FailureReason.describe(ex, this.policy.keepMessages()));
 			}
 		}
 		finally {
@@ -238,10 +244,34 @@ public final class KvQueue<T> {
 		}
 	}
 
-	private void fail(QueueConsumer consumer, QueueItems.Claimed claimed, String reason) throws InterruptedException {
-		if (this.items.fail(consumer, claimed)) {
+	private void fail(QueueConsumer consumer, QueueItems.Claimed claimed, String logged, String stored)
+			throws InterruptedException {
+		if (this.items.fail(consumer, claimed, new FailureReason(this.context.timer().now(), this.identity, stored))) {
 			logger.error("An item of the queue '{}' has failed, and was moved to {}{}. {}", this.items.name(),
-					this.items.failedPrefix(), claimed.id().toStringUtf8(), reason);
+					this.items.failedPrefix(), claimed.id().toStringUtf8(), logged);
+		}
+	}
+
+	void release(QueueItems.Claimed claimed) {
+		this.items.release(claimed, this.policy.delayAfter(claimed.attempt()));
+	}
+
+	void putBack(QueueItems.Claimed claimed) {
+		Futures.await(claimed.ownership().releaseWith(List.of(this.items.uncount(claimed))));
+	}
+
+	void failIfLastAttempt(QueueItems.Claimed claimed, Throwable cause) {
+		if (claimed.attempt() < this.policy.maxAttempts() || !claimed.ownership().isHeld()) {
+			return;
+		}
+		try {
+			// The consumer that has taken the item may have a deadline.
+			fail(new QueueConsumer(this.context), claimed,
+					"Its last attempt has ended with " + cause.getClass().getName(),
+					FailureReason.describe(cause, this.policy.keepMessages()));
+		}
+		catch (InterruptedException ex) {
+			throw KvException.interrupted(ex);
 		}
 	}
 
@@ -317,10 +347,20 @@ public final class KvQueue<T> {
 
 	/**
 	 * The items that were given up. They are kept until they are deleted or retried.
+	 * {@link KvValues#delete} also deletes the {@link #failure} of an item.
 	 * @return the items by their ids
 	 */
 	public KvValues<T> failed() {
-		return KvValues.of(this.client, this.items.failedPrefix(), this.codec);
+		return KvValues.of(this.client, this.items.failedPrefix(), this.codec).alsoDeleting(this.items.reasonsPrefix());
+	}
+
+	/**
+	 * Reads why an item was given up.
+	 * @param id the id of one of the {@link #failed()} items
+	 * @return {@code null} if there is no such item, or if it has no reason
+	 */
+	public @Nullable Failure failure(String id) {
+		return this.items.reason(Keys.of(id));
 	}
 
 	/**
@@ -334,6 +374,26 @@ public final class KvQueue<T> {
 			count += this.items.retry(item.entry()) ? 1 : 0;
 		}
 		return count;
+	}
+
+	/**
+	 * Why, when and where an item was given up.
+	 */
+	public interface Failure {
+
+		/**
+		 * The exception of the last attempt or of the codec, with its causes and a stack
+		 * trace, cut at about 4 KB. If the last worker has died or has only closed its
+		 * claim, this is a sentence with the number of attempts.
+		 */
+		String reason();
+
+		/** When the item was given up, by the clock of that instance. */
+		Instant time();
+
+		/** The identity of the instance that gave the item up. */
+		String instance();
+
 	}
 
 	/**

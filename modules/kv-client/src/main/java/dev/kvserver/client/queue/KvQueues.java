@@ -17,6 +17,7 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.FeatureRegistry;
+import dev.kvserver.client.internal.context.ProcessIdentity;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.value.KvCodec;
 
@@ -40,6 +41,8 @@ public final class KvQueues implements AutoCloseable {
 	private final ClientContext context;
 
 	private final String prefix;
+
+	private final String identity;
 
 	private final SessionPool sessions;
 
@@ -76,6 +79,20 @@ public final class KvQueues implements AutoCloseable {
 	 * disconnected from the server; rounded up to seconds, above 0
 	 */
 	public KvQueues(KvClient client, String prefix, Duration timeToLive) {
+		this(client, prefix, timeToLive, ProcessIdentity.NAME);
+	}
+
+	/**
+	 * Creates queues like {@link #KvQueues(KvClient, String, Duration)}, with an identity
+	 * other than the host and the process id.
+	 * @param client the client
+	 * @param prefix the prefix of the keys of all queues
+	 * @param timeToLive how long a claim remains valid after its process has died
+	 * @param identity names this instance in the {@link KvQueue#failure failures} of
+	 * items
+	 */
+	public KvQueues(KvClient client, String prefix, Duration timeToLive, String identity) {
+		this.identity = identity;
 		this.client = client;
 		this.context = KvClient.contextOf(client);
 		this.prefix = prefix;
@@ -120,7 +137,7 @@ public final class KvQueues implements AutoCloseable {
 		this.context.features().add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
 		QueueItems items = new QueueItems(this.context, this.sessions, this.unreadableSince, name,
 				this.prefix + escaped + "/");
-		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy);
+		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy, this.identity);
 		synchronized (this.reported) {
 			if (this.reported.size() < REPORTED_MAX && this.reported.putIfAbsent(name, queue) == null) {
 				this.observers.forEach((observer) -> observer.accept(queue));
@@ -141,10 +158,10 @@ public final class KvQueues implements AutoCloseable {
 	}
 
 	/**
-	 * Returns all claimed items. Their workers are notified of a loss, and waiting
-	 * workers fail with a {@link java.util.concurrent.CancellationException}. Waits for
-	 * the actions of the workers, at most for the request timeout. Items can be taken
-	 * again afterwards.
+	 * Returns all claimed items, without counting their attempts. Their workers are
+	 * notified of a loss, and waiting workers fail with a
+	 * {@link java.util.concurrent.CancellationException}. Waits for the actions of the
+	 * workers, at most for the request timeout. Items can be taken again afterwards.
 	 */
 	public void releaseAll() {
 		stop().join();

@@ -57,6 +57,15 @@ public final class KvRetryPolicy extends KvOptions<KvRetryPolicy.Builder> {
 		return this.values.unreadableTimeout;
 	}
 
+	/**
+	 * Whether the {@link KvQueue#failure failure} of an item has the messages of
+	 * exceptions, and not only their classes. They are stored as plain text, and may
+	 * quote the item. So turn this off if the codec encrypts.
+	 */
+	public boolean keepMessages() {
+		return this.values.keepMessages;
+	}
+
 	private static void checkAtLeast(String name, Duration value, Duration min) {
 		Checks.require(value.compareTo(min) >= 0, name, value, min + " or more");
 	}
@@ -76,7 +85,7 @@ public final class KvRetryPolicy extends KvOptions<KvRetryPolicy.Builder> {
 	@Override
 	protected List<?> namesAndValues() {
 		return Arrays.asList("maxAttempts", maxAttempts(), "initialDelay", initialDelay(), "maxDelay", maxDelay(),
-				"unreadableTimeout", unreadableTimeout());
+				"unreadableTimeout", unreadableTimeout(), "keepMessages", keepMessages());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -89,6 +98,8 @@ public final class KvRetryPolicy extends KvOptions<KvRetryPolicy.Builder> {
 		private Duration maxDelay = Duration.ofMinutes(5);
 
 		private Duration unreadableTimeout = Duration.ofMinutes(15);
+
+		private boolean keepMessages = true;
 
 		private Builder() {
 		}
@@ -114,6 +125,12 @@ public final class KvRetryPolicy extends KvOptions<KvRetryPolicy.Builder> {
 		/** Sets {@link KvRetryPolicy#unreadableTimeout()}. */
 		public Builder unreadableTimeout(Duration value) {
 			this.unreadableTimeout = value;
+			return this;
+		}
+
+		/** Sets {@link KvRetryPolicy#keepMessages()}. */
+		public Builder keepMessages(boolean value) {
+			this.keepMessages = value;
 			return this;
 		}
 

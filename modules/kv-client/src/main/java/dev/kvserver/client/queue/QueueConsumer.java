@@ -38,6 +38,9 @@ final class QueueConsumer {
 
 	private volatile @Nullable OwnedKey ownership;
 
+	private volatile Runnable putBack = () -> {
+	};
+
 	/** Done when the ownership has ended, and the server has responded to its release. */
 	private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
@@ -128,8 +131,12 @@ final class QueueConsumer {
 		}
 	}
 
-	/** Remembers a claim. Call {@link #check()} afterwards. */
-	void claimed(OwnedKey claim, CompletableFuture<Void> end) {
+	/**
+	 * Remembers a claim, and how to return its item after a stop. Call {@link #check()}
+	 * afterwards.
+	 */
+	void claimed(OwnedKey claim, CompletableFuture<Void> end, Runnable putBack) {
+		this.putBack = putBack;
 		this.ended = end;
 		this.ownership = claim;
 	}
@@ -149,7 +156,14 @@ final class QueueConsumer {
 		this.stopped = true;
 		wake();
 		OwnedKey claim = this.ownership;
-		return (claim != null) ? claim.revoke() : CompletableFuture.completedFuture(null);
+		if (claim == null) {
+			return CompletableFuture.completedFuture(null);
+		}
+		if (claim.isHeld()) {
+			// It runs after the actions of the worker, and before the lease is revoked.
+			claim.onLost(this.putBack);
+		}
+		return claim.revoke();
 	}
 
 }

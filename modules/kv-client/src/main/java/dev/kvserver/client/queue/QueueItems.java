@@ -55,6 +55,7 @@ import org.slf4j.LoggerFactory;
  *   delayed/&lt;due&gt;/&lt;attempts&gt;/&lt;id&gt;  the same, after earlier attempts
  *   claims/&lt;id&gt;/&lt;lease&gt;  like the key of a lock
  *   failed/&lt;id&gt;          the value of an item that was given up
+ *   reasons/&lt;id&gt;         why, see {@link FailureReason}
  *   format               only in later layouts, see {@link QueueFormat}
  * </pre>
  *
@@ -149,6 +150,18 @@ final class QueueItems {
 		return this.prefix + "failed/";
 	}
 
+	String reasonsPrefix() {
+		return this.prefix + "reasons/";
+	}
+
+	private ByteString failedKey(ByteString id) {
+		return Keys.of(failedPrefix()).concat(id);
+	}
+
+	private ByteString reasonKey(ByteString id) {
+		return Keys.of(reasonsPrefix()).concat(id);
+	}
+
 	ByteString key(ByteString id) {
 		return this.items.concat(id);
 	}
@@ -161,8 +174,8 @@ final class QueueItems {
 		return this.delayed.concat(Keys.of("%012x/".formatted(time)));
 	}
 
-	private ByteString delayedKey(ByteString id, Duration delay, long attempts) {
-		return dueAt(ItemKey.after(now(), delay)).concat(Keys.of(attempts + "/")).concat(id);
+	private ByteString delayedKey(ByteString id, long due, long attempts) {
+		return dueAt(due).concat(Keys.of(attempts + "/")).concat(id);
 	}
 
 	private ItemKey parse(KeyValue item) {
@@ -183,7 +196,8 @@ final class QueueItems {
 
 	String add(ByteString value, Duration delay) {
 		ByteString id = ItemKey.newId(checkFormat(), now());
-		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, delay, 0) : key(id);
+		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, ItemKey.after(now(), delay), 0)
+				: key(id);
 		BlockingCall.run(() -> this.client.putAsync(Requests.put(key, value, 0)));
 		return id.toStringUtf8();
 	}
@@ -322,24 +336,55 @@ final class QueueItems {
 			claimed.ownership().close();
 			return;
 		}
+		RequestOp move = move(claimed, ItemKey.after(now(), delay), claimed.attempt());
+		Futures.onDone(claimed.ownership().releaseWith(List.of(move)), (moved, failure) -> {
+			if (failure != null) {
+				logger.debug("An item of the queue '{}' may return without its delay", this.name, failure);
+			}
+		});
+	}
+
+	/**
+	 * Takes back the attempt of a claim. A version cannot be decreased, so the item gets
+	 * a new key. That is due just before the old one was, which keeps its age.
+	 */
+	RequestOp uncount(Claimed claimed) {
+		long now = now();
+		return move(claimed, Math.max(0, now - claimed.key().age(now) - 1), claimed.attempt() - 1);
+	}
+
+	/** Returns the item of a claim that is being revoked, before its lease ends. */
+	void putBackRevoked(Claimed claimed) {
+		TxnRequest request = TxnRequest.newBuilder()
+			.addCompare(claimed.ownership().condition())
+			.addSuccess(uncount(claimed))
+			.addSuccess(Requests.deleteOp(claimed.ownership().key()))
+			.build();
+		try {
+			Futures.await(Futures.detached(() -> this.client.background().txnAsync(request)));
+		}
+		catch (KvException ex) {
+			logger.debug("An interrupted attempt in the queue '{}' may count", this.name, ex);
+		}
+	}
+
+	private RequestOp move(Claimed claimed, long due, long attempts) {
 		KvEntry item = claimed.item();
-		// The item may have been deleted, or written again after the count of its
-		// attempt.
-		TxnRequest move = TxnRequest.newBuilder()
+		return Requests.op(ifUnchanged(item)
+			.addSuccess(Requests.putOp(delayedKey(claimed.id(), due, attempts), item.value(), item.lease()))
+			.addSuccess(Requests.deleteOp(item.key()))
+			.build());
+	}
+
+	/** An item may be deleted, or written again after the count of its attempt. */
+	private static TxnRequest.Builder ifUnchanged(KvEntry item) {
+		return TxnRequest.newBuilder()
 			.addCompare(Requests.createdAt(item.key(), item.createRevision()))
 			.addCompare(Compare.newBuilder()
 				.setKey(item.key())
 				.setTarget(Compare.CompareTarget.VERSION)
 				.setResult(Compare.CompareResult.LESS)
-				.setVersion(item.version() + 2))
-			.addSuccess(Requests.putOp(delayedKey(claimed.id(), delay, claimed.attempt()), item.value(), item.lease()))
-			.addSuccess(Requests.deleteOp(item.key()))
-			.build();
-		Futures.onDone(claimed.ownership().releaseWith(List.of(Requests.op(move))), (moved, failure) -> {
-			if (failure != null) {
-				logger.debug("An item of the queue '{}' may return without its delay", this.name, failure);
-			}
-		});
+				.setVersion(item.version() + 2));
 	}
 
 	private static RangeRequest.Builder keys(ByteString prefix) {
@@ -455,10 +500,35 @@ final class QueueItems {
 	 * Moves a claimed item to the failed ones; returns whether it was still claimed. One
 	 * transaction could be too large, but this put has the size of the one that added it.
 	 */
-	boolean fail(QueueConsumer consumer, Claimed claimed) throws InterruptedException {
-		consumer.await(this.client.background()
-			.putAsync(Requests.put(Keys.of(failedPrefix()).concat(claimed.id()), claimed.item().value(), 0)));
-		return consumer.await(claimed.ownership().releaseWith(List.of(Requests.deleteOp(claimed.item().key()))));
+	boolean fail(QueueConsumer consumer, Claimed claimed, FailureReason reason) throws InterruptedException {
+		KvEntry item = claimed.item();
+		ByteString reasonKey = reasonKey(claimed.id());
+		try {
+			// If the worker of the last attempt has got this far, its reason is better.
+			consumer.await(this.client.background()
+				.txnAsync(Requests.txnIf(Requests.notModifiedAfter(reasonKey, item.modRevision()),
+						Requests.putOp(reasonKey, reason.encode(), 0))));
+		}
+		catch (KvException ex) {
+			logger.debug("A failed item of the queue '{}' may have no reason", this.name, ex);
+		}
+		consumer.await(this.client.background().putAsync(Requests.put(failedKey(claimed.id()), item.value(), 0)));
+		TxnRequest.Builder remove = ifUnchanged(item).addSuccess(Requests.deleteOp(item.key()))
+			.addFailure(Requests.deleteOp(failedKey(claimed.id())))
+			.addFailure(Requests.deleteOp(reasonKey));
+		return consumer.await(claimed.ownership().releaseWith(List.of(Requests.op(remove.build()))));
+	}
+
+	@Nullable FailureReason reason(ByteString id) {
+		TxnResponse response = this.client.txn(TxnRequest.newBuilder()
+			.addSuccess(Requests.getOp(this.format.key()))
+			.addSuccess(Requests.op(Requests.range(failedKey(id)).toBuilder().setCountOnly(true).build()))
+			.addSuccess(Requests.getOp(reasonKey(id)))
+			.build());
+		this.format.check(response.getResponses(0).getResponseRange());
+		RangeResponse reason = response.getResponses(2).getResponseRange();
+		return (response.getResponses(1).getResponseRange().getCount() > 0 && reason.getKvsCount() > 0)
+				? FailureReason.decode(reason.getKvs(0).getValue()) : null;
 	}
 
 	/**
@@ -472,6 +542,7 @@ final class QueueItems {
 				.addCompare(Requests.createdAt(key(id), 0))
 				.addSuccess(Requests.putOp(key(id), failed.value(), 0))
 				.addSuccess(Requests.deleteOp(failed.key()))
+				.addSuccess(Requests.deleteOp(reasonKey(id)))
 				.build())
 			.getSucceeded();
 	}

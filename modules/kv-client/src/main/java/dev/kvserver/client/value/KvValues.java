@@ -15,6 +15,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
@@ -72,7 +73,12 @@ public final class KvValues<T> {
 
 	private final boolean encrypted;
 
-	private KvValues(ClientContext client, ByteString prefix, KvCodec<T> codec, boolean encrypted) {
+	/** The prefix of keys that describe the values, and are deleted with them. */
+	private final @Nullable String companions;
+
+	private KvValues(ClientContext client, ByteString prefix, KvCodec<T> codec, boolean encrypted,
+			@Nullable String companions) {
+		this.companions = companions;
 		this.client = client;
 		this.prefix = prefix;
 		this.codec = Objects.requireNonNull(codec, "codec");
@@ -88,7 +94,7 @@ public final class KvValues<T> {
 	 * @return the view
 	 */
 	public static <T> KvValues<T> of(KvClient client, String prefix, KvCodec<T> codec) {
-		return new KvValues<>(KvClient.contextOf(client), Keys.of(prefix), codec, false);
+		return new KvValues<>(KvClient.contextOf(client), Keys.of(prefix), codec, false, null);
 	}
 
 	/**
@@ -103,7 +109,13 @@ public final class KvValues<T> {
 	 */
 	public KvValues<T> encrypted() {
 		this.client.encryption().addPrefix(this.prefix);
-		return new KvValues<>(this.client, this.prefix, this.codec, true);
+		return new KvValues<>(this.client, this.prefix, this.codec, true, this.companions);
+	}
+
+	/** A view whose {@link #delete} first deletes the same key below another prefix. */
+	@KvSpi
+	public KvValues<T> alsoDeleting(String otherPrefix) {
+		return new KvValues<>(this.client, this.prefix, this.codec, this.encrypted, otherPrefix);
 	}
 
 	/**
@@ -249,6 +261,10 @@ public final class KvValues<T> {
 	 * @return whether there was one; of several callers, only one gets {@code true}
 	 */
 	public boolean delete(String key) {
+		if (this.companions != null) {
+			DeleteRangeRequest companion = Requests.delete(Keys.of(this.companions + key));
+			BlockingCall.run(() -> this.client.deleteAsync(companion));
+		}
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
 		DeleteRangeResponse response = BlockingCall
 			.run(() -> this.client.withTimeout(this.client.store().deleteRange(request)));

@@ -224,7 +224,7 @@ class KvQueueTests {
 		assertThat(claim.attempt()).isEqualTo(4);
 		claim.close();
 		assertThat(queue.poll(Duration.ZERO)).isNull();
-		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/failed/" + id);
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/failed/" + id, "a/reasons/" + id);
 	}
 
 	@Test

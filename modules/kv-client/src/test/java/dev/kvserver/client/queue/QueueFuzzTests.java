@@ -11,12 +11,15 @@ import dev.kvserver.testing.DecoderFuzzing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The keys of items and of claims, and the mark of the layout. */
+/**
+ * The keys of items and of claims, the reasons of failures, and the mark of the layout.
+ */
 class QueueFuzzTests extends DecoderFuzzing {
 
 	@Override
 	protected List<ByteString> samples() {
-		return List.of(text("01b8dac5b400/3/0000000000000007-01b8dac5b400-00000000000000ff"), text("format-level=1"));
+		return List.of(text("01b8dac5b400/3/0000000000000007-01b8dac5b400-00000000000000ff"), text("format-level=1"),
+				text("time=1893456000000\ninstance=one\n\njava.io.IOException"));
 	}
 
 	@Override
@@ -29,6 +32,7 @@ class QueueFuzzTests extends DecoderFuzzing {
 		KeyValue stored = KeyValue.newBuilder().setKey(value).setValue(value).build();
 		assertThat(ItemKey.delayed(ByteString.EMPTY, stored).age(0)).isNotNegative();
 		assertThat(ItemKey.queued(ByteString.EMPTY, stored).age(0)).isNotNegative();
+		FailureReason.decode(value);
 		RangeResponse read = RangeResponse.newBuilder().addKvs(stored).build();
 		assertThat(QueueItems.claimedIds(ByteString.EMPTY, read).test(ByteString.EMPTY))
 			.isEqualTo(value.startsWith(text("/")));

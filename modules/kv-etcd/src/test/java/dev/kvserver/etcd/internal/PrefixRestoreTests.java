@@ -154,10 +154,13 @@ class PrefixRestoreTests {
 		this.client.delete(queuePrefix + "other/queued/order-17");
 		queue.add("waiting");
 		queue.add("delayed", HOUR);
+		KvQueue<String> failing = new KvQueues(this.client, queuePrefix, HOUR).queue("fax", KvCodec.text(), 1);
+		failing.add("failed");
+		failing.take().fail(new IllegalStateException());
 		others.forEach((key) -> this.client.put(key, "20"));
 
 		assertThat(restore(revision, " --only-missing")).contains("2 (counter or queue)");
-		assertThat(restore(revision, "")).contains("7 (counter or queue)", counterPrefix + "order",
+		assertThat(restore(revision, "")).contains("9 (counter or queue)", counterPrefix + "order",
 				queuePrefix + "mail/queued/", "--counters-and-queues");
 		assertThat(counters.counter("order").idGenerator(1).next()).isGreaterThan(id);
 		assertThat(counters.counter("newer").get()).isEqualTo(-5);

@@ -3,6 +3,20 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.time.Duration;
 import java.util.List;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.concurrency.KvLockListener;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.context.ProcessIdentity;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
+import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
+import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+import dev.kvserver.spring.boot.properties.KvLeaderProperties;
+import dev.kvserver.spring.boot.properties.KvLockProperties;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.LazyInitializationExcludeFilter;
@@ -18,20 +32,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
-
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.concurrency.KvCounters;
-import dev.kvserver.client.concurrency.KvLockListener;
-import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.context.ProcessIdentity;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
-import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
-import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
-import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
-import dev.kvserver.spring.boot.leader.KvLeaderOnly;
-import dev.kvserver.spring.boot.properties.KvLeaderProperties;
-import dev.kvserver.spring.boot.properties.KvLockProperties;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for locks, counters and queues, and
@@ -76,9 +76,10 @@ public final class KvCoordinationAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	@ConditionalOnSingleCandidate(KvClient.class)
-	KvQueues kvQueues(KvClient client, KvLockProperties properties) {
+	KvQueues kvQueues(KvClient client, KvLockProperties properties, KvLeaderProperties leader,
+			Environment environment) {
 		checkPositive("kv.lock.time-to-live", properties.getTimeToLive());
-		return new KvQueues(client, KvQueues.DEFAULT_PREFIX, properties.getTimeToLive());
+		return new KvQueues(client, KvQueues.DEFAULT_PREFIX, properties.getTimeToLive(), identity(leader, environment));
 	}
 
 	@Bean
