@@ -40,6 +40,16 @@
 			<optional>true</optional>
 		</dependency>
 		<dependency>
+			<groupId>io.projectreactor</groupId>
+			<artifactId>reactor-core</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
+			<groupId>io.projectreactor.tools</groupId>
+			<artifactId>blockhound</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-server-raft</artifactId>
 			<scope>test</scope>
@@ -59,11 +69,6 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-test-support</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>io.projectreactor</groupId>
-			<artifactId>reactor-core</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

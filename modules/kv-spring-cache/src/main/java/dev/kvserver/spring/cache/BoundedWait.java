@@ -1,65 +1,49 @@
 package dev.kvserver.spring.cache;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
-
-import org.springframework.util.ClassUtils;
 
 /**
- * Lets the caller of an asynchronous method wait for a lookup. If Spring got an
- * incomplete future instead, it would call the method on the thread that completes it,
- * without the caller's tenant, user and transaction. Thread-safe.
+ * Lets the caller of an asynchronous method wait for a lookup, unless it is an event
+ * loop. If Spring gets an incomplete future, it calls the method on the thread that
+ * completes it, without the caller's tenant, user and transaction. Code on an event loop
+ * has those in Reactor's context, which Spring keeps. Thread-safe.
  */
 final class BoundedWait {
 
-	private static final Duration EVENT_LOOP_LIMIT = Duration.ofMillis(200);
-
-	private static final List<Class<?>> EVENT_LOOPS = Stream
-		.of("reactor.core.scheduler.NonBlocking", "io.netty.util.concurrent.FastThreadLocalThread")
-		.filter((name) -> ClassUtils.isPresent(name, null))
-		.<Class<?>>map((name) -> ClassUtils.resolveClassName(name, null))
-		.toList();
-
 	private final Duration limit;
-
-	/** No event loop waits until this lookup, which took too long, has ended. */
-	private volatile CompletableFuture<?> overdue = CompletableFuture.completedFuture(null);
 
 	BoundedWait(Duration limit) {
 		this.limit = limit;
 	}
 
-	/** Returns the result of a request to the store, or the fallback if it is late. */
-	<T> T forStore(CompletableFuture<T> lookup, T fallback) {
-		T result = forLoad(lookup, fallback);
-		if (!lookup.isDone() && this.overdue.isDone()) {
-			this.overdue = lookup;
+	/**
+	 * Returns the result of a lookup, or the fallback if it fails or takes too long for a
+	 * caller that waits. Only an event loop can get an incomplete future.
+	 */
+	<T> CompletableFuture<T> of(CompletableFuture<T> lookup, T fallback) {
+		CompletableFuture<T> result = lookup.exceptionally((failure) -> fallback);
+		if (result.isDone()) {
+			return result;
 		}
-		return result;
+		return EventLoops.isCurrent() ? result.thenApplyAsync((same) -> same, EventLoops::resume)
+				: CompletableFuture.completedFuture(await(result, fallback));
 	}
 
-	/** The same for a lookup that may be late because another instance is loading. */
-	<T> T forLoad(CompletableFuture<T> lookup, T fallback) {
-		boolean eventLoop = EVENT_LOOPS.stream().anyMatch((type) -> type.isInstance(Thread.currentThread()));
-		if (lookup.isDone() || (eventLoop && !this.overdue.isDone())) {
-			return lookup.getNow(fallback);
-		}
-		long nanos = (eventLoop ? EVENT_LOOP_LIMIT : this.limit).toNanos();
+	private <T> T await(CompletableFuture<T> lookup, T fallback) {
 		try {
 			// This can be the only thread that times out futures, so it cannot use that.
-			return lookup.get(nanos, TimeUnit.NANOSECONDS);
+			return lookup.get(this.limit.toNanos(), TimeUnit.NANOSECONDS);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 			return fallback;
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			return lookup.getNow(fallback);
+			return fallback;
 		}
 	}
 

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.cache;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
@@ -8,6 +9,11 @@ import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.charset.Charset;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -24,6 +30,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Currency;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -31,9 +38,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,31 +65,54 @@ final class CacheKeys {
 	/** Longer texts are hashed. */
 	private static final int LENGTH_MAX = 256;
 
-	/** Stands for a part without a stable text. In all others, it is escaped. */
+	/**
+	 * Encloses the type of a part without a stable text. In all others, it is escaped.
+	 */
 	private static final String UNKNOWN = "\0";
 
 	/** Types whose instances are equal exactly if their {@code toString()} is. */
 	private static final Set<Class<?>> PLAIN = Set.of(Boolean.class, Byte.class, Short.class, Integer.class, Long.class,
 			Float.class, Double.class, BigInteger.class, BigDecimal.class, UUID.class, Currency.class, Instant.class,
 			LocalDate.class, LocalTime.class, LocalDateTime.class, OffsetTime.class, OffsetDateTime.class,
-			ZonedDateTime.class, Year.class, YearMonth.class, MonthDay.class, Duration.class, Period.class);
+			ZonedDateTime.class, Year.class, YearMonth.class, MonthDay.class, Duration.class, Period.class,
+			OptionalInt.class, OptionalLong.class);
+
+	/**
+	 * The types that are equal if their milliseconds are. The module of SQL is optional.
+	 */
+	private static final Set<String> DATES = Set.of("java.util.Date", "java.sql.Date", "java.sql.Time");
+
+	private static final Pattern ESCAPED_OCTET = Pattern.compile("%\\p{XDigit}{2}");
 
 	private CacheKeys() {
 	}
 
 	static EntryId id(Object key) {
-		String text;
-		try {
-			text = text(key);
-		}
-		catch (RuntimeException ex) {
-			// For example, a lazy collection of a detached entity cannot be read.
-			text = UNKNOWN;
-		}
+		String text = textOrUnknown(key);
 		if (text.contains(UNKNOWN)) {
 			return EntryId.local(key);
 		}
 		return EntryId.of((text.length() > LENGTH_MAX) ? "sha256:" + Hashing.sha256().hashString(text, UTF_8) : text);
+	}
+
+	/** Returns the name of the type that makes a key local. */
+	static String unknownType(Object key) {
+		String[] parts = textOrUnknown(key).split(UNKNOWN, 3);
+		return (parts.length > 1) ? parts[1] : key.getClass().getName();
+	}
+
+	private static String textOrUnknown(Object key) {
+		try {
+			return text(key);
+		}
+		catch (RuntimeException ex) {
+			// For example, a lazy collection of a detached entity cannot be read.
+			return unknown(key);
+		}
+	}
+
+	private static String unknown(Object part) {
+		return UNKNOWN + part.getClass().getTypeName() + UNKNOWN;
 	}
 
 	private static String text(@Nullable Object key) {
@@ -105,7 +138,48 @@ final class CacheKeys {
 		if (key instanceof Class<?> named && !named.isHidden()) {
 			return "Class:" + quote(named.getName());
 		}
+		return withSeveralSpellings(key);
+	}
+
+	/** For these types, {@code toString()} differs for equal keys, or loses a part. */
+	@SuppressWarnings("JavaUtilDate")
+	private static String withSeveralSpellings(Object key) {
+		if (key instanceof URI uri) {
+			return join("URI(", parts(uri).map(CacheKeys::text), ")");
+		}
+		if (key instanceof Date date && DATES.contains(key.getClass().getName())) {
+			return "Date:" + date.getTime();
+		}
+		if (key instanceof Date date && key.getClass().getName().equals("java.sql.Timestamp")) {
+			return "Timestamp:" + date.toInstant();
+		}
+		if (key instanceof InetAddress address) {
+			return "InetAddress:" + HexFormat.of().formatHex(address.getAddress());
+		}
+		if (key instanceof Charset charset) {
+			return "Charset:" + charset.name();
+		}
+		if (key.getClass() == File.class
+				|| (key instanceof Path path && path.getFileSystem().equals(FileSystems.getDefault()))) {
+			// Windows ignores the case.
+			String name = (File.separatorChar == '/') ? key.toString() : key.toString().toLowerCase(Locale.ROOT);
+			return ((key instanceof Path) ? "Path:" : "File:") + quote(name);
+		}
 		return composite(key);
+	}
+
+	/** The case of the scheme, of the host and of escaped octets does not count. */
+	private static Stream<@Nullable String> parts(URI uri) {
+		String authority = uri.getRawAuthority();
+		if (uri.getHost() != null) {
+			authority = ((uri.getRawUserInfo() != null) ? uri.getRawUserInfo() + "@" : "")
+					+ uri.getHost().toLowerCase(Locale.ROOT) + ((uri.getPort() >= 0) ? ":" + uri.getPort() : "");
+		}
+		String scheme = (uri.getScheme() != null) ? uri.getScheme().toLowerCase(Locale.ROOT) : null;
+		String path = uri.isOpaque() ? uri.getRawSchemeSpecificPart() : uri.getRawPath();
+		return Stream.<@Nullable String>of(scheme, authority, path, uri.getRawQuery(), uri.getRawFragment())
+			.<@Nullable String>map((part) -> (part != null)
+					? ESCAPED_OCTET.matcher(part).replaceAll((octet) -> octet.group().toUpperCase(Locale.ROOT)) : null);
 	}
 
 	private static String composite(Object key) {
@@ -127,7 +201,7 @@ final class CacheKeys {
 		if (key instanceof Optional<?> optional) {
 			return "Optional[" + text(optional.orElse(null)) + "]";
 		}
-		return (key instanceof Record && RecordEquality.isImplicit(key.getClass())) ? components(key) : UNKNOWN;
+		return (key instanceof Record && RecordEquality.isImplicit(key.getClass())) ? components(key) : unknown(key);
 	}
 
 	/** Only a {@link SimpleKey} compares arrays by their content. */
@@ -158,12 +232,12 @@ final class CacheKeys {
 			StringJoiner text = new StringJoiner(",", type.getName() + "(", ")");
 			for (RecordComponent component : type.getRecordComponents()) {
 				Field field = type.getDeclaredField(component.getName());
-				text.add(field.trySetAccessible() ? text(field.get(key)) : UNKNOWN);
+				text.add(field.trySetAccessible() ? text(field.get(key)) : unknown(key));
 			}
 			return text.toString();
 		}
 		catch (ReflectiveOperationException ex) {
-			return UNKNOWN;
+			return unknown(key);
 		}
 	}
 

@@ -4,11 +4,11 @@ import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
@@ -17,6 +17,7 @@ import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueWrapper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -53,6 +54,9 @@ final class CacheLoads {
 	/** The latest load of each id. */
 	private final Map<EntryId, Load> running = new ConcurrentHashMap<>();
 
+	/** The types that were logged since they keep values from being shared. */
+	private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
+
 	CacheLoads(String cache, KvTimer timer, ChangeFeed feed, NearCache copy, CacheWriter writer,
 			@Nullable SharedValues shared, KvLocks locks) {
 		this.cache = cache;
@@ -62,6 +66,25 @@ final class CacheLoads {
 		this.writer = writer;
 		this.shared = shared;
 		this.locks = locks;
+	}
+
+	/** Returns the ID of a key, and warns if a shared cache cannot share its value. */
+	EntryId id(Object key) {
+		EntryId id = CacheKeys.id(key);
+		if (id.isLocal() && this.shared != null) {
+			String type = CacheKeys.unknownType(key);
+			if (this.loggedTypes.add(type)) {
+				logger.warn("The cache '" + this.cache + "' does not share values whose key is or contains a " + type
+						+ ", since other instances cannot recognize it. Make the key of its parts, as in "
+						+ "key = \"{#page.pageNumber, #page.pageSize}\"");
+			}
+		}
+		return id;
+	}
+
+	/** Called for a lookup that cannot wait for the store to confirm the copy. */
+	void keepConfirmed() {
+		this.feed.keepConfirmed();
 	}
 
 	/** Begins a lookup when the store has confirmed the copy, or has failed to. */
@@ -98,11 +121,10 @@ final class CacheLoads {
 			return CompletableFuture.completedFuture(before);
 		}
 		return CompletableFuture.completedFuture(before.miss())
-			.thenCompose((miss) -> request.apply(store, miss))
+			.thenComposeAsync((miss) -> request.apply(store, miss), EventLoops::runOutside)
 			.thenApply((found) -> {
 				if (found.value() != null) {
-					this.copy.store(found.miss(), found.miss().revision(), found.value().get(), found.bytes(),
-							found.remainingNanos());
+					this.copy.store(found.miss(), found.miss().revision(), found.value().get(), found.remainingNanos());
 				}
 				return found;
 			})
@@ -119,21 +141,17 @@ final class CacheLoads {
 
 	/**
 	 * Stores a value that was loaded after a miss, unless the key has changed since.
-	 * Throws what the codec throws.
 	 * @return completes, always normally, when other instances can find the value
 	 */
 	CompletableFuture<?> fill(CacheMiss miss, @Nullable Object value) {
 		SharedValues store = miss.id().isLocal() ? null : this.shared;
-		ByteString bytes = (store != null) ? store.encode(value) : ByteString.EMPTY;
-		if (store == null || miss.marker() <= 0) {
-			this.copy.store(miss, value, bytes.size());
+		this.copy.store(miss, value);
+		if (store == null || miss.marker() <= 0 || !this.copy.isCurrent(miss)) {
 			return CompletableFuture.completedFuture(null);
 		}
-		if (!this.copy.isCurrent(miss)) {
-			return CompletableFuture.completedFuture(null);
-		}
-		this.copy.store(miss, value, bytes.size());
-		return store.fill(miss, bytes).handle((response, failure) -> {
+		CompletableFuture<?> written = completedFuture(SharedValues.bytes(value))
+			.thenComposeAsync((bytes) -> store.fill(miss, bytes), EventLoops::runOutside);
+		return written.handle((response, failure) -> {
 			if (failure != null) {
 				logger.debug("A value of the cache '" + this.cache + "' is only stored in this instance", failure);
 			}
@@ -172,28 +190,29 @@ final class CacheLoads {
 	 * other instances wait until {@link #end}.
 	 */
 	CompletableFuture<LookupResult> claim(Load load) {
-		return read(load.miss).thenCompose((found) -> {
-			if (!needsStore(found)) {
-				return CompletableFuture.completedFuture(found);
+		return read(load.miss).thenCompose((found) -> needsStore(found)
+				? completedFuture(found).thenComposeAsync((missed) -> lock(load, missed), EventLoops::runOutside)
+				: completedFuture(found));
+	}
+
+	private CompletableFuture<LookupResult> lock(Load load, LookupResult found) {
+		if (!requireNonNull(this.shared).hasRoom()) {
+			// The lock would take the space that the application's own locks need.
+			return CompletableFuture.completedFuture(LookupResult.nothing(found.miss().localOnly()));
+		}
+		long beginNanos = this.timer.nanoTime();
+		CompletableFuture<KvOwnership> lock = this.locks
+			.acquireAsync(this.cache + "/" + URLEncoder.encode(load.miss.id().text(), UTF_8));
+		limit(lock, beginNanos);
+		return lock.<LookupResult>handle((hold, failure) -> {
+			load.hold = hold;
+			if (load.ended) {
+				end(load);
+				return LookupResult.nothing(found.miss().localOnly());
 			}
-			if (!requireNonNull(this.shared).hasRoom()) {
-				// The lock would take the space that the application's own locks need.
-				return CompletableFuture.completedFuture(LookupResult.nothing(found.miss().localOnly()));
-			}
-			long beginNanos = this.timer.nanoTime();
-			CompletableFuture<KvOwnership> lock = this.locks
-				.acquireAsync(this.cache + "/" + URLEncoder.encode(load.miss.id().text(), UTF_8));
-			limit(lock, beginNanos);
-			return lock.<LookupResult>handle((hold, failure) -> {
-				load.hold = hold;
-				if (load.ended) {
-					end(load);
-					return LookupResult.nothing(found.miss().localOnly());
-				}
-				return (hold != null || this.feed.confirmed(this.timer.nanoTime()) != null) ? found
-						: LookupResult.nothing(found.miss().localOnly());
-			}).thenCompose(this::mark);
-		});
+			return (hold != null || this.feed.confirmed(this.timer.nanoTime()) != null) ? found
+					: LookupResult.nothing(found.miss().localOnly());
+		}).thenCompose(this::mark);
 	}
 
 	/** Cancels the lock request after the maximum wait, or if the store is down. */
@@ -225,14 +244,34 @@ final class CacheLoads {
 		load.ended = true;
 		KvOwnership hold = load.hold;
 		if (hold != null) {
-			hold.close();
+			EventLoops.runOutside(hold::close);
 		}
+	}
+
+	/**
+	 * The result of a load.
+	 *
+	 * @param own what the loader has returned, or what was found instead
+	 * @param kept what the cache keeps for it
+	 * @param stored completes, always normally, when other instances can find the value
+	 */
+	record Loaded(@Nullable Object own, @Nullable Object kept, CompletableFuture<?> stored) {
+
+		static Loaded found(ValueWrapper kept) {
+			return new Loaded(kept.get(), kept.get(), CompletableFuture.allOf());
+		}
+
+		/** Returns the value for the caller of the loader, or for one that has waited. */
+		@Nullable Object handOut(boolean toOwner) {
+			return EncodedValue.decode(toOwner ? this.own : this.kept);
+		}
+
 	}
 
 	/** A load, which all callers in this instance share. */
 	static final class Load {
 
-		final CompletableFuture<@Nullable Object> value = new CompletableFuture<>();
+		final CompletableFuture<Loaded> value = new CompletableFuture<>();
 
 		/** The thread that calls a blocking loader. */
 		final @Nullable Thread thread;

@@ -94,15 +94,19 @@ final class CacheWriter {
 		FeedEpoch epoch = this.feed.epoch();
 		TxnRequest deletions = deletions(id).build();
 		TxnRequest request = deletions.toBuilder().addSuccess(this.feed.announce(change)).build();
-		return CompletableFuture.completedFuture(request).thenCompose(sender::txnAsync).thenApply((response) -> {
-			acknowledged(change, epoch, response);
-			return response.getResponses(0).getResponseDeleteRange().getDeleted() > 0;
-		}).exceptionallyCompose((failure) -> {
-			// A full store rejects the announcement. Still delete values to free space.
-			CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(failure);
-			return (this.shared != null && Futures.failedWith(failure, EtcdError.NO_SPACE))
-					? sender.txnAsync(deletions).thenCompose((deleted) -> failed) : failed;
-		});
+		return CompletableFuture.completedFuture(request)
+			.thenComposeAsync(sender::txnAsync, EventLoops::runOutside)
+			.thenApply((response) -> {
+				acknowledged(change, epoch, response);
+				return response.getResponses(0).getResponseDeleteRange().getDeleted() > 0;
+			})
+			.exceptionallyCompose((failure) -> {
+				// A full store rejects the announcement. Still delete values to free
+				// space.
+				CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(failure);
+				return (this.shared != null && Futures.failedWith(failure, EtcdError.NO_SPACE))
+						? sender.txnAsync(deletions).thenCompose((deleted) -> failed) : failed;
+			});
 	}
 
 	private TxnRequest.Builder deletions(EntryId id) {
@@ -112,38 +116,31 @@ final class CacheWriter {
 
 	/**
 	 * Sets an entry, and removes it from the copies of other instances.
+	 * @param value an {@link EncodedValue} or {@code null}, if the cache is shared
 	 * @param earlier the miss that the value may have been loaded after
 	 * @param waits whether the caller waits for the result
 	 * @return why the store has refused the value, if it is only kept in this instance
 	 */
 	CompletableFuture<@Nullable KvException> put(Object key, EntryId id, @Nullable Object value,
 			@Nullable CacheMiss earlier, boolean waits) {
-		ByteString bytes;
-		try {
-			bytes = (this.shared != null && !id.isLocal()) ? this.shared.encode(value) : ByteString.EMPTY;
-		}
-		catch (RuntimeException ex) {
-			// The value has changed, although the new one cannot be stored.
-			var unused = evict(id, false);
-			throw ex;
-		}
+		ByteString bytes = SharedValues.bytes(value);
 		Pending pending = begin(id, new SimpleValueWrapper(value), waits);
 		this.copy.block(id);
-		return this.feed.confirm().thenCompose((confirmed) -> {
+		return this.feed.confirm().thenComposeAsync((confirmed) -> {
 			FeedEpoch epoch = this.feed.epoch();
 			if (earlier != null && epoch != null && earlier.epoch() == epoch) {
 				return sendPut(earlier, bytes);
 			}
 			// The value was not loaded after a miss, so no earlier eviction affects it.
 			return sendPut(new CacheMiss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
-		}).whenComplete((written, failure) -> {
+		}, EventLoops::runOutside).whenComplete((written, failure) -> {
 			if (!waits && !this.deferred.remove(id, pending) && failure == null) {
 				// The caller's next change may have reached the store first.
 				lose(id, false);
 			}
 			end(id, failure);
 			if (written != null) {
-				this.copy.store(written.miss(), written.loadedAt(), value, bytes.size(), Long.MAX_VALUE);
+				this.copy.store(written.miss(), written.loadedAt(), value, Long.MAX_VALUE);
 			}
 			pending.done().complete(null);
 		}).<@Nullable KvException>thenApply((written) -> (written != null) ? written.refusal() : null);

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
@@ -38,7 +39,7 @@ import org.springframework.core.NestedExceptionUtils;
  * connection is dead, or if its member is cut off from the majority. So a check reads the
  * key linearizably, and waits until the watch has delivered that revision. Everything
  * that was acknowledged before the check was sent has then been applied. Lookups start
- * the checks, so an idle application sends none.
+ * the checks, so an idle application sends none, unless it has lookups that cannot wait.
  * <p>
  * The watch also covers the shared values, which other clients may delete or overwrite.
  * Our server sends their events without the values, but etcd does not. So the watch asks
@@ -88,6 +89,8 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	/** Whether the last check has failed. Lookups do not wait then. */
 	private volatile boolean failing;
 
+	private final AtomicBoolean polling = new AtomicBoolean();
+
 	private long failedNanos;
 
 	private @Nullable ChangeStream stream;
@@ -133,6 +136,23 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 			var unused = check();
 		}
 		return (current != null && isRecent(current.confirmedNanos(), nowNanos)) ? current : null;
+	}
+
+	/**
+	 * From now on, starts checks without lookups. Otherwise, a lookup that cannot wait
+	 * for a check would miss after each idle time.
+	 */
+	void keepConfirmed() {
+		if (this.polling.compareAndSet(false, true)) {
+			this.threads.execute(this::poll);
+		}
+	}
+
+	private void poll() {
+		if (!isClosed()) {
+			confirmed(this.timer.nanoTime());
+			this.timer.schedule(this::poll, Duration.ofNanos(this.intervalNanos / 2));
+		}
 	}
 
 	/** Whether a time is within the bound of staleness. */

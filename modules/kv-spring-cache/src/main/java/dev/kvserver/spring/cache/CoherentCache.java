@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.spring.cache.CacheLoads.Load;
+import dev.kvserver.spring.cache.CacheLoads.Loaded;
 import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
@@ -26,6 +27,9 @@ import org.springframework.cache.support.SimpleValueWrapper;
  * each other's entries forever. Only the caller can tell the two apart, so each call of
  * an annotated method gets a {@linkplain #forInvocation view} of its own. Any other put
  * is a change.
+ * <p>
+ * An {@linkplain EventLoops event loop} never waits. Where it cannot get a future, it
+ * does without the store, and without the loads of other threads.
  */
 final class CoherentCache implements Cache {
 
@@ -38,10 +42,12 @@ final class CoherentCache implements Cache {
 
 	private final LongAdder hits;
 
+	private final boolean copies;
+
 	private final Caller caller;
 
-	/** Whether changes and loads wait for the store. */
-	private final boolean waits;
+	/** Whether the caller is a method that has its result when it returns. */
+	private final boolean blocking;
 
 	/** Whether changes wait for the commit of a transaction. */
 	private final boolean transactional;
@@ -49,22 +55,33 @@ final class CoherentCache implements Cache {
 	/** The miss of an invocation. */
 	private volatile @Nullable CacheMiss missed;
 
+	/**
+	 * The epoch in which an asynchronous load began, and its revision. Spring skips the
+	 * lookups that follow one with an incomplete future, but not their puts.
+	 */
+	private final @Nullable FeedEpoch beginEpoch;
+
+	private final long beginRevision;
+
 	CoherentCache(String name, Parts parts, boolean transactional) {
 		this(name, parts, Caller.UNKNOWN, true, transactional);
 	}
 
-	private CoherentCache(String name, Parts parts, Caller caller, boolean waits, boolean transactional) {
+	private CoherentCache(String name, Parts parts, Caller caller, boolean blocking, boolean transactional) {
 		this.name = name;
 		this.parts = parts;
 		this.copy = parts.copy();
 		this.hits = parts.counts().hits();
 		this.caller = caller;
-		this.waits = waits;
+		this.copies = parts.format().codec() != null;
+		this.blocking = blocking;
 		this.transactional = transactional;
+		this.beginEpoch = (caller == Caller.CACHEABLE && !blocking) ? this.copy.epoch() : null;
+		this.beginRevision = (this.beginEpoch != null) ? this.beginEpoch.revision() : 0;
 	}
 
 	/** What the views of a cache share. */
-	record Parts(NearCache copy, CacheLoads loads, CacheWriter writer, KvTimer timer, Counts counts,
+	record Parts(CacheFormat format, NearCache copy, CacheLoads loads, CacheWriter writer, KvTimer timer, Counts counts,
 			ThreadLocal<@Nullable CacheMiss> lastMiss, BoundedWait boundedWait,
 			Supplier<CacheErrorHandler> errorHandler) {
 
@@ -80,7 +97,7 @@ final class CoherentCache implements Cache {
 	}
 
 	/** What a put means. */
-	private enum Caller {
+	enum Caller {
 
 		/** A change, though its value may have been loaded after the thread's miss. */
 		UNKNOWN,
@@ -89,23 +106,24 @@ final class CoherentCache implements Cache {
 		CACHEABLE,
 
 		/** A change. */
-		CHANGE
+		CHANGE,
+
+		/** The result of a load if this view had a lookup, and otherwise a change. */
+		ANY_OPERATION
 
 	}
 
 	/**
 	 * Returns a view for one operation in one call of a method.
-	 * @param loads whether the operation is {@code @Cacheable}
-	 * @param blocking whether the method may block
+	 * @param blocking whether the method has its result when it returns
 	 */
-	CoherentCache forInvocation(boolean loads, boolean blocking) {
-		return new CoherentCache(this.name, this.parts, loads ? Caller.CACHEABLE : Caller.CHANGE, blocking,
-				this.transactional);
+	CoherentCache forInvocation(Caller operation, boolean blocking) {
+		return new CoherentCache(this.name, this.parts, operation, blocking, this.transactional);
 	}
 
 	/** Returns a view whose changes wait for the commit of a transaction. */
 	CoherentCache transactionAware() {
-		return new CoherentCache(this.name, this.parts, this.caller, this.waits, true);
+		return new CoherentCache(this.name, this.parts, this.caller, this.blocking, true);
 	}
 
 	Parts parts() {
@@ -129,11 +147,11 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return hit;
 		}
-		LookupResult found = remember(find(key, CacheKeys.id(key)).join());
+		LookupResult found = remember(EventLoops.isCurrent() ? findNow(key, id(key)) : find(key, id(key)).join());
 		if (this.caller == Caller.UNKNOWN) {
 			this.parts.lastMiss().set((found.value() == null) ? found.miss() : null);
 		}
-		return found.value();
+		return handOut(found.value());
 	}
 
 	@Override
@@ -154,9 +172,13 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return CompletableFuture.completedFuture(hit);
 		}
-		EntryId id = CacheKeys.id(key);
+		EntryId id = id(key);
 		LookupResult late = LookupResult.nothing(this.parts.loads().beginLocally(key, id));
-		ValueWrapper value = remember(this.parts.boundedWait().forStore(find(key, id), late)).value();
+		CompletableFuture<LookupResult> lookup = this.parts.boundedWait().of(find(key, id), late);
+		if (!lookup.isDone()) {
+			return lookup.<@Nullable ValueWrapper>thenApply((found) -> handOut(remember(found).value()));
+		}
+		ValueWrapper value = handOut(remember(lookup.join()).value());
 		return (value != null) ? CompletableFuture.completedFuture(value) : null;
 	}
 
@@ -165,7 +187,22 @@ final class CoherentCache implements Cache {
 		if (entry != null) {
 			this.hits.increment();
 		}
-		return entry;
+		return handOut(entry);
+	}
+
+	private @Nullable ValueWrapper handOut(@Nullable ValueWrapper kept) {
+		return (this.copies && kept != null) ? new SimpleValueWrapper(EncodedValue.decode(kept.get())) : kept;
+	}
+
+	private EntryId id(Object key) {
+		return this.parts.loads().id(key);
+	}
+
+	/** A value that arrives from the store later serves the next lookup. */
+	private LookupResult findNow(Object key, EntryId id) {
+		this.parts.loads().keepConfirmed();
+		LookupResult late = LookupResult.nothing(this.parts.loads().beginLocally(key, id));
+		return find(key, id).getNow(late);
 	}
 
 	private CompletableFuture<LookupResult> find(Object key, EntryId id) {
@@ -180,7 +217,7 @@ final class CoherentCache implements Cache {
 	}
 
 	private LookupResult remember(LookupResult found) {
-		if (this.caller == Caller.CACHEABLE) {
+		if (this.caller == Caller.CACHEABLE || this.caller == Caller.ANY_OPERATION) {
 			this.missed = found.miss();
 		}
 		return count(found);
@@ -198,10 +235,13 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return (T) hit.get();
 		}
-		Load own = new Load(this.parts.loads().begin(key, CacheKeys.id(key)).join(), Thread.currentThread());
-		Load load = this.parts.loads().join(own);
+		EntryId id = id(key);
+		boolean waits = !EventLoops.isCurrent();
+		CacheLoads loads = this.parts.loads();
+		Load own = new Load(waits ? loads.begin(key, id).join() : bypass(key, id), Thread.currentThread());
+		Load load = waits ? loads.join(own) : own;
 		if (load == own) {
-			load(own, valueLoader);
+			load(own, valueLoader, waits);
 		}
 		else if (load.thread == Thread.currentThread()) {
 			throw new IllegalStateException("The loader of a key asks the cache '" + this.name + "' for the same key");
@@ -210,7 +250,7 @@ final class CoherentCache implements Cache {
 			this.hits.increment();
 		}
 		try {
-			return (T) load.value.join();
+			return (T) load.value.join().handOut(load == own);
 		}
 		catch (CompletionException ex) {
 			if (ex.getCause() instanceof Error error) {
@@ -221,15 +261,17 @@ final class CoherentCache implements Cache {
 	}
 
 	/** Calls the loader on this thread, and completes the load. */
-	private void load(Load load, Callable<?> loader) {
+	private void load(Load load, Callable<?> loader, boolean waits) {
 		try {
-			LookupResult found = count(this.parts.loads().claim(load).join());
-			Object value = (found.value() != null) ? found.value().get() : loader.call();
-			if (found.value() == null) {
-				fillOrReport(found.miss(), value).join();
+			LookupResult found = count(
+					waits ? this.parts.loads().claim(load).join() : findNow(load.miss.key(), load.miss.id()));
+			Loaded loaded = (found.value() != null) ? Loaded.found(found.value())
+					: fillOrReport(found.miss(), loader.call());
+			if (waits) {
+				loaded.stored().join();
 			}
 			this.parts.loads().end(load);
-			load.value.complete(value);
+			load.value.complete(loaded);
 		}
 		catch (Throwable ex) {
 			this.parts.loads().end(load);
@@ -244,34 +286,36 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return CompletableFuture.completedFuture((T) hit.get());
 		}
-		EntryId id = CacheKeys.id(key);
+		EntryId id = id(key);
 		ValueWrapper pending = this.parts.writer().pendingValue(id);
 		if (pending != null) {
 			this.hits.increment();
-			return CompletableFuture.completedFuture((T) pending.get());
+			return CompletableFuture.completedFuture((T) EncodedValue.decode(pending.get()));
 		}
-		Load own = new Load(this.parts.boundedWait().forStore(this.parts.loads().begin(key, id), bypass(key, id)),
-				null);
-		Load load = this.parts.loads().join(own);
-		if (load == own) {
-			loadAsync(own, valueLoader);
-		}
-		else {
-			this.hits.increment();
-		}
-		return (CompletableFuture<T>) load.value.copy();
+		return this.parts.boundedWait().of(this.parts.loads().begin(key, id), bypass(key, id)).thenCompose((miss) -> {
+			Load own = new Load(miss, null);
+			Load load = this.parts.loads().join(own);
+			if (load == own) {
+				loadAsync(own, valueLoader);
+			}
+			else {
+				this.hits.increment();
+			}
+			return load.value.thenApply((loaded) -> (T) loaded.handOut(load == own));
+		});
 	}
 
-	/** Calls the loader on this thread. Callers get its value before the store does. */
+	/** Callers get the value of the loader before the store does. */
 	private <T> void loadAsync(Load load, Supplier<CompletableFuture<T>> loader) {
-		var unused = CompletableFuture.completedFuture(load).thenCompose((own) -> {
-			LookupResult found = count(this.parts.boundedWait()
-				.forLoad(this.parts.loads().claim(own), LookupResult.nothing(own.miss.localOnly())));
+		CompletableFuture<LookupResult> claim = CompletableFuture.completedFuture(load)
+			.thenCompose(this.parts.loads()::claim);
+		LookupResult late = LookupResult.nothing(load.miss.localOnly());
+		var unused = this.parts.boundedWait().of(claim, late).thenApply(this::count).thenCompose((found) -> {
 			if (found.value() != null) {
-				complete(own, found.value().get(), CompletableFuture.completedFuture(null));
+				complete(load, Loaded.found(found.value()));
 				return CompletableFuture.allOf();
 			}
-			return loader.get().thenAccept((value) -> complete(own, value, fillOrReport(found.miss(), value)));
+			return loader.get().thenAccept((value) -> complete(load, fillOrReport(found.miss(), value)));
 		}).whenComplete((done, failure) -> {
 			if (failure != null) {
 				this.parts.loads().end(load);
@@ -280,52 +324,62 @@ final class CoherentCache implements Cache {
 		});
 	}
 
-	private void complete(Load load, @Nullable Object value, CompletableFuture<?> stored) {
+	private void complete(Load load, Loaded loaded) {
 		this.parts.loads().close(load);
-		var unused = stored.thenRun(() -> this.parts.loads().end(load));
-		load.value.complete(value);
+		var unused = loaded.stored().thenRun(() -> this.parts.loads().end(load));
+		load.value.complete(loaded);
 	}
 
 	/** Spring would take an exception for one of the loader, and not ask the handler. */
-	private CompletableFuture<?> fillOrReport(CacheMiss miss, @Nullable Object value) {
+	private Loaded fillOrReport(CacheMiss miss, @Nullable Object value) {
 		try {
 			return fill(miss, value);
 		}
 		catch (RuntimeException ex) {
 			errorHandler().handleCachePutError(ex, this, miss.key(), value);
-			return CompletableFuture.completedFuture(null);
+			return new Loaded(value, value, CompletableFuture.allOf());
 		}
 	}
 
-	private CompletableFuture<?> fill(CacheMiss miss, @Nullable Object value) {
+	private Loaded fill(CacheMiss miss, @Nullable Object value) {
+		Object kept = this.parts.format().encode(value);
 		this.parts.counts().puts().increment();
-		return this.parts.loads().fill(miss, value);
+		return new Loaded(value, kept, this.parts.loads().fill(miss, kept));
 	}
 
 	@Override
 	public void put(Object key, @Nullable Object value) {
 		Consumer<RuntimeException> report = (ex) -> errorHandler().handleCachePutError(ex, this, key, value);
-		if (this.caller != Caller.CACHEABLE) {
-			EntryId id = CacheKeys.id(key);
+		CacheMiss looked = this.missed;
+		if (looked == null && this.caller != Caller.CACHEABLE) {
+			EntryId id = id(key);
 			change(() -> write(key, id, value), id, report);
 			return;
 		}
-		// There is no miss if the lookup has failed, or was not made.
-		CacheMiss miss = this.missed;
-		if (miss != null && miss.key().equals(key)) {
-			change(() -> fill(miss, value), miss.id(), report);
-		}
+		// Without an epoch, as after a lookup that has thrown, nothing is stored.
+		CacheMiss miss = (looked != null && looked.key().equals(key)) ? looked : new CacheMiss(key, id(key),
+				this.beginEpoch, this.beginRevision, this.parts.timer().nanoTime(), CacheMiss.NO_STORE);
+		change(() -> fill(miss, value).stored(), miss.id(), report);
 	}
 
 	private CompletableFuture<?> write(Object key, EntryId id, @Nullable Object value) {
 		CacheMiss earlier = takeLastMiss(id);
 		this.parts.loads().abandon(id);
 		this.parts.counts().puts().increment();
+		Object kept;
+		try {
+			kept = this.parts.format().encode(value);
+		}
+		catch (RuntimeException ex) {
+			// The value has changed, although the new one cannot be stored.
+			var unused = this.parts.writer().evict(id, false);
+			throw ex;
+		}
 		// Other caches accept large values, so only a handler of the application hears of
 		// them.
 		boolean handled = errorHandler().getClass() != SimpleCacheErrorHandler.class
-				&& (this.caller == Caller.CHANGE || isInTransaction());
-		return this.parts.writer().put(key, id, value, earlier, this.waits).thenAccept((refusal) -> {
+				&& (this.caller != Caller.UNKNOWN || isInTransaction());
+		return this.parts.writer().put(key, id, kept, earlier, waits()).thenAccept((refusal) -> {
 			if (refusal != null && handled) {
 				throw refusal;
 			}
@@ -382,7 +436,7 @@ final class CoherentCache implements Cache {
 		takeLastMiss(id);
 		this.parts.loads().abandon(id);
 		this.parts.counts().removals().increment();
-		return this.parts.writer().evict(id, this.waits);
+		return this.parts.writer().evict(id, waits());
 	}
 
 	/**
@@ -398,6 +452,11 @@ final class CoherentCache implements Cache {
 		else {
 			finish(change.get(), report);
 		}
+	}
+
+	/** Whether a change that this thread makes now waits for the store. */
+	private boolean waits() {
+		return this.blocking && !EventLoops.isCurrent() && !CacheCall.isFailing();
 	}
 
 	private boolean isInTransaction() {
@@ -416,7 +475,7 @@ final class CoherentCache implements Cache {
 	/** If the caller must not block, returns {@code null} and reports a failure later. */
 	@SuppressWarnings("UnnecessaryMethodReference") // hides the pool from the future
 	private @Nullable Object finish(CompletableFuture<?> request, Consumer<RuntimeException> report) {
-		if (this.waits) {
+		if (waits()) {
 			return join(request);
 		}
 		// On a small machine, the default executor would start a thread for each failure.

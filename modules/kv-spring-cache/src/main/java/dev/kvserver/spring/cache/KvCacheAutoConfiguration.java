@@ -1,5 +1,7 @@
 package dev.kvserver.spring.cache;
 
+import java.util.function.Function;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
@@ -46,8 +48,9 @@ public final class KvCacheAutoConfiguration {
 	@Conditional({ NoCacheType.class, NoJCacheProvider.class })
 	KvCacheManager cacheManager(KvClient client, KvCacheProperties properties, CacheProperties common,
 			ObjectProvider<CacheManagerCustomizer<?>> customizers, ApplicationContext context) {
-		ProviderSettings.copy(context, common, properties);
+		Function<String, CacheFormat> formats = ProviderSettings.copy(context, common, properties);
 		KvCacheManager manager = new KvCacheManager(client, properties);
+		manager.setFormats(formats);
 		new CacheManagerCustomizers(customizers.orderedStream().toList()).customize(manager);
 		common.getCacheNames().forEach(manager::getCache);
 		return manager;
@@ -61,8 +64,8 @@ public final class KvCacheAutoConfiguration {
 
 	/** Also for a manager that the application creates itself. */
 	@Bean
-	ResolverInstaller kvCacheResolverInstaller(ConfigurableListableBeanFactory beans) {
-		return new ResolverInstaller(beans);
+	static InterceptorInstaller kvCacheInterceptorInstaller(ConfigurableListableBeanFactory beans) {
+		return new InterceptorInstaller(beans);
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -17,7 +18,6 @@ import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvLocalState;
-import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -29,16 +29,19 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 /**
  * Caches whose entries are in the heap of each instance, and are invalidated through the
  * store. An instance sees its own changes at once, and those of others after
  * {@link KvCacheProperties#getMaxStaleness()} at the latest. A cache is created when it
- * is first used, and accepts {@code null} values.
+ * is first used, and accepts {@code null} values. Shared caches hand out copies of their
+ * values.
  * <p>
  * Lookups do not fail if the store does: they miss. Puts and evictions block until the
- * store has acknowledged them, and throw the exceptions of {@link KvClient} otherwise.
+ * store has acknowledged them, and throw the exceptions of {@link KvClient} otherwise. No
+ * method waits on an event loop of Netty or a non-blocking thread of Reactor.
  * Thread-safe.
  */
 public final class KvCacheManager implements CacheManager, KvLocalState, AutoCloseable {
@@ -65,7 +68,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 
 	private final Map<String, KvCodec<Object>> codecs = new ConcurrentHashMap<>();
 
-	private final KvCodec<Object> serialization;
+	private volatile Function<String, CacheFormat> formats;
 
 	/**
 	 * Creates a manager without a request to the store.
@@ -84,7 +87,8 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.properties = properties;
 		this.feed = new ChangeFeed(this.client, properties.getPrefix(), properties.getMaxStaleness());
 		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME);
-		this.serialization = new KvSerialization(ClassUtils.getDefaultClassLoader());
+		CacheFormat format = CacheFormat.serializing("", true);
+		this.formats = (name) -> format;
 	}
 
 	private static void check(KvCacheProperties properties) {
@@ -117,7 +121,8 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	}
 
 	/**
-	 * Sets how the values of a shared cache are stored, instead of Java's serialization.
+	 * Sets how the values of a cache are shared and copied, instead of Java's
+	 * serialization.
 	 * @param name the name of the cache, which must not have been used yet
 	 * @param codec the codec; it must accept all values of the cache, and gets no
 	 * {@code null}
@@ -127,6 +132,11 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	public void setCodec(String name, KvCodec<?> codec) {
 		Assert.state(!this.caches.containsKey(name), () -> "The cache '" + name + "' is already in use");
 		this.codecs.put(name, (KvCodec<Object>) codec);
+	}
+
+	/** Sets the format that each cache has if it hands out copies. */
+	void setFormats(Function<String, CacheFormat> formats) {
+		this.formats = formats;
 	}
 
 	/** Sets the handler of failures that Spring's interceptor cannot catch. */
@@ -144,11 +154,13 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		Settings settings = this.properties.getCaches().getOrDefault(name, new Settings());
 		Duration timeToLive = requireNonNullElse(settings.getTimeToLive(), this.properties.getTimeToLive());
 		long maxEntries = requireNonNullElse(settings.getMaxEntries(), this.properties.getMaxEntries());
-		String storedName = URLEncoder.encode(name, UTF_8);
-		SharedValues shared = requireNonNullElse(settings.getShared(), this.properties.isShared())
-				? new SharedValues(this.client, this.properties.getPrefix(), storedName, timeToLive,
-						this.codecs.getOrDefault(name, this.serialization))
-				: null;
+		boolean shares = requireNonNullElse(settings.getShared(), this.properties.isShared());
+		boolean copies = shares || requireNonNullElse(settings.getCopyValues(), this.properties.isCopyValues());
+		CacheFormat format = this.formats.apply(name);
+		KvCodec<Object> codec = this.codecs.getOrDefault(name, requireNonNull(format.codec()));
+		String storedName = URLEncoder.encode(format.namePrefix() + name, UTF_8);
+		SharedValues shared = shares
+				? new SharedValues(this.client, this.properties.getPrefix(), storedName, timeToLive, codec) : null;
 		KvTimer timer = this.client.timer();
 		NearCache copy = new NearCache(this.feed, timer, maxEntries, timeToLive);
 		CacheWriter writer = new CacheWriter(storedName, this.client, this.feed, copy, shared);
@@ -157,7 +169,8 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.client.features().add(FeatureRegistry.Kind.CACHES, this.properties.getPrefix(), storedName);
 		this.writers.add(writer);
 		return new CoherentCache(name,
-				new CoherentCache.Parts(copy, loads, writer, timer, new CoherentCache.Counts(), new ThreadLocal<>(),
+				new CoherentCache.Parts(format.withCodec(copies ? codec : null), copy, loads, writer, timer,
+						new CoherentCache.Counts(), new ThreadLocal<>(),
 						new BoundedWait(this.properties.getMaxStaleness()), () -> this.errorHandler.get()),
 				this.properties.isTransactionAware());
 	}

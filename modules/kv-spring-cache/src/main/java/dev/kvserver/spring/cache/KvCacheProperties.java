@@ -39,6 +39,12 @@ public class KvCacheProperties implements KvPropertyGroup {
 	 */
 	private boolean shared;
 
+	/**
+	 * Whether caches that are not shared hand out copies of their values, as shared ones
+	 * do. The default is true if the application has settings for Redis's caches.
+	 */
+	private boolean copyValues;
+
 	/** Whether puts and evictions in a Spring transaction wait for its commit. */
 	private boolean transactionAware;
 
@@ -85,6 +91,14 @@ public class KvCacheProperties implements KvPropertyGroup {
 		this.shared = shared;
 	}
 
+	public boolean isCopyValues() {
+		return this.copyValues;
+	}
+
+	public void setCopyValues(boolean copyValues) {
+		this.copyValues = copyValues;
+	}
+
 	public boolean isTransactionAware() {
 		return this.transactionAware;
 	}
@@ -114,6 +128,9 @@ public class KvCacheProperties implements KvPropertyGroup {
 		/** Whether values are kept in the store, too. */
 		private @Nullable Boolean shared;
 
+		/** Whether the cache hands out copies of its values even if it is not shared. */
+		private @Nullable Boolean copyValues;
+
 		public @Nullable Duration getTimeToLive() {
 			return this.timeToLive;
 		}
@@ -136,6 +153,14 @@ public class KvCacheProperties implements KvPropertyGroup {
 
 		public void setShared(@Nullable Boolean shared) {
 			this.shared = shared;
+		}
+
+		public @Nullable Boolean getCopyValues() {
+			return this.copyValues;
+		}
+
+		public void setCopyValues(@Nullable Boolean copyValues) {
+			this.copyValues = copyValues;
 		}
 
 	}

@@ -32,7 +32,7 @@ final class NearCache {
 
 	private static final int SLOTS = 2048;
 
-	/** What the copies of one shared cache may take, by the size of their stored form. */
+	/** What the values of one cache may take, if they are encoded. */
 	private static final long BYTES_MAX = HeapLimit.BYTES / 4;
 
 	private final ChangeFeed feed;
@@ -104,6 +104,11 @@ final class NearCache {
 		return (entry != null && epoch != null && entry.epoch == epoch && !entry.isExpired(nowNanos)) ? entry : null;
 	}
 
+	/** The current epoch, even if it is not confirmed. */
+	@Nullable FeedEpoch epoch() {
+		return this.feed.epoch();
+	}
+
 	/** Called before a value is loaded. */
 	synchronized CacheMiss miss(Object key, EntryId id, @Nullable FeedEpoch epoch) {
 		long revision = (epoch != null) ? epoch.revision() : 0;
@@ -123,8 +128,8 @@ final class NearCache {
 	}
 
 	/** Stores a value that was loaded after a miss, unless it is obsolete. */
-	void store(CacheMiss miss, @Nullable Object value, int bytes) {
-		store(miss, miss.revision(), value, bytes, Long.MAX_VALUE);
+	void store(CacheMiss miss, @Nullable Object value) {
+		store(miss, miss.revision(), value, Long.MAX_VALUE);
 	}
 
 	/**
@@ -132,17 +137,16 @@ final class NearCache {
 	 * @param miss has the revision after which any change removes the value
 	 * @param loadedAt the revision after which evictions remove it; not a later one
 	 * @param value the value
-	 * @param bytes the size of its stored form, 0 if it has none
 	 * @param remainingNanos limits the time to live
 	 */
-	void store(CacheMiss miss, long loadedAt, @Nullable Object value, int bytes, long remainingNanos) {
+	void store(CacheMiss miss, long loadedAt, @Nullable Object value, long remainingNanos) {
 		// Lookups would find a key that the loader has mutated, but evictions would not.
 		if (CacheKeys.id(miss.key()).equals(miss.id())) {
-			storeIfCurrent(miss, loadedAt, value, bytes, remainingNanos);
+			storeIfCurrent(miss, loadedAt, value, remainingNanos);
 		}
 	}
 
-	private synchronized void storeIfCurrent(CacheMiss miss, long loadedAt, @Nullable Object value, int bytes,
+	private synchronized void storeIfCurrent(CacheMiss miss, long loadedAt, @Nullable Object value,
 			long remainingNanos) {
 		if (!isCurrent(miss) || isEvictedAfter(miss.id(), loadedAt)
 				|| this.replacedAt[slot(miss.id())] > miss.revision()) {
@@ -153,7 +157,7 @@ final class NearCache {
 			this.sweptNanos = nowNanos;
 			removeIf((entry) -> entry.isExpired(nowNanos));
 		}
-		Entry entry = new Entry(miss, loadedAt, value, (int) (bytes / this.bytesPerEntry) + 1,
+		Entry entry = new Entry(miss, loadedAt, value, (int) (EncodedValue.sizeBytes(value) / this.bytesPerEntry) + 1,
 				nowNanos + Math.min(remainingNanos, this.timeToLiveNanos));
 		remove(miss.id(), (previous) -> true);
 		index(entry.id).put(entry.id, entry);

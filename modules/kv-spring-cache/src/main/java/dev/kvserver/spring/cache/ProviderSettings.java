@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 import com.github.benmanes.caffeine.cache.CacheLoader;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -16,6 +17,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizers;
 import org.springframework.boot.cache.autoconfigure.CacheProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
@@ -28,7 +30,8 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Takes the names, sizes and expiry of caches from an application's configuration for
- * Caffeine or Redis, where {@code kv.cache} does not set them.
+ * Caffeine or Redis, where {@code kv.cache} does not set them. An application with
+ * settings for Redis can rely on copies, so it gets them.
  */
 final class ProviderSettings {
 
@@ -42,18 +45,23 @@ final class ProviderSettings {
 	private ProviderSettings() {
 	}
 
-	static void copy(ApplicationContext context, CacheProperties common, KvCacheProperties target) {
+	/** Returns the format of each cache. */
+	static Function<String, CacheFormat> copy(ApplicationContext context, CacheProperties common,
+			KvCacheProperties target) {
 		CaffeineCacheManager caffeine = caffeine(context, common);
 		List<String> names = List.copyOf(caffeine.getCacheNames());
 		// A cache that nobody has configured shows the defaults.
 		caffeine.setCacheNames(null);
 		Limits defaults = limits(caffeine, ProviderSettings.class.getName());
+		CacheProperties.Redis redisProperties = common.getRedis();
+		CacheFormat format = CacheFormat.serializing(Objects.toString(redisProperties.getKeyPrefix(), ""),
+				redisProperties.isCacheNullValues());
 		Optional<RedisSettings> redisBeans = ClassUtils.isPresent(REDIS, context.getClassLoader())
-				? Optional.of(new RedisSettings(context)) : Optional.empty();
+				? RedisSettings.of(context, format) : Optional.empty();
 		Binder binder = Binder.get(context.getEnvironment());
 		if (!binder.bind("kv.cache.time-to-live", String.class).isBound()) {
 			Optional<Duration> redis = redisBeans.flatMap((beans) -> beans.defaultTime())
-				.or(() -> Optional.ofNullable(common.getRedis().getTimeToLive()))
+				.or(() -> Optional.ofNullable(redisProperties.getTimeToLive()))
 				.map((time) -> (time.isZero() || time.isNegative()) ? KvCacheManager.DURATION_MAX : clamp(time));
 			defaults.time().or(() -> redis).ifPresent(target::setTimeToLive);
 		}
@@ -74,7 +82,15 @@ final class ProviderSettings {
 			Settings settings = target.getCaches().computeIfAbsent(name, (absent) -> new Settings());
 			settings.setTimeToLive(Objects.requireNonNullElse(settings.getTimeToLive(), clamp(time)));
 		}));
+		if (!binder.bind("kv.cache.copy-values", String.class).isBound()) {
+			target.setCopyValues(redisBeans.isPresent()
+					|| binder.bind("spring.cache.redis", Bindable.mapOf(String.class, String.class)).isBound());
+		}
+		if (!binder.bind("kv.cache.transaction-aware", String.class).isBound()) {
+			redisBeans.ifPresent((redis) -> target.setTransactionAware(redis.isTransactionAware()));
+		}
 		logIgnoredBeans(context);
+		return (name) -> redisBeans.map((redis) -> redis.format(name)).orElse(format);
 	}
 
 	/** Configures a manager that is only asked for its settings. */

@@ -1,21 +1,30 @@
 package dev.kvserver.spring.cache;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.value.KvCodec;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.data.redis.cache.CacheKeyPrefix;
 import org.springframework.data.redis.cache.RedisCacheConfiguration;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.cache.RedisCacheManager.RedisCacheManagerBuilder;
 import org.springframework.data.redis.cache.RedisCacheWriter.TtlFunction;
+import org.springframework.data.redis.serializer.RedisSerializationContext.SerializationPair;
+
+import static java.util.Objects.requireNonNull;
 
 /**
- * The times to live in an application's beans for Redis. Only loaded if Spring Data Redis
- * is on the class path.
+ * The settings in an application's beans for Redis. Only loaded if Spring Data Redis is
+ * on the class path.
  */
 final class RedisSettings {
 
@@ -23,11 +32,62 @@ final class RedisSettings {
 
 	private final RedisCacheManagerBuilder builder = RedisCacheManager.builder();
 
-	RedisSettings(BeanFactory beans) {
-		beans.getBeanProvider(RedisCacheConfiguration.class).ifUnique(this.builder::cacheDefaults);
-		beans.getBeanProvider(RedisCacheManagerBuilderCustomizer.class)
+	private RedisSettings() {
+	}
+
+	/**
+	 * Returns nothing if the application has no such beans.
+	 * @param properties what the properties say, which a bean of the defaults overrides
+	 */
+	static Optional<RedisSettings> of(ApplicationContext beans, CacheFormat properties) {
+		RedisCacheConfiguration defaults = beans.getBeanProvider(RedisCacheConfiguration.class).getIfUnique();
+		List<RedisCacheManagerBuilderCustomizer> customizers = beans
+			.getBeanProvider(RedisCacheManagerBuilderCustomizer.class)
 			.orderedStream()
-			.forEach((customizer) -> customizer.customize(this.builder));
+			.toList();
+		if (defaults == null && customizers.isEmpty()) {
+			return Optional.empty();
+		}
+		if (defaults == null) {
+			defaults = RedisCacheConfiguration.defaultCacheConfig(beans.getClassLoader())
+				.prefixCacheNameWith(properties.namePrefix());
+			defaults = properties.allowsNull() ? defaults : defaults.disableCachingNullValues();
+		}
+		RedisSettings settings = new RedisSettings();
+		settings.builder.cacheDefaults(defaults);
+		customizers.forEach((customizer) -> customizer.customize(settings.builder));
+		return Optional.of(settings);
+	}
+
+	/** The builder has no getter for this, and builds nothing without a connection. */
+	boolean isTransactionAware() {
+		DirectFieldAccessor fields = new DirectFieldAccessor(this.builder);
+		return fields.isReadableProperty("enableTransactions")
+				&& Boolean.TRUE.equals(fields.getPropertyValue("enableTransactions"));
+	}
+
+	/** Values that the application gave Redis as JSON need not be serializable. */
+	CacheFormat format(String cache) {
+		RedisCacheConfiguration configuration = this.builder.getCacheConfigurationFor(cache)
+			.orElse(this.builder.cacheDefaults());
+		SerializationPair<Object> values = configuration.getValueSerializationPair();
+		KvCodec<Object> codec = KvCodec.of((value) -> ByteString.copyFrom(values.write(value).duplicate()),
+				(bytes) -> requireNonNull(values.read(ByteBuffer.wrap(bytes.toByteArray()))));
+		return new CacheFormat(namePrefix(cache, configuration.getKeyPrefix()), codec,
+				configuration.getAllowCacheNullValues());
+	}
+
+	/** A function of the application could give each instance another prefix. */
+	private static String namePrefix(String cache, CacheKeyPrefix prefix) {
+		if (prefix.getClass() == CacheKeyPrefix.prefixed("").getClass()) {
+			String text = prefix.compute("");
+			return text.substring(0, text.length() - CacheKeyPrefix.SEPARATOR.length());
+		}
+		if (prefix.getClass() != CacheKeyPrefix.simple().getClass()) {
+			logger.warn("The CacheKeyPrefix for Redis has no effect on the cache '" + cache + "'. Separate "
+					+ "applications with 'kv.cache.prefix', and tenants with the keys of the cache");
+		}
+		return "";
 	}
 
 	Optional<Duration> defaultTime() {

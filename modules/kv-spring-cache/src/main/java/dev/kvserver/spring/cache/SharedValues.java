@@ -91,13 +91,12 @@ final class SharedValues {
 	 * @param miss the lookup, with the revision of the response
 	 * @param value what was found, {@code null} for nothing
 	 * @param remainingNanos the time until the value expires
-	 * @param bytes the size of the value in the store, 0 if it was not read there
 	 */
-	record LookupResult(CacheMiss miss, @Nullable ValueWrapper value, long remainingNanos, int bytes) {
+	record LookupResult(CacheMiss miss, @Nullable ValueWrapper value, long remainingNanos) {
 
 		/** A value that this instance has. */
 		static LookupResult local(CacheMiss miss, @Nullable ValueWrapper value) {
-			return new LookupResult(miss, value, 0, 0);
+			return new LookupResult(miss, value, 0);
 		}
 
 		static LookupResult nothing(CacheMiss miss) {
@@ -165,18 +164,19 @@ final class SharedValues {
 			return LookupResult.nothing(miss);
 		}
 		ByteString bytes = plaintext.substring(HEADER_BYTES);
-		Object value = bytes.equals(NULL) ? null : this.codec.decode(bytes.substring(bytes.startsWith(NULL) ? 1 : 0));
-		return new LookupResult(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining),
-				bytes.size());
+		EncodedValue value = bytes.equals(NULL) ? null
+				: new EncodedValue(this.codec, bytes.substring(bytes.startsWith(NULL) ? 1 : 0));
+		// A value that cannot be read must be a miss, and not fail each hit.
+		EncodedValue.decode(value);
+		return new LookupResult(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining));
 	}
 
-	/** Returns the bytes to store. Throws what the codec throws. */
-	ByteString encode(@Nullable Object value) {
-		if (value == null) {
-			return NULL;
+	/** Returns the bytes to store for an {@link EncodedValue} or {@code null}. */
+	static ByteString bytes(@Nullable Object kept) {
+		if (kept instanceof EncodedValue value) {
+			return value.bytes().startsWith(NULL) ? NULL.concat(value.bytes()) : value.bytes();
 		}
-		ByteString bytes = this.codec.encode(value);
-		return bytes.startsWith(NULL) ? NULL.concat(bytes) : bytes;
+		return NULL;
 	}
 
 	/** Stores a loaded value, unless its key was evicted or set since the miss. */

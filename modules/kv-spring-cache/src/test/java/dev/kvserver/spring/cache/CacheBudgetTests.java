@@ -1,12 +1,14 @@
 package dev.kvserver.spring.cache;
 
 import java.time.Duration;
+import java.util.Collections;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.HeapLimit;
+import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -79,8 +81,12 @@ class CacheBudgetTests {
 		ChangeFeed feed = new ChangeFeed(KvClient.contextOf(one.client()), "other/", Instances.STALENESS);
 		FeedEpoch epoch = feed.confirm().join();
 		NearCache copy = new NearCache(feed, one.timer(), 10_000, Instances.TIME_TO_LIVE);
+		// The parts of a concatenation take no further memory.
+		ByteString bytes = ByteString.copyFrom(new byte[1 << 16]);
+		EncodedValue value = new EncodedValue(KvCodec.of((any) -> bytes, (same) -> same),
+				ByteString.copyFrom(Collections.nCopies((int) (bytesMax / 10 / bytes.size()) + 1, bytes)));
 		for (int key = 0; key < 100; key++) {
-			copy.store(copy.miss(key, CacheKeys.id(key), epoch), "value", (int) (bytesMax / 10));
+			copy.store(copy.miss(key, CacheKeys.id(key), epoch), value);
 		}
 		await("the eviction").until(() -> copy.size() > 0 && copy.size() <= 10);
 		feed.close();

@@ -3,6 +3,7 @@ package dev.kvserver.spring.cache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -197,10 +198,39 @@ class CacheContractTests {
 	}
 
 	@Test
+	void onlySharedCachesHandOutCopiesByDefault() {
+		List<String> value = new ArrayList<>();
+		this.cache.put("a", value);
+		assertThat(this.cache.get("a", Object.class) == value).isEqualTo(!this.instances.properties().isShared());
+	}
+
+	@Test
+	void noCallerCanChangeACopiedValue() {
+		this.instances.properties().setCopyValues(!this.instances.properties().isShared());
+		Cache copying = this.instance.manager().getCache("copying");
+		List<String> value = new ArrayList<>(List.of("kept"));
+		copying.put("put", value);
+		copying.put(new CacheKeysTests.Name("local"), value);
+		assertThat(copying.get("loaded", () -> value)).isSameAs(value);
+		CompletableFuture<List<String>> loading = new CompletableFuture<>();
+		CompletableFuture<List<String>> owner = copying.retrieve("retrieved", () -> loading);
+		CompletableFuture<List<String>> waiter = copying.retrieve("retrieved", () -> loading);
+		loading.complete(value);
+		owner.join().clear();
+		assertThat(waiter.join()).containsExactly("kept");
+		for (Object key : List.of("put", new CacheKeysTests.Name("local"), "loaded", "retrieved")) {
+			requireNonNull(copying.get(key, List.class)).clear();
+			requireNonNull(copying.get(key, () -> value)).clear();
+			copying.retrieve(key, () -> loading).join().clear();
+			assertThat(copying.get(key, Object.class)).isEqualTo(List.of("kept"));
+		}
+	}
+
+	@Test
 	void hitSendsNoRequest() {
 		this.cache.put("a", "one");
 		int requests = this.instance.connection().requestCount();
-		assertThat(this.cache.get("a")).isNotNull().isSameAs(this.cache.get("a"));
+		assertThat(this.cache.get("a", String.class)).isEqualTo("one");
 		assertThat(this.instance.connection().requestCount()).isEqualTo(requests);
 	}
 

@@ -1,14 +1,23 @@
 package dev.kvserver.spring.cache;
 
+import java.io.File;
 import java.math.BigDecimal;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -81,11 +90,30 @@ class CacheKeysTests {
 			.isEqualTo(CacheKeys.id(new SimpleKey(new Object[] { "a" }, 1)));
 	}
 
+	@Test
+	void keysWithSeveralSpellingsHaveTheSameTextExactlyIfTheyAreEqual() throws Exception {
+		List<Object> keys = new ArrayList<>(List.of(new File("a"), new File("a/"), Path.of("a"), Path.of("b"),
+				Date.from(Instant.EPOCH), new java.sql.Date(0), Date.from(Instant.ofEpochMilli(1)),
+				Timestamp.from(Instant.ofEpochSecond(1, 1)), Timestamp.from(Instant.ofEpochSecond(1, 2)),
+				InetAddress.getByAddress("a", new byte[4]), InetAddress.getByAddress("b", new byte[4]),
+				InetAddress.getByAddress(new byte[16]), StandardCharsets.UTF_8, OptionalInt.of(1)));
+		Stream.of("http://a/%c3", "HTTP://A/%C3", "http://a:/%c3", "http://a:80/b", "http://a:080/b", "http://a/B",
+				"http://a/b", "http://a/b?", "http://a/b#", "http://u@a/b", "http://U@a/b", "http://a_b", "http://A_b",
+				"file:/a", "file:///a", "file://a", "file:////a", "file:a", "a", "//a", "urn:a:%c3", "URN:a:%C3")
+			.map(URI::create)
+			.forEach(keys::add);
+		assertThat(keys).noneMatch((key) -> CacheKeys.id(key).isLocal())
+			.allSatisfy((key) -> assertThat(keys)
+				.allMatch((other) -> CacheKeys.id(key).equals(CacheKeys.id(other)) == key.equals(other)));
+	}
+
 	/** Instances with different versions of this module must agree. */
 	@Test
 	void textsAreStable() {
 		assertThat(CacheKeys.id(new SimpleKey("a\n", 42L, null, new Seat("b", 1))))
 			.hasToString("(\"a\\u000a\",Long:42,null,dev.kvserver.spring.cache.CacheKeysTests$Seat(\"b\",Integer:1))");
+		assertThat(CacheKeys.id(List.of(URI.create("HTTP://a:1/%c3?b"), Date.from(Instant.EPOCH), Path.of("a"))))
+			.hasToString("[URI(\"http\",\"a:1\",\"/%C3\",\"b\",null),Date:0,Path:\"a\"]");
 		assertThat(CacheKeys.id("x".repeat(2_000_000)).text()).startsWith("sha256:").hasSize(71);
 	}
 

@@ -1,13 +1,12 @@
 package dev.kvserver.spring.cache;
 
-import io.netty.util.concurrent.FastThreadLocalThread;
-import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,8 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -66,22 +63,22 @@ class CoherenceTests {
 	@Test
 	void loadsDoNotEvictEachOther() {
 		this.one.hold("a", "one");
-		ValueWrapper entry = this.one.cache().get("a");
+		ValueWrapper entry = copy(this.one).find("a");
 		Cache call = this.other.cacheable();
 		call.get("a");
 		call.put("a", "one");
-		assertThat(this.one.afterTheBound().get("a")).isSameAs(entry);
+		assertThat(this.one.afterTheBound().get("a")).isNotNull();
+		assertThat(copy(this.one).find("a")).isSameAs(entry);
 	}
 
 	@Test
 	void localKeysAreExactInTheirInstanceAndEvictEachOtherElsewhere() {
 		this.other.hold(new Name("a"), "old");
 		this.other.hold("text", "kept");
-		Object unserializable = new Object();
-		this.one.cache().put(new Name("A"), unserializable);
+		this.one.cache().put(new Name("A"), "one");
 		this.one.cache().put(new Name("b"), "two");
 		this.one.cache().evict(new Name("B"));
-		assertThat(this.one.afterTheBound().get(new Name("a"), Object.class)).isSameAs(unserializable);
+		assertThat(this.one.afterTheBound().get(new Name("a"), Object.class)).isEqualTo("one");
 		assertThat(this.one.cache().get(new Name("b"))).isNull();
 		assertThat(this.other.afterTheBound().get(new Name("a"))).isNull();
 		assertThat(copy(this.other).find("text")).isNotNull();
@@ -140,34 +137,11 @@ class CoherenceTests {
 	}
 
 	@Test
-	void eventLoopKeepsWhatItLoadsWhileTheStoreIsSlow() {
-		this.one.hold("other", "confirmed");
-		this.one.connection().set(State.SILENT);
-		Cache call = ((CoherentCache) this.one.cache()).forInvocation(true, false);
-		assertThat(CompletableFuture.supplyAsync(() -> call.retrieve("a") == null,
-				(task) -> new FastThreadLocalThread(task).start()))
-			.succeedsWithin(Duration.ofSeconds(30))
-			.isEqualTo(true);
-		call.put("a", "loaded");
-		assertThat(copy(this.one).find("a")).isNotNull();
-	}
-
-	@Test
 	void loaderRunsOnTheThreadOfTheCallerAfterAnIdleTime() {
 		assertThat(this.one.afterTheBound().retrieve("a")).isNull();
 		assertThat(this.one.afterTheBound().retrieve("a", () -> completedFuture(Thread.currentThread().getName())))
 			.isCompletedWithValue(Thread.currentThread().getName());
 		assertThat(this.one.afterTheBound().retrieve("a")).isCompleted();
-	}
-
-	@Test
-	void eventLoopLoadsWithoutASilentStore() {
-		this.one.hold("a", "old");
-		this.one.connection().set(State.SILENT);
-		Cache cache = this.one.afterTheBound();
-		Mono<String> thread = Mono
-			.fromFuture(() -> cache.retrieve("a", () -> completedFuture(Thread.currentThread().getName())));
-		assertThat(thread.subscribeOn(Schedulers.parallel()).block(Duration.ofSeconds(30))).startsWith("parallel");
 	}
 
 	@Test

@@ -21,6 +21,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import dev.kvserver.spring.cache.CoherentCache.Caller;
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -109,12 +110,12 @@ final class Instances implements AutoCloseable {
 
 		/** The cache as one call of a {@code @Cacheable} method sees it. */
 		Cache cacheable() {
-			return ((CoherentCache) cache()).forInvocation(true, true);
+			return ((CoherentCache) cache()).forInvocation(Caller.CACHEABLE, true);
 		}
 
 		/** The cache as a method sees it that changes it and must not block. */
 		Cache nonBlocking() {
-			return ((CoherentCache) cache()).forInvocation(false, false);
+			return ((CoherentCache) cache()).forInvocation(Caller.CHANGE, false);
 		}
 
 		/** Loads a value until it is in the local copy, also if a request times out. */

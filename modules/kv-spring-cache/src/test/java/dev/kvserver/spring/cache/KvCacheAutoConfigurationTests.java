@@ -16,6 +16,7 @@ import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
@@ -29,11 +30,15 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.data.redis.cache.RedisCacheConfiguration;
+import org.springframework.data.redis.serializer.GenericToStringSerializer;
+import org.springframework.data.redis.serializer.RedisSerializationContext.SerializationPair;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 class KvCacheAutoConfigurationTests {
 
@@ -116,6 +121,45 @@ class KvCacheAutoConfigurationTests {
 					.extracting("timeToLive")
 					.containsExactly(Duration.ofSeconds(7), Duration.ofSeconds(9));
 			});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "spring.cache.caffeine.spec=maximumSize=5, false", "kv.cache.caches.a.copy-values=true, true",
+			"spring.cache.redis.time-to-live=30s, true",
+			"spring.cache.redis.time-to-live=30s kv.cache.copy-values=false, false" })
+	void propertiesForRedisAskForCopies(String properties, boolean copies) {
+		this.runner.withPropertyValues(properties.split(" ", -1))
+			.run((context) -> assertThat(format(context).codec() != null).isEqualTo(copies));
+	}
+
+	@Test
+	void prefixAndNullValuesAreAsInRedis() {
+		this.runner
+			.withPropertyValues("spring.cache.redis.key-prefix=shop:", "spring.cache.redis.cache-null-values=false")
+			.run((context) -> {
+				assertThat(format(context).namePrefix()).isEqualTo("shop:");
+				assertThatIllegalArgumentException().isThrownBy(() -> format(context).encode(null));
+			});
+	}
+
+	@Test
+	void serializerAndTransactionsAreAsInRedis() {
+		RedisCacheManagerBuilderCustomizer customizer = (builder) -> builder.transactionAware()
+			.cacheDefaults(builder.cacheDefaults()
+				.serializeValuesWith(SerializationPair.fromSerializer(new GenericToStringSerializer<>(Long.class))));
+		this.runner.withBean(RedisCacheManagerBuilderCustomizer.class, () -> customizer)
+			.withPropertyValues("spring.cache.redis.key-prefix=shop:")
+			.run((context) -> {
+				assertThat(context.getBean(KvCacheProperties.class).isTransactionAware()).isTrue();
+				assertThat(format(context).namePrefix()).isEqualTo("shop:");
+				Object kept = format(context).encode(42L);
+				assertThat(EncodedValue.sizeBytes(kept)).isEqualTo(2);
+				assertThat(EncodedValue.decode(kept)).isEqualTo(42L);
+			});
+	}
+
+	private static CacheFormat format(ApplicationContext context) {
+		return ((CoherentCache) context.getBean(KvCacheManager.class).getCache("a")).parts().format();
 	}
 
 	@Test

@@ -4,12 +4,14 @@ import java.io.File;
 import java.io.IOException;
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -29,8 +31,12 @@ import dev.kvserver.spring.cache.Instances.Instance;
 import dev.kvserver.testing.KeyLayoutPage;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.interceptor.SimpleKey;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -81,6 +87,17 @@ class SharedValuesTests {
 	}
 
 	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void uriIsSharedAndAnUnknownTypeOfKeyIsLoggedOnce(CapturedOutput output) {
+		this.one.cache().get(URI.create("https://example.com/a"), () -> "one");
+		assertThat(this.other.cache().get(URI.create("https://EXAMPLE.com/a"), String.class)).isEqualTo("one");
+		assertThat(output).doesNotContain("does not share");
+		this.one.cache().get(new SimpleKey(1, new AtomicLong()), () -> "one");
+		this.one.cache().put(new AtomicLong(), "two");
+		assertThat(output.getAll()).containsOnlyOnce("does not share").contains(AtomicLong.class.getName());
+	}
+
+	@Test
 	void copyExpiresWithTheSharedValue() {
 		this.one.cache().put("a", "one");
 		this.other.timer().advance(Instances.TIME_TO_LIVE.minusHours(1));
@@ -92,11 +109,11 @@ class SharedValuesTests {
 	@Test
 	void valuesThatAnotherClientDeletesOrOverwritesAreEvicted() {
 		List.of(1, 2, 3).forEach((key) -> this.one.hold(key, "old"));
-		ValueWrapper untouched = this.one.cache().get(3);
+		ValueWrapper untouched = ((CoherentCache) this.one.cache()).parts().copy().find(3);
 		this.other.client().delete(this.prefix + "values/books/Integer:1");
 		this.other.client().put(this.prefix + "values/books/Integer:2", "other");
 		await("the evictions").until(() -> this.one.cache().get(1) == null && this.one.cache().get(2) == null);
-		assertThat(this.one.cache().get(3)).isSameAs(untouched);
+		assertThat(((CoherentCache) this.one.cache()).parts().copy().find(3)).isNotNull().isSameAs(untouched);
 	}
 
 	@Test
@@ -123,7 +140,7 @@ class SharedValuesTests {
 			this.other.hold(size, "old");
 			byte[] value = new byte[size];
 			this.one.cache().put(size, value);
-			assertThat(this.one.afterTheBound().get(size, Object.class)).isSameAs(value);
+			assertThat(this.one.afterTheBound().get(size, byte[].class)).hasSameSizeAs(value);
 			assertThat(this.other.afterTheBound().get(size)).isNull();
 		}
 	}

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.cache;
 
+import java.io.Serializable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -41,8 +42,9 @@ public class CacheHitBenchmark {
 
 	private static final int KEYS = 1024;
 
-	/** {@code kv} with its defaults, or a specification of Caffeine. */
-	@Param({ "kv", "maximumSize=10000,expireAfterWrite=10m,recordStats", "maximumSize=10000", "initialCapacity=16" })
+	/** {@code kv} with its defaults or with copies, or a specification of Caffeine. */
+	@Param({ "kv", "kv-copies", "maximumSize=10000,expireAfterWrite=10m,recordStats", "maximumSize=10000",
+			"initialCapacity=16" })
 	public String provider;
 
 	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
@@ -57,14 +59,16 @@ public class CacheHitBenchmark {
 
 	@Setup
 	public void fill() {
-		if (this.provider.equals("kv")) {
+		if (this.provider.startsWith("kv")) {
+			KvCacheProperties properties = new KvCacheProperties();
+			properties.setCopyValues(this.provider.equals("kv-copies"));
 			this.context.registerBean(KvServer.class, () -> KvServer.open(KvServerOptions.builder().build()));
 			this.context.registerBean(KvClient.class,
 					() -> KvClient.builder(this.context.getBean(KvServer.class).store()).build());
 			this.context.registerBean(KvCacheManager.class,
-					() -> new KvCacheManager(this.context.getBean(KvClient.class), new KvCacheProperties()));
-			this.context.registerBean(ResolverInstaller.class,
-					() -> new ResolverInstaller(this.context.getBeanFactory()));
+					() -> new KvCacheManager(this.context.getBean(KvClient.class), properties));
+			this.context.registerBean(InterceptorInstaller.class,
+					() -> new InterceptorInstaller(this.context.getBeanFactory()));
 		}
 		else {
 			CaffeineCacheManager caffeine = new CaffeineCacheManager();
@@ -77,7 +81,7 @@ public class CacheHitBenchmark {
 		this.books = this.context.getBean(Books.class);
 		for (String key : this.keys) {
 			while (this.cache.get(key) == null) {
-				this.books.title(key);
+				this.books.find(key);
 			}
 		}
 	}
@@ -94,8 +98,8 @@ public class CacheHitBenchmark {
 	}
 
 	@Benchmark
-	public String cacheable() {
-		return this.books.title(nextKey());
+	public Book cacheable() {
+		return this.books.find(nextKey());
 	}
 
 	private String nextKey() {
@@ -111,9 +115,14 @@ public class CacheHitBenchmark {
 	static class Books {
 
 		@Cacheable("books")
-		public String title(String key) {
-			return "The title of " + key;
+		public Book find(String key) {
+			return new Book(key, "The title of " + key, 300);
 		}
+
+	}
+
+	/** A small value. The cost of a copy grows with the number of objects and classes. */
+	public record Book(String id, String title, int pages) implements Serializable {
 
 	}
 

@@ -6,9 +6,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
+import dev.kvserver.spring.cache.CoherentCache.Caller;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
-import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.core.KotlinDetector;
@@ -21,7 +21,7 @@ import org.springframework.core.ReactiveAdapterRegistry;
  * Spring calls {@code put} both for loaded and for changed values, and only the latter
  * are announced. The view can tell them apart, since it knows the operation and its miss.
  */
-final class InvocationResolver implements CacheResolver {
+final class CacheViews {
 
 	private static final ClassValue<Boolean> BLOCKING = new ClassValue<>() {
 
@@ -33,32 +33,33 @@ final class InvocationResolver implements CacheResolver {
 
 	};
 
-	private final CacheResolver resolver;
-
-	InvocationResolver(CacheResolver resolver) {
-		this.resolver = resolver;
+	private CacheViews() {
 	}
 
-	@Override
-	public Collection<? extends Cache> resolveCaches(CacheOperationInvocationContext<?> context) {
-		List<Cache> views = new ArrayList<>(1);
-		for (Cache cache : this.resolver.resolveCaches(context)) {
-			views.add(view(cache, context));
+	static Collection<Cache> of(Collection<? extends Cache> caches, CacheOperationInvocationContext<?> context) {
+		Caller caller = (context.getOperation() instanceof CacheableOperation) ? Caller.CACHEABLE : Caller.CHANGE;
+		boolean blocking = isBlocking(context.getMethod());
+		List<Cache> views = new ArrayList<>(caches.size());
+		for (Cache cache : caches) {
+			views.add(of(cache, caller, blocking));
 		}
 		return views;
 	}
 
-	private static Cache view(Cache cache, CacheOperationInvocationContext<?> context) {
+	static Cache of(Cache cache, Caller caller, boolean blocking) {
 		if (cache instanceof CoherentCache coherent) {
-			Method method = context.getMethod();
-			return coherent.forInvocation(context.getOperation() instanceof CacheableOperation,
-					BLOCKING.get(method.getReturnType()) && !KotlinDetector.isSuspendingFunction(method));
+			return coherent.forInvocation(caller, blocking);
 		}
 		if (cache.getClass() == TransactionAwareCacheDecorator.class
 				&& ((TransactionAwareCacheDecorator) cache).getTargetCache() instanceof CoherentCache target) {
-			return view(target.transactionAware(), context);
+			return target.transactionAware().forInvocation(caller, blocking);
 		}
 		return cache;
+	}
+
+	/** Whether a method has its result when it returns. */
+	static boolean isBlocking(Method method) {
+		return BLOCKING.get(method.getReturnType()) && !KotlinDetector.isSuspendingFunction(method);
 	}
 
 }

@@ -1,0 +1,83 @@
+package dev.kvserver.spring.cache;
+
+import java.lang.reflect.Method;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+
+/**
+ * One call of an annotated method. If the error handler throws, Spring skips the
+ * remaining changes of the call, and their entries would stay in use. So the exception is
+ * kept until the method is about to run, or the call ends.
+ */
+final class CacheCall implements CacheOperationInvoker {
+
+	/** Not set while the method itself runs. */
+	private static final ThreadLocal<@Nullable CacheCall> CURRENT = new ThreadLocal<>();
+
+	private final CacheOperationInvoker invoker;
+
+	private final Method method;
+
+	private final @Nullable CacheCall outer = CURRENT.get();
+
+	private @Nullable RuntimeException failure;
+
+	private CacheCall(CacheOperationInvoker invoker, Method method) {
+		this.invoker = invoker;
+		this.method = method;
+	}
+
+	/** Begins a call, which the same thread must {@link #end}. */
+	static CacheCall begin(CacheOperationInvoker invoker, Method method) {
+		CacheCall call = new CacheCall(invoker, method);
+		CURRENT.set(call);
+		return call;
+	}
+
+	/** Makes a change. Its exception is only thrown now if no call can keep it. */
+	static void change(Runnable change) {
+		try {
+			change.run();
+		}
+		catch (RuntimeException ex) {
+			CacheCall call = CURRENT.get();
+			if (call == null || !CacheViews.isBlocking(call.method)) {
+				throw ex;
+			}
+			if (call.failure == null) {
+				call.failure = ex;
+			}
+		}
+	}
+
+	/** Whether the call of this thread will fail, so that it need not wait any more. */
+	static boolean isFailing() {
+		CacheCall call = CURRENT.get();
+		return call != null && call.failure != null;
+	}
+
+	@Override
+	public @Nullable Object invoke() {
+		throwFailure();
+		CacheCall current = CURRENT.get();
+		CURRENT.set(null);
+		try {
+			return this.invoker.invoke();
+		}
+		finally {
+			CURRENT.set(current);
+		}
+	}
+
+	void throwFailure() {
+		if (this.failure != null) {
+			throw this.failure;
+		}
+	}
+
+	void end() {
+		CURRENT.set(this.outer);
+	}
+
+}

@@ -1,0 +1,74 @@
+package dev.kvserver.spring.cache;
+
+import java.lang.reflect.Method;
+import java.util.Collection;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheOperationInvocationContext;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.interceptor.CacheResolver;
+
+/**
+ * Takes the place of Spring's interceptor, to use {@linkplain CacheViews views} and
+ * {@linkplain CacheCall calls}. It behaves like that one in an application without a
+ * {@link KvCacheManager}. Thread-safe.
+ */
+@SuppressWarnings("serial")
+final class CoherentInterceptor extends CacheInterceptor {
+
+	private volatile boolean active;
+
+	CoherentInterceptor(CacheInterceptor original, BeanFactory beans) {
+		// The original creates these when they are first needed.
+		configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
+		setCacheOperationSource(original.getCacheOperationSource());
+		setBeanFactory(beans);
+	}
+
+	void activate() {
+		this.active = true;
+	}
+
+	@Override
+	protected Collection<? extends Cache> getCaches(CacheOperationInvocationContext<CacheOperation> context,
+			CacheResolver resolver) {
+		return CacheViews.of(super.getCaches(context, resolver), context);
+	}
+
+	@Override
+	protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method,
+			@Nullable Object[] arguments) {
+		if (!this.active) {
+			return super.execute(invoker, target, method, arguments);
+		}
+		CacheCall call = CacheCall.begin(invoker, method);
+		try {
+			Object result = super.execute(call, target, method, arguments);
+			call.throwFailure();
+			return result;
+		}
+		finally {
+			call.end();
+		}
+	}
+
+	@Override
+	protected void doPut(Cache cache, Object key, @Nullable Object value) {
+		CacheCall.change(() -> super.doPut(cache, key, value));
+	}
+
+	@Override
+	protected void doEvict(Cache cache, Object key, boolean immediate) {
+		CacheCall.change(() -> super.doEvict(cache, key, immediate));
+	}
+
+	@Override
+	protected void doClear(Cache cache, boolean immediate) {
+		CacheCall.change(() -> super.doClear(cache, immediate));
+	}
+
+}

@@ -1,0 +1,109 @@
+package dev.kvserver.spring.cache;
+
+import java.util.Collection;
+
+import dev.kvserver.spring.cache.CoherentCache.Caller;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.core.PriorityOrdered;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Replaces Spring's cache interceptors by {@link CoherentInterceptor}, and gives the
+ * managers their error handler. The aspect of AspectJ and a subclass of the application
+ * cannot be replaced. They get {@linkplain CacheViews views} from their resolvers and
+ * managers instead.
+ */
+final class InterceptorInstaller implements BeanPostProcessor, PriorityOrdered, SmartInitializingSingleton {
+
+	private final ConfigurableListableBeanFactory beans;
+
+	InterceptorInstaller(ConfigurableListableBeanFactory beans) {
+		this.beans = beans;
+	}
+
+	/** The creation of later post-processors can already create the interceptors. */
+	@Override
+	public int getOrder() {
+		return LOWEST_PRECEDENCE;
+	}
+
+	@Override
+	public Object postProcessBeforeInitialization(Object bean, String name) {
+		return (bean.getClass() == CacheInterceptor.class)
+				? new CoherentInterceptor((CacheInterceptor) bean, this.beans) : bean;
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beans, KvCacheManager.class).length > 0) {
+			this.beans.getBeansOfType(CacheAspectSupport.class).values().forEach(this::install);
+		}
+	}
+
+	private void install(CacheAspectSupport aspect) {
+		for (KvCacheManager manager : this.beans.getBeansOfType(KvCacheManager.class).values()) {
+			manager.setErrorHandler(aspect::getErrorHandler);
+		}
+		if (aspect instanceof CoherentInterceptor interceptor) {
+			interceptor.activate();
+			return;
+		}
+		if (aspect.getCacheResolver() == null) {
+			// The aspect has not resolved its cache manager yet.
+			aspect.afterSingletonsInstantiated();
+		}
+		aspect.setCacheResolver(withViews(requireNonNull(aspect.getCacheResolver())));
+		aspect.setBeanFactory(new NamedBeans(this.beans));
+	}
+
+	private static CacheResolver withViews(CacheResolver resolver) {
+		return (context) -> CacheViews.of(resolver.resolveCaches(context), context);
+	}
+
+	/** Where an aspect finds the resolvers and managers that operations name. */
+	@SuppressWarnings("serial")
+	private static final class NamedBeans extends DefaultListableBeanFactory {
+
+		NamedBeans(BeanFactory parent) {
+			super(parent);
+		}
+
+		@Override
+		public <T> T getBean(String name, Class<T> type) {
+			T bean = super.getBean(name, type);
+			if (type == CacheResolver.class) {
+				return type.cast(withViews((CacheResolver) bean));
+			}
+			return (type == CacheManager.class) ? type.cast(new NamedManager((CacheManager) bean)) : bean;
+		}
+
+	}
+
+	private record NamedManager(CacheManager manager) implements CacheManager {
+
+		@Override
+		public @Nullable Cache getCache(String name) {
+			Cache cache = this.manager.getCache(name);
+			return (cache != null) ? CacheViews.of(cache, Caller.ANY_OPERATION, true) : null;
+		}
+
+		@Override
+		public Collection<String> getCacheNames() {
+			return this.manager.getCacheNames();
+		}
+
+	}
+
+}

@@ -1,0 +1,9 @@
+/**
+ * What other libraries load as a service.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.spring.cache.internal;
+
+import org.jspecify.annotations.NullMarked;
