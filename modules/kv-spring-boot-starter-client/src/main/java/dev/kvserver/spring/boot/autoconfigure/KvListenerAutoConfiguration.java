@@ -12,10 +12,13 @@ import dev.kvserver.spring.boot.internal.listener.ApplicationValueConverter;
 import dev.kvserver.spring.boot.internal.listener.ApplicationValueConverter.JsonValues;
 import dev.kvserver.spring.boot.internal.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.internal.listener.KvListenerLifecycle;
+import dev.kvserver.spring.boot.internal.listener.ListenerInterrupter;
 import dev.kvserver.spring.boot.internal.listener.QueueListenerLifecycle;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.listener.KvQueueListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
+import tools.jackson.databind.json.JsonMapper;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -31,7 +34,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.convert.ConversionService;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for methods annotated with
@@ -78,6 +80,14 @@ public final class KvListenerAutoConfiguration {
 	QueueListenerLifecycle kvQueueListenerLifecycle(KvListenerBeanPostProcessor listeners,
 			ObjectProvider<KvQueues> queues, ObjectProvider<KvTemplate> templates) {
 		return new QueueListenerLifecycle(listeners, queues, templates);
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+	ListenerInterrupter kvListenerInterrupter(ObjectProvider<KvListenerLifecycle> keys,
+			ObjectProvider<QueueListenerLifecycle> queues) {
+		return new ListenerInterrupter(keys, queues);
 	}
 
 	@Bean

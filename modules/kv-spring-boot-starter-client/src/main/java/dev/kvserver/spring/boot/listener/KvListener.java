@@ -7,6 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 import dev.kvserver.client.watch.KvEvent;
+
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
@@ -24,10 +25,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  * which does not delay other listeners. Exceptions are logged, and the next event is
  * delivered.
  * <p>
- * The method can be a suspending function of Kotlin, and can return a
+ * The method can be a suspending function of Kotlin, and can return a {@code Future}, a
  * {@code CompletionStage} or a reactive type such as {@code Mono} or {@code Flux}, which
  * is subscribed to. The next event is then delivered when it has completed, and an error
- * is logged like an exception. The stop of the context cancels the subscription.
+ * is logged like an exception. The stop of the context cancels the subscription. It waits
+ * for other calls, and interrupts them after the timeout of its phase. A method whose
+ * work cannot be awaited fails the start, such as one that is {@code @Async} without a
+ * future, or returns a {@code Callable}.
  * <p>
  * Methods are called from the end of the start of the context until its stop begins.
  * After a lost connection or a restart of the server, no event is lost or delivered

@@ -18,7 +18,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * When the context stops, no more items are taken. Running calls have
  * {@code spring.lifecycle.timeout-per-shutdown-phase} to end. They are then interrupted,
- * and their items return to the queue. A call is also interrupted if its claim is lost.
+ * and have 30 seconds more before other beans stop. Their items return to the queue
+ * without losing an attempt. A call is also interrupted if its claim is lost.
  * <p>
  * All attributes can have placeholders and expressions.
  */
@@ -64,5 +65,12 @@ public @interface KvQueueListener {
 	 * @return a duration; empty for 15 minutes
 	 */
 	String unreadableTimeout() default "";
+
+	/**
+	 * Whether a failed item keeps the messages of its exceptions, and not only their
+	 * classes. They are stored as plain text, so turn this off for encrypted items.
+	 * @return {@code true} or {@code false}; empty for {@code true}
+	 */
+	String keepMessages() default "";
 
 }

@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
+
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
@@ -103,6 +105,20 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 			this.watches.forEach(KvWatch::close);
 			this.watches.clear();
 		}
+	}
+
+	/** If Spring stops waiting for the calls, the {@link ListenerInterrupter} follows. */
+	@Override
+	public void stop(Runnable callback) {
+		stop();
+		Futures.onDone(this.listeners.keyListeners().all((listener) -> listener.invoker().callsEnded()),
+				(nothing, never) -> callback.run());
+	}
+
+	/** Interrupts the calls that have outlasted a stop. Completes at their end. */
+	CompletableFuture<Void> interrupt() {
+		return isRunning() ? CompletableFuture.completedFuture(null)
+				: this.listeners.keyListeners().all((listener) -> listener.invoker().interrupt());
 	}
 
 	@Override

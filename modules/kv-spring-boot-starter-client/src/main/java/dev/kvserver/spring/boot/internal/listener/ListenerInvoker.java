@@ -4,18 +4,23 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.KotlinDetector;
-import org.springframework.util.ReflectionUtils;
 
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.watch.KvEvent;
+
+import org.springframework.core.KotlinDetector;
+import org.springframework.util.ReflectionUtils;
 
 /** Calls the method of a listener of keys or of a queue. */
 public final class ListenerInvoker {
@@ -30,6 +35,8 @@ public final class ListenerInvoker {
 
 	private final List<BiConsumer<Duration, @Nullable Throwable>> observers = new CopyOnWriteArrayList<>();
 
+	private final Set<ListenerCall> calls = ConcurrentHashMap.newKeySet();
+
 	private volatile BooleanSupplier running = () -> false;
 
 	ListenerInvoker(Class<?> annotation, Object bean, String beanName, Method method) {
@@ -38,9 +45,9 @@ public final class ListenerInvoker {
 		this.name = "@" + annotation.getSimpleName() + " method '" + method.toGenericString() + "' of bean '" + beanName
 				+ "'";
 		this.id = beanName + "." + method.getName();
-		if (ListenerResult.lacksAdapter(method.getReturnType())) {
-			throw new IllegalStateException(
-					this.name + " returns a Flow, which cannot be collected: add kotlinx-coroutines-reactor");
+		String problem = ListenerSignature.problem(bean, method);
+		if (problem != null) {
+			throw new IllegalStateException(this.name + " " + problem);
 		}
 		ReflectionUtils.makeAccessible(method);
 	}
@@ -83,27 +90,60 @@ public final class ListenerInvoker {
 	 */
 	@Nullable Throwable invoke(@Nullable KvTracer tracer, List<KvEvent> events, CompletableFuture<?> cancelled,
 			@Nullable Object[] arguments) {
+		ListenerCall call = new ListenerCall();
+		this.calls.add(call);
+		Futures.onDone(call.ended(), (nothing, never) -> this.calls.remove(call));
+		try {
+			// A stop may have missed this call.
+			return cancelled.isDone() ? failureOf(cancelled) : run(call, tracer, events, cancelled, arguments);
+		}
+		finally {
+			call.leave();
+		}
+	}
+
+	private @Nullable Throwable run(ListenerCall call, @Nullable KvTracer tracer, List<KvEvent> events,
+			CompletableFuture<?> cancelled, @Nullable Object[] arguments) {
 		long start = System.nanoTime();
 		KvTracer.Span span = (tracer != null) ? tracer.listener(this.id, events) : null;
-		CompletableFuture<Void> end = (span != null) ? span.run(() -> call(arguments)) : call(arguments);
-		Throwable failure = CompletableFuture.anyOf(end, cancelled).handle((any, ex) -> ex).join();
-		end.cancel(false);
+		CompletableFuture<Void> end = (span != null) ? span.run(() -> start(call, arguments)) : start(call, arguments);
+		Throwable failure = call.outcome(failureOf(CompletableFuture.anyOf(end, cancelled)));
 		if (span != null) {
 			span.end(null, failure);
 		}
 		this.observers.forEach((observer) -> observer.accept(Duration.ofNanos(System.nanoTime() - start), failure));
+		return failure;
+	}
+
+	private static @Nullable Throwable failureOf(CompletableFuture<?> future) {
+		Throwable failure = future.handle((any, ex) -> ex).join();
 		return (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause() : failure;
 	}
 
+	/** Completes when the calls that run now on other threads have ended. */
+	CompletableFuture<Void> callsEnded() {
+		return CompletableFuture.allOf(otherCalls().map(ListenerCall::ended).toArray(CompletableFuture<?>[]::new));
+	}
+
+	/** Interrupts these calls, and completes when they have ended. */
+	CompletableFuture<Void> interrupt() {
+		otherCalls().forEach(ListenerCall::interrupt);
+		return callsEnded();
+	}
+
+	private Stream<ListenerCall> otherCalls() {
+		return this.calls.stream().filter((call) -> !call.runsHere());
+	}
+
 	/** Calls the method. The result is done when its work is. */
-	private CompletableFuture<Void> call(@Nullable Object[] arguments) {
-		CompletableFuture<Void> end = new CompletableFuture<>();
+	private CompletableFuture<Void> start(ListenerCall call, @Nullable Object[] arguments) {
+		CompletableFuture<Void> end = call.begin();
 		try {
 			if (KotlinDetector.isSuspendingFunction(this.method)) {
-				SuspendingCall.start(this.bean, this.method, arguments, end);
+				SuspendingCall.start(this.bean, this.method, arguments, call);
 			}
 			else {
-				ListenerResult.follow(this.method.invoke(this.bean, arguments), end);
+				ListenerResult.follow(this.method.invoke(this.bean, arguments), call);
 			}
 		}
 		catch (InvocationTargetException ex) {

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The listeners of one kind. Thread-safe.
@@ -37,6 +39,15 @@ final class ListenerRegistry<L> {
 			before = List.copyOf(this.found);
 		}
 		before.forEach(consumer);
+	}
+
+	/** Starts an action for each listener. Completes when all of them have. */
+	CompletableFuture<Void> all(Function<L, CompletableFuture<?>> action) {
+		List<L> current;
+		synchronized (this) {
+			current = List.copyOf(this.found);
+		}
+		return CompletableFuture.allOf(current.stream().map(action).toArray(CompletableFuture<?>[]::new));
 	}
 
 	synchronized void detach(Object owner) {

@@ -1,19 +1,24 @@
 package dev.kvserver.spring.boot.internal.listener;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.FlowAdapters;
 import org.reactivestreams.Publisher;
 import reactor.core.CorePublisher;
 import reactor.core.publisher.Flux;
+
+import dev.kvserver.api.internal.Futures;
+
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
-
-import dev.kvserver.api.internal.Futures;
 
 /** Follows the result of a listener method, which may continue after it has returned. */
 final class ListenerResult {
@@ -24,37 +29,92 @@ final class ListenerResult {
 	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.publisher.Flux",
 			ListenerResult.class.getClassLoader());
 
+	/**
+	 * Types that stand for work that is still to come. Most of their libraries are
+	 * absent.
+	 */
+	private static final Set<String> UNFINISHED = Set.of("java.lang.Runnable", "java.util.concurrent.Callable",
+			"java.util.function.Supplier", "java.util.stream.BaseStream", "kotlin.Function",
+			"kotlin.sequences.Sequence", "kotlinx.coroutines.Job", "kotlinx.coroutines.flow.Flow",
+			"io.vertx.core.Future", "scala.concurrent.Future",
+			"org.springframework.web.context.request.async.DeferredResult",
+			"org.springframework.web.context.request.async.WebAsyncTask",
+			"org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
+			"org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
+
 	private ListenerResult() {
 	}
 
-	/** Whether a type needs a subscription, but the library for that is missing. */
-	static boolean lacksAdapter(Class<?> type) {
-		return type.getName().equals("kotlinx.coroutines.flow.Flow")
-				&& ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) == null;
+	/** Whether a type stands for work whose end can be awaited. */
+	static boolean canFollow(Class<?> type) {
+		return Stream.of(CompletionStage.class, Future.class, Flow.Publisher.class)
+			.anyMatch((known) -> known.isAssignableFrom(type)) || (REACTIVE && ReactiveTypes.supports(type));
+	}
+
+	/** Whether a type stands for work whose end cannot be awaited. */
+	static boolean cannotFollow(Class<?> type) {
+		return isUnfinished(type) && !canFollow(type);
+	}
+
+	private static boolean isUnfinished(@Nullable Class<?> type) {
+		return type != null && (UNFINISHED.contains(type.getName()) || isUnfinished(type.getSuperclass())
+				|| Stream.of(type.getInterfaces()).anyMatch(ListenerResult::isUnfinished));
+	}
+
+	/** The rest of a sentence about a method with such a result. */
+	static String refusal(String type) {
+		return "returns " + type + ", whose work cannot be awaited. Do the work in the method, or return one Future, "
+				+ "CompletionStage or Publisher"
+				+ (type.contains("kotlinx.") ? ". Flow and Deferred need kotlinx-coroutines-reactor" : "");
 	}
 
 	/**
-	 * Subscribes to a result if it is reactive. Its values are ignored.
-	 * @param result what the method has returned
-	 * @param end completed when the result is; if the caller cancels it, the subscription
-	 * is cancelled
+	 * Completes the work of a call when its result is done, and ignores the values.
+	 * Subscribes to a reactive result, and blocks for a future that has no callbacks.
 	 */
-	static void follow(@Nullable Object result, CompletableFuture<Void> end) {
+	static void follow(@Nullable Object result, ListenerCall call) {
+		CompletableFuture<Void> end = call.work();
 		if (result instanceof CompletionStage<?> stage) {
 			var unused = stage.whenComplete((value, failure) -> Futures.complete(end, null, failure));
 			return;
 		}
 		Object adapted = (REACTIVE && result != null) ? ReactiveTypes.adapt(result) : result;
 		if (adapted instanceof Flow.Publisher<?> publisher) {
-			publisher.subscribe(new EndSubscriber(end));
+			publisher.subscribe(new EndSubscriber(end, call.abandoned()));
+		}
+		else if (result instanceof Future<?> future) {
+			await(future, end);
+		}
+		else if (result != null && isUnfinished(result.getClass())) {
+			throw new IllegalStateException("The listener " + refusal(result.getClass().getName()));
 		}
 		else {
 			end.complete(null);
 		}
 	}
 
+	private static void await(Future<?> future, CompletableFuture<Void> end) {
+		try {
+			future.get();
+			end.complete(null);
+		}
+		catch (ExecutionException ex) {
+			end.completeExceptionally((ex.getCause() != null) ? ex.getCause() : ex);
+		}
+		catch (InterruptedException ex) {
+			future.cancel(true);
+			end.completeExceptionally(ex);
+			Thread.currentThread().interrupt();
+		}
+	}
+
 	/** Only loaded if Reactive Streams is on the class path. */
 	private static final class ReactiveTypes {
+
+		static boolean supports(Class<?> type) {
+			return Publisher.class.isAssignableFrom(type)
+					|| ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
+		}
 
 		/** Converts the types that Spring knows to the publisher of the JDK. */
 		static Object adapt(Object result) {
@@ -85,14 +145,17 @@ final class ListenerResult {
 	 * Consumes all values of a publisher.
 	 *
 	 * @param end the end of the subscription
+	 * @param abandoned cancels the subscription
 	 */
-	private record EndSubscriber(CompletableFuture<Void> end) implements Flow.Subscriber<Object> {
+	private record EndSubscriber(CompletableFuture<Void> end,
+			CompletableFuture<Void> abandoned) implements Flow.Subscriber<Object> {
 
 		@Override
 		public void onSubscribe(Flow.Subscription subscription) {
-			Futures.onDone(this.end, (nothing, failure) -> {
-				if (this.end.isCancelled()) {
+			Futures.onDone(this.abandoned, (nothing, never) -> {
+				if (!this.end.isDone()) {
 					subscription.cancel();
+					this.end.cancel(false);
 				}
 			});
 			subscription.request(Long.MAX_VALUE);

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-import org.springframework.beans.factory.ObjectProvider;
-
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
+
+import org.springframework.beans.factory.ObjectProvider;
 
 /**
  * Starts and stops the workers of queue listeners. They are paused between tests, so that
@@ -26,6 +26,9 @@ public final class QueueListenerLifecycle extends PhasedLifecycle {
 
 	/** Guarded by this. */
 	private final List<QueueWorker> workers = new ArrayList<>();
+
+	/** Done when the workers of the last stop have ended. */
+	private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
 	public QueueListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvQueues> queues,
 			ObjectProvider<KvTemplate> templates) {
@@ -62,10 +65,7 @@ public final class QueueListenerLifecycle extends PhasedLifecycle {
 		stopWorkers().join();
 	}
 
-	/**
-	 * If Spring stops waiting, a later phase revokes the claims, which interrupts the
-	 * calls.
-	 */
+	/** If Spring stops waiting for the calls, the {@link ListenerInterrupter} follows. */
 	@Override
 	public void stop(Runnable callback) {
 		Futures.onDone(stopWorkers(), (nothing, never) -> callback.run());
@@ -74,9 +74,17 @@ public final class QueueListenerLifecycle extends PhasedLifecycle {
 	private synchronized CompletableFuture<Void> stopWorkers() {
 		setRunning(false);
 		this.listeners.detach(this);
-		CompletableFuture<Void> ended = all(QueueWorker::stop);
+		this.ended = all(QueueWorker::stop);
 		this.workers.clear();
-		return ended;
+		return this.ended;
+	}
+
+	/**
+	 * Interrupts the calls that have outlasted a stop. Completes when they have ended,
+	 * and their items are back in the queue.
+	 */
+	CompletableFuture<Void> interrupt() {
+		return CompletableFuture.allOf(this.ended, this.listeners.all((listener) -> listener.invoker().interrupt()));
 	}
 
 	/**

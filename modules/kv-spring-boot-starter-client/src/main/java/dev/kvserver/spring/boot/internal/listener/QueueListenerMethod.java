@@ -12,12 +12,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.boot.convert.DurationStyle;
-import org.springframework.core.GenericTypeResolver;
-import org.springframework.core.KotlinDetector;
-import org.springframework.core.ParameterizedTypeReference;
-
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
@@ -27,7 +21,18 @@ import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.queue.KvRetryPolicy;
 import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.listener.KvQueueListener;
+
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.support.DefaultConversionService;
 
 /** A bean method that is annotated with {@link KvQueueListener}. */
 final class QueueListenerMethod {
@@ -56,6 +61,11 @@ final class QueueListenerMethod {
 				|| parameters[0] == KvClaim.class) {
 			throw new IllegalStateException(this.invoker.name()
 					+ " cannot be called: it must not be static, and take an item, optionally followed by a KvClaim");
+		}
+		if (AnnotatedElementUtils.hasAnnotation(
+				AopUtils.getMostSpecificMethod(method, AopProxyUtils.ultimateTargetClass(bean)), KvLeaderOnly.class)) {
+			throw new IllegalStateException(this.invoker.name() + " must not be @KvLeaderOnly: the other instances "
+					+ "would skip their calls, and the items would be lost");
 		}
 		this.type = GenericTypeResolver.resolveType(method.getGenericParameterTypes()[0],
 				AopProxyUtils.ultimateTargetClass(bean));
@@ -86,14 +96,20 @@ final class QueueListenerMethod {
 			.maxDelay(parse("maxDelay", resolver.apply(annotation.maxDelay()), duration, defaults.maxDelay()))
 			.unreadableTimeout(parse("unreadableTimeout", resolver.apply(annotation.unreadableTimeout()), duration,
 					defaults.unreadableTimeout()))
+			.keepMessages(parse("keepMessages", resolver.apply(annotation.keepMessages()), QueueListenerMethod::flag,
+					defaults.keepMessages()))
 			.build();
+	}
+
+	private static boolean flag(String text) {
+		return Objects.requireNonNull(DefaultConversionService.getSharedInstance().convert(text, Boolean.class));
 	}
 
 	private static <T> T parse(String attribute, String text, Function<String, T> parser, T standard) {
 		try {
 			return text.isBlank() ? standard : parser.apply(text.strip());
 		}
-		catch (IllegalArgumentException ex) {
+		catch (IllegalArgumentException | ConversionException ex) {
 			throw new IllegalArgumentException(
 					attribute + ": " + text + " (expected: a value such as " + standard + ")", ex);
 		}

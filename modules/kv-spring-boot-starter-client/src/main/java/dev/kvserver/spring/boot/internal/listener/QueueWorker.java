@@ -65,7 +65,8 @@ final class QueueWorker {
 		if (this.call.isDone()) {
 			this.thread.interrupt();
 		}
-		return this.ended;
+		// A listener that closes its context cannot wait for itself.
+		return (Thread.currentThread() == this.thread) ? CompletableFuture.completedFuture(null) : this.ended;
 	}
 
 	boolean isRunning() {
@@ -129,9 +130,15 @@ final class QueueWorker {
 			if (failure == null) {
 				claim.acknowledge();
 			}
+			else if (failure instanceof ListenerCall.ShutdownException) {
+				logger.info(this.invoker.name() + " was interrupted, since the application stops. The item "
+						+ claim.id() + " returns to the queue");
+				claim.putBack();
+			}
 			else {
 				logger.warn(this.invoker.name() + " has failed in attempt " + claim.attempt() + " of the item "
 						+ claim.id(), failure);
+				claim.fail(failure);
 			}
 		}
 		finally {

@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.internal.listener;
 
 import java.lang.reflect.Method;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
 
 import kotlin.ResultKt;
 import kotlin.coroutines.Continuation;
@@ -17,20 +16,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class SuspendingCall implements Continuation<Object> {
 
-	private final CompletableFuture<Void> end;
+	private final ListenerCall call;
 
-	private SuspendingCall(CompletableFuture<Void> end) {
-		this.end = end;
+	private SuspendingCall(ListenerCall call) {
+		this.call = call;
 	}
 
-	/** Calls the function until it first suspends. Completes the future at its end. */
-	static void start(Object bean, Method function, @Nullable Object[] arguments, CompletableFuture<Void> end)
+	/** Calls the function until it first suspends. Completes the work at its end. */
+	static void start(Object bean, Method function, @Nullable Object[] arguments, ListenerCall call)
 			throws ReflectiveOperationException {
 		@Nullable Object[] all = Arrays.copyOf(arguments, arguments.length + 1);
-		all[arguments.length] = new SuspendingCall(end);
+		all[arguments.length] = new SuspendingCall(call);
 		Object result = function.invoke(bean, all);
 		if (!IntrinsicsKt.getCOROUTINE_SUSPENDED().equals(result)) {
-			ListenerResult.follow(result, end);
+			ListenerResult.follow(result, call);
 		}
 	}
 
@@ -43,10 +42,10 @@ final class SuspendingCall implements Continuation<Object> {
 	public void resumeWith(Object result) {
 		try {
 			ResultKt.throwOnFailure(result);
-			ListenerResult.follow(result, this.end);
+			ListenerResult.follow(result, this.call);
 		}
 		catch (Throwable ex) {
-			this.end.completeExceptionally(ex);
+			this.call.work().completeExceptionally(ex);
 		}
 	}
 

@@ -4,8 +4,18 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+
+import kotlin.ResultKt;
+import kotlin.coroutines.Continuation;
+import kotlin.coroutines.intrinsics.IntrinsicsKt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.reactivestreams.FlowAdapters;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.watch.KvEvent;
@@ -13,19 +23,12 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.listener.KvListener;
-import kotlin.ResultKt;
-import kotlin.coroutines.Continuation;
-import kotlin.coroutines.intrinsics.IntrinsicsKt;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.reactivestreams.FlowAdapters;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -53,7 +56,7 @@ class KvListenerResultTests {
 	void nextEventIsDeliveredWhenTheResultHasCompletedOrFailed(CapturedOutput output) {
 		this.runner.run((context) -> {
 			KvClient client = started(context);
-			for (String key : List.of("mono", "flux", "flow", "stage", "suspending")) {
+			for (String key : List.of("mono", "flux", "flow", "stage", "future", "suspending")) {
 				List.of("1", "2", "3").forEach((value) -> client.put(key, value));
 				Work first = next(context);
 				assertThat(first.value()).isEqualTo("1");
@@ -101,6 +104,15 @@ class KvListenerResultTests {
 			Work work = new Work(value, Thread.currentThread(), new CompletableFuture<>());
 			this.calls.add(work);
 			return work.end();
+		}
+
+		/** The declared type does not show that it is a future without callbacks. */
+		@KvListener(key = "future")
+		@SuppressWarnings("FutureReturnValueIgnored") // the caller finds it
+		Object future(String value) {
+			FutureTask<String> task = new FutureTask<>(stage(value)::join);
+			new Thread(task).start();
+			return task;
 		}
 
 		@KvListener(key = "mono")

@@ -39,6 +39,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -97,7 +98,8 @@ class KvQueueListenerTests {
 			context.getSourceApplicationContext().pause();
 			await().until(call::isDone);
 			context.getSourceApplicationContext().restart();
-			await().until(() -> this.mailer.calls.contains("a2"));
+			await().untilAsserted(() -> assertThat(this.mailer.calls).containsExactly("a1", "a1"));
+			this.mailer.proceed.countDown();
 		});
 	}
 

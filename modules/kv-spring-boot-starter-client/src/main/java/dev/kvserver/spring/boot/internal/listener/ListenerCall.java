@@ -1,0 +1,97 @@
+package dev.kvserver.spring.boot.internal.listener;
+
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+
+import org.jspecify.annotations.Nullable;
+
+/** A running call of a listener method. Created by its thread. Thread-safe. */
+final class ListenerCall {
+
+	private final Thread thread = Thread.currentThread();
+
+	private final CompletableFuture<Void> work = new CompletableFuture<>();
+
+	private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
+
+	/** Completed with the lock of this. */
+	private final CompletableFuture<Void> left = new CompletableFuture<>();
+
+	/** Guarded by this. */
+	private boolean interrupted;
+
+	/** Only used by the thread of the call. */
+	private boolean begun;
+
+	/** Notes that the method is called, and returns its {@link #work()}. */
+	CompletableFuture<Void> begin() {
+		this.begun = true;
+		return this.work;
+	}
+
+	/** Completed with the outcome of the method and of its asynchronous result. */
+	CompletableFuture<Void> work() {
+		return this.work;
+	}
+
+	/** Done when a subscription to the result should be cancelled. */
+	CompletableFuture<Void> abandoned() {
+		return this.abandoned;
+	}
+
+	/** Done when no code of the listener runs any more, as far as that can be known. */
+	CompletableFuture<Void> ended() {
+		return CompletableFuture.allOf(this.work, this.left).exceptionally((failure) -> null);
+	}
+
+	/** Whether the listener itself asks, for example since it closes its context. */
+	boolean runsHere() {
+		return this.thread == Thread.currentThread() && !this.left.isDone();
+	}
+
+	/** Asks the work to end, since the application stops. */
+	void interrupt() {
+		synchronized (this) {
+			if (this.interrupted || this.work.isDone() || this.left.isDone()) {
+				return;
+			}
+			this.interrupted = true;
+			this.thread.interrupt();
+		}
+		this.abandoned.complete(null);
+	}
+
+	/**
+	 * Returns the failure of the call. A method that was interrupted may return normally
+	 * without having done its work.
+	 */
+	synchronized @Nullable Throwable outcome(@Nullable Throwable failure) {
+		return this.interrupted ? new ShutdownException().initCause(failure) : failure;
+	}
+
+	/** Frees the thread for other work. */
+	void leave() {
+		synchronized (this) {
+			this.left.complete(null);
+			if (this.interrupted) {
+				Thread.interrupted();
+			}
+		}
+		this.abandoned.complete(null);
+		if (!this.begun) {
+			this.work.complete(null);
+		}
+	}
+
+	/** The outcome of a call that was interrupted. */
+	static final class ShutdownException extends CancellationException {
+
+		private static final long serialVersionUID = 1L;
+
+		ShutdownException() {
+			super("The call was interrupted, since the application stops");
+		}
+
+	}
+
+}

@@ -1,0 +1,64 @@
+package dev.kvserver.spring.boot.internal.listener;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
+import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
+
+import org.springframework.beans.factory.ObjectProvider;
+
+/**
+ * Interrupts the calls that have outlasted the phase in which listeners stop, and waits
+ * for their end. It has the next phase, so the beans that they use still work.
+ */
+public final class ListenerInterrupter extends PhasedLifecycle {
+
+	private static final Log logger = LogFactory.getLog(ListenerInterrupter.class);
+
+	/** Not the timeout of a phase, which may be too short for a rollback. */
+	private static final int WAIT_SECONDS = 30;
+
+	private final ObjectProvider<KvListenerLifecycle> keys;
+
+	private final ObjectProvider<QueueListenerLifecycle> queues;
+
+	private volatile Supplier<CompletableFuture<Void>> interrupt = () -> CompletableFuture.completedFuture(null);
+
+	/** Takes providers, since Spring stops a bean before those that it depends on. */
+	public ListenerInterrupter(ObjectProvider<KvListenerLifecycle> keys,
+			ObjectProvider<QueueListenerLifecycle> queues) {
+		super(KvListenerLifecycle.PHASE - 1);
+		this.keys = keys;
+		this.queues = queues;
+	}
+
+	@Override
+	public void start() {
+		KvListenerLifecycle ofKeys = this.keys.getObject();
+		QueueListenerLifecycle ofQueues = this.queues.getObject();
+		this.interrupt = () -> CompletableFuture.allOf(ofKeys.interrupt(), ofQueues.interrupt());
+		setRunning(true);
+	}
+
+	@Override
+	public void stop() {
+		setRunning(false);
+		try {
+			this.interrupt.get().get(WAIT_SECONDS, TimeUnit.SECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			logger.warn("A @KvListener or @KvQueueListener method still runs " + WAIT_SECONDS
+					+ " seconds after it was interrupted. The application stops without waiting for it");
+		}
+	}
+
+}
