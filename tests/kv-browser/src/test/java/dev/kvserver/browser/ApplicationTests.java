@@ -1,5 +1,6 @@
 package dev.kvserver.browser;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -119,6 +120,24 @@ class ApplicationTests {
 		}
 		SHOP.getBean(KvClient.class).put("settings/shop/mail/host", "mx");
 		expect(this.tab.show("configuration").row("mail.host")).containsText("mx");
+	}
+
+	@Test
+	void showsWhyAnItemHasFailedAndDeletesIt() throws Exception {
+		KvQueue<String> queue = SHOP.getBean(KvQueues.class).queue("faxes", KvCodec.text(), 1);
+		queue.add("fax to Zoë");
+		queue.take().fail(new IllegalStateException("<img src=x> is busy", new IOException("No line")));
+		Locator row = this.tab.logIn("alice").show("application?failed=eu/queues/faxes/").row("fax to Zoë");
+		expect(row.locator("summary")).hasText("java.lang.IllegalStateException: <img src=x> is busy");
+		expect(row.locator("td").nth(3)).hasText(Pattern.compile("\\d\\d:\\d\\d"));
+		expect(row.locator("td").nth(4)).hasText("shop-0");
+		row.locator("summary").click();
+		expect(row.getByText("Caused by: java.io.IOException: No line")).isVisible();
+		assertThat(new AxeBuilder(this.tab.page).analyze().getViolations()).isEmpty();
+		this.tab.press(row, "Delete");
+		this.tab.agree("Delete");
+		expect(this.tab.main()).containsText("No failed items");
+		assertThat(SHOP.getBean(KvClient.class).getAll("queues/faxes/")).isEmpty();
 	}
 
 	@Test

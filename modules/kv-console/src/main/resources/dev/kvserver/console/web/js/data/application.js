@@ -10,10 +10,19 @@ import { mayRead, mayWrite, ofKey, ofPrefix, toRequest } from './ranges.js';
  * @typedef {{ prefix: Bytes, name: Bytes, path: Bytes } & Totals} Entry
  */
 
+/**
+ * @typedef {import('./keys.js').StoredKey} StoredKey
+ * @typedef {StoredKey & { reason?: StoredKey }} FailedItem
+ */
+
 const PAGE = 15;
 
 /** The value of the key "format" in a queue. This page knows the layout of level 1, which needs no such key. */
 const FORMAT_MARK = /^format-level=([1-9]\d{0,8})$/;
+
+/** The start of the reason of a failed item, and its largest size. */
+const REASON_HEAD = /^time=(\d{1,15})\ninstance=([^\n]*)\n\n/;
+const REASON_BYTES_MAX = 4096;
 
 /**
  * Returns a page of queues, with the numbers of their items.
@@ -128,7 +137,7 @@ async function folders(prefix, start, signal) {
 }
 
 /**
- * Returns a page of the failed items of a queue.
+ * Returns a page of the failed items of a queue. An item has a "failure" if the user can read its reason.
  * @param {Bytes} path
  * @param {Bytes} [start]
  * @param {AbortSignal} [signal]
@@ -136,27 +145,77 @@ async function folders(prefix, start, signal) {
 export async function readFailed(path, start, signal) {
 	const page = await call('inspect/children', { prefix: `${path}failed/`, start, limit: PAGE }, signal);
 	const keys = (page.children ?? []).map(({ key, data_bytes: bytes }) => ({ key, value_bytes: bytes }));
-	return { items: [...(await readKeys(keys, undefined, signal)).values()], next: page.next };
+	const reasons = keys.map(({ key }) => ({ key: keyIn(path, 'reasons', key), value_bytes: REASON_BYTES_MAX }))
+		.filter(({ key }) => mayRead(ofKey(key)));
+	const found = await readKeys([...keys, ...reasons], undefined, signal);
+	const items = keys.flatMap(({ key }) => found.get(key) ?? []).map((item) => {
+		const reason = found.get(keyIn(path, 'reasons', item.key));
+		return { ...item, reason, failure: parseReason(reason?.value) };
+	});
+	return { items, next: page.next };
+}
+
+/**
+ * Returns another key with the id of a failed item.
+ * @param {Bytes} path
+ * @param {string} folder
+ * @param {Bytes} failedKey
+ */
+function keyIn(path, folder, failedKey) {
+	return `${path}${folder}/${failedKey.slice(`${path}failed/`.length)}`;
+}
+
+/** Returns undefined for the value of a stranger. */
+function parseReason(value = '') {
+	const text = value.slice(0, REASON_BYTES_MAX);
+	const head = REASON_HEAD.exec(text);
+	if (!head) {
+		return undefined;
+	}
+	return { millis: Number(head[1]), instance: head[2], lines: text.slice(head[0].length).split('\n') };
+}
+
+/**
+ * @param {Bytes} path
+ * @param {string[]} folders
+ */
+function mayChange(path, folders) {
+	return mayRead(ofKey(`${path}format`))
+		&& folders.map((folder) => ofPrefix(`${path}${folder}/`)).every((range) => mayRead(range) && mayWrite(range));
 }
 
 /** @param {Bytes} path */
 export function mayRetry(path) {
-	return mayRead(ofKey(`${path}format`))
-		&& [`${path}failed/`, `${path}queued/`].map(ofPrefix).every((range) => mayRead(range) && mayWrite(range));
+	return mayChange(path, ['failed', 'reasons', 'queued']);
+}
+
+/** @param {Bytes} path */
+export function mayDelete(path) {
+	return mayChange(path, ['failed', 'reasons']);
 }
 
 /**
  * Moves a failed item back into its queue. Returns false if it has changed, or if its id is in the queue.
  * @param {Bytes} path
- * @param {import('./keys.js').StoredKey} item
+ * @param {FailedItem} item
  */
-export async function retry(path, item) {
+export function retry(path, item) {
+	return deleteFailed(path, item, [{ key: keyIn(path, 'queued', item.key), after: item.value }]);
+}
+
+/**
+ * Deletes a failed item with its reason. Returns false if it has changed.
+ * @param {Bytes} path
+ * @param {FailedItem} item
+ * @param {import('./keys.js').Change[]} further changes of the same transaction
+ */
+export async function deleteFailed(path, item, further = []) {
 	const level = await unknownLevel(path);
 	if (level) {
 		throw new Error(`The queue has format level ${level}. Use the console of a later release.`);
 	}
-	const key = `${path}queued/${item.key.slice(`${path}failed/`.length)}`;
-	return Boolean(await write([{ key: item.key, before: item }, { key, after: item.value }]));
+	const reason = { key: keyIn(path, 'reasons', item.key), before: item.reason };
+	return Boolean(await write([{ key: item.key, before: item }, reason, ...further]));
 }
 
 /**

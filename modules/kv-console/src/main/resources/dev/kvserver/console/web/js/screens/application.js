@@ -4,8 +4,8 @@
  */
 import { html, nothing } from 'lit';
 import { call } from '../core/api.js';
-import { printableName } from '../core/bytes.js';
-import { count, integer, size } from '../core/format.js';
+import { printable, printableName } from '../core/bytes.js';
+import { count, integer, size, time } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { session } from '../core/session.js';
 import * as data from '../data/application.js';
@@ -92,9 +92,27 @@ function failedTable(path, items) {
 	const row = (item) => [
 		keyLink(item.key),
 		html`<span class="key">${excerpt(item.key, item.value)}</span>`,
-		data.mayRetry(path) ? button('Retry', () => retry(path, item)) : '',
+		...(item.failure ? failureCells(item) : [html`<small>unknown</small>`, '', '']),
+		html`<div class="actions">
+			${data.mayRetry(path) ? button('Retry', () => retry(path, item)) : nothing}
+			${data.mayDelete(path) ? button('Delete', () => deleteFailed(path, item), 'risky') : nothing}
+		</div>`,
 	];
-	return items.length > 0 ? table(['Key', 'Value', ACTIONS], items.map(row)) : nothingFound('No failed items');
+	return items.length > 0
+		? table(['Key', 'Value', 'Reason', 'Time', 'Instance', ACTIONS], items.map(row))
+		: nothingFound('No failed items');
+}
+
+function failureCells({ key, failure: { lines, millis, instance } }) {
+	const text = lines.map((line) => printable(line.replace(/^\t/, '  '))).join('\n');
+	return [
+		html`<details>
+			<summary><span class="key">${excerpt(key, lines[0])}</span></summary>
+			<div class="key trace" tabindex="0">${text}</div>
+		</details>`,
+		time(millis),
+		html`<span class="key">${keyText(instance)}</span>`,
+	];
 }
 
 function cacheTable({ rows }) {
@@ -131,6 +149,21 @@ function retry(path, item) {
 				throw new Error('The item has changed meanwhile, or is in the queue already.');
 			}
 			return 'The item is queued again.';
+		},
+	});
+}
+
+function deleteFailed(path, item) {
+	confirm({
+		title: 'Delete a failed item',
+		action: 'Delete',
+		danger: true,
+		body: () => html`<p class="key">${keyText(item.key)}</p><p>No worker will get this item.</p>`,
+		async run() {
+			if (!(await data.deleteFailed(path, item))) {
+				throw new Error('The item has changed meanwhile.');
+			}
+			return 'The item is deleted.';
 		},
 	});
 }
