@@ -309,14 +309,19 @@ public final class PendingProposals implements Agent, Proposer {
 				waiting.unsent = false;
 				this.sender.send(entry.getKey(), waiting.request, ANY_TERM);
 			}
-			else if (!waiting.unsent && waiting.term < this.appliedTerm
-					&& this.pending.remove(entry.getKey(), waiting)) {
-				// With a new id, a late refusal of the old leader cannot cause a third
-				// attempt.
-				send(waiting.proposal, waiting.request.getHeader(), waiting.sinceNanos, ANY_TERM);
+			else if (!waiting.unsent && waiting.term < this.appliedTerm) {
+				sendAgain(entry.getKey());
 			}
 		}
 		return work;
+	}
+
+	/** With a new id, a late refusal of the old leader cannot cause a third attempt. */
+	private void sendAgain(long id) {
+		Pending lost = this.pending.remove(id);
+		if (lost != null) {
+			send(lost.proposal, lost.request.getHeader(), lost.sinceNanos, ANY_TERM);
+		}
 	}
 
 	@Override
