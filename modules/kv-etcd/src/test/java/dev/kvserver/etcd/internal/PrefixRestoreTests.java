@@ -156,7 +156,9 @@ class PrefixRestoreTests {
 		queue.add("delayed", HOUR);
 		KvQueue<String> failing = new KvQueues(this.client, queuePrefix, HOUR).queue("fax", KvCodec.text(), 1);
 		failing.add("failed");
-		failing.take().fail(new IllegalStateException());
+		Exception cause = new IllegalStateException("fits into a request of this server");
+		cause.setStackTrace(new StackTraceElement[0]);
+		failing.take().fail(cause);
 		others.forEach((key) -> this.client.put(key, "20"));
 
 		assertThat(restore(revision, " --only-missing")).contains("2 (counter or queue)");
