@@ -90,6 +90,7 @@
 		<aws-sdk.version>2.59.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
 		<blockhound.version>1.0.15.RELEASE</blockhound.version>
+		<gateway.version>5.1.0</gateway.version>
 		<disruptor.version>4.0.0</disruptor.version>
 		<errorprone.version>2.42.0</errorprone.version>
 		<grpc-java.version>1.84.1</grpc-java.version>

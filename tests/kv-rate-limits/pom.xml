@@ -13,7 +13,6 @@
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
-		<gateway.version>5.1.0</gateway.version>
 	</properties>
 
 	<dependencies>

@@ -232,7 +232,7 @@ public final class Budget {
 	 * @throws OverBudgetException if there is no room
 	 */
 	public synchronized void admit(WriteCost cost) {
-		SpaceLimit full = this.usage.refusing((cost.growthBytes() > 0) ? this.gauge.withUnmeasured(cost) : cost, false);
+		SpaceLimit full = refusingAtOnce(cost);
 		if (full == null) {
 			this.admitted = this.admitted.plus(cost);
 			end(cost, true);
@@ -240,6 +240,15 @@ public final class Budget {
 		}
 		refresh();
 		throw refusal(full);
+	}
+
+	/** Whether {@link #admit} would find room now. */
+	public synchronized boolean wouldAdmit(WriteCost cost) {
+		return refusingAtOnce(cost) == null;
+	}
+
+	private @Nullable SpaceLimit refusingAtOnce(WriteCost cost) {
+		return this.usage.refusing((cost.growthBytes() > 0) ? this.gauge.withUnmeasured(cost) : cost, false);
 	}
 
 	private synchronized void end(WriteCost cost, boolean written) {

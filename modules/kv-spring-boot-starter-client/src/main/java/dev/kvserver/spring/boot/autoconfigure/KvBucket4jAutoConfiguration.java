@@ -2,8 +2,10 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.util.stream.Stream;
 
+import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
 import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -12,6 +14,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Scope;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
@@ -42,11 +45,19 @@ public final class KvBucket4jAutoConfiguration {
 		return new KvProxyManager(client, properties).asAsync();
 	}
 
+	/** For managers with other settings, such as an expiry. A builder is mutable. */
+	@Bean
+	@Scope(BeanDefinition.SCOPE_PROTOTYPE)
+	@ConditionalOnMissingBean(AbstractProxyManagerBuilder.class)
+	KvProxyManager.Builder kvProxyManagerBuilder(KvClient client, KvRateLimitProperties properties) {
+		return new KvProxyManager.Builder(client, properties);
+	}
+
 	@Bean
 	@ConditionalOnMissingBean(name = "kvRateLimitFeature")
 	static SharedFeature kvRateLimitFeature() {
 		return new SharedFeature(KvProxyManager.FEATURE,
-				(beans) -> Stream.of(ProxyManager.class, AsyncProxyManager.class)
+				(beans) -> Stream.of(ProxyManager.class, AsyncProxyManager.class, AbstractProxyManagerBuilder.class)
 					.anyMatch((type) -> beans.isAutoConfigured(type) && beans.injects(type)));
 	}
 

@@ -32,14 +32,14 @@ final class BucketStates implements DeserializationAdapter<DataInputStream> {
 	 * @throws BackwardCompatibilityException for the format of another release of
 	 * Bucket4j, which must not give a bucket its tokens back
 	 */
-	static @Nullable RemoteBucketState decode(ByteString bytes) {
+	static @Nullable BucketContent decode(ByteString bytes) {
 		if (bytes.size() > BYTES_MAX) {
 			return null;
 		}
 		try {
-			RemoteBucketState state = RemoteBucketState.SERIALIZATION_HANDLE.deserialize(READER,
-					new DataInputStream(bytes.newInput()));
-			return isUsable(state) ? state : null;
+			DataInputStream input = new DataInputStream(bytes.newInput());
+			RemoteBucketState state = RemoteBucketState.SERIALIZATION_HANDLE.deserialize(READER, input);
+			return isUsable(state) ? new BucketContent(state, input.read() > 0) : null;
 		}
 		catch (IOException | IllegalArgumentException | IndexOutOfBoundsException ex) {
 			return null;

@@ -12,23 +12,25 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.internal.update.KeyUpdates;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
+import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
 import io.github.bucket4j.distributed.remote.CommandResult;
 import io.github.bucket4j.distributed.remote.MutableBucketEntry;
-import io.github.bucket4j.distributed.remote.RemoteBucketState;
 import io.github.bucket4j.distributed.remote.Request;
+import io.github.bucket4j.distributed.versioning.BackwardCompatibilityException;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -59,10 +61,17 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private final String secret;
 
+	/** Limits a whole command; {@code null} if only its requests have a timeout. */
+	private final @Nullable RequestTimeout timeout;
+
 	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
 	public KvProxyManager(KvClient client, KvRateLimitProperties properties) {
-		super(ClientSideConfig.getDefault());
+		this(client, properties, ClientSideConfig.getDefault());
+	}
+
+	private KvProxyManager(KvClient client, KvRateLimitProperties properties, ClientSideConfig config) {
+		super(config);
 		if (properties.getSlots() < 1) {
 			throw new InvalidConfigurationPropertyValueException("kv.rate-limit.slots", properties.getSlots(),
 					"Set it to 1 or more.");
@@ -72,6 +81,9 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		this.budget = SingletonSupplier.of(() -> Budgets.of(this.client).get(BudgetKind.RATE_LIMITS, this.prefix));
 		this.slots = properties.getSlots();
 		this.secret = Objects.requireNonNullElse(properties.getSecret(), "").strip();
+		this.timeout = config.getRequestTimeoutNanos()
+			.map((nanos) -> new RequestTimeout(Duration.ofNanos(nanos), false))
+			.orElse(null);
 	}
 
 	@Override
@@ -110,7 +122,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private <T> Change<CommandResult<T>> apply(Request<T> request, ByteString id, Slot slot, long now) {
 		Slot.StoredBucket stored = slot.get(id);
-		RemoteBucketState before = (stored != null) ? BucketStates.decode(stored.state()) : null;
+		BucketContent before = (stored != null) ? BucketStates.decode(stored.state()) : null;
 		if (stored != null && before == null) {
 			warn("state",
 					"The state of a rate limit is damaged and counts as absent. Restrict who may write the keys below '"
@@ -118,41 +130,74 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		}
 		// A slow clock must not make the bucket expire early for the other instances.
 		long time = (stored != null) ? Math.max(now, stored.changedAt()) : now;
-		long nanos = TimeUnit.MILLISECONDS.toNanos(time);
-		MutableBucketEntry entry = new MutableBucketEntry(before);
+		long nanos = Objects.requireNonNullElse(request.getClientSideTime(), TimeUnit.MILLISECONDS.toNanos(time));
+		MutableBucketEntry entry = new MutableBucketEntry((before != null) ? before.state() : null);
 		CommandResult<T> result = request.getCommand().execute(entry, nanos);
 		if (!entry.isStateModified()) {
 			return Change.none(result);
 		}
-		long refillMillis = TimeUnit.NANOSECONDS.toMillis(entry.get().calculateFullRefillingTime(nanos)) + 1;
-		long fullAt = time + Math.min(refillMillis, Slot.REFILL_MILLIS_MAX);
-		ByteString state = ByteString.copyFrom(entry.getStateBytes(request.getBackwardCompatibilityVersion()));
+		BucketContent after = new BucketContent(entry.get(),
+				(before != null && before.replaced()) || BucketContent.replaces(request.getCommand()));
+		ByteString state = after.encode(request.getBackwardCompatibilityVersion());
 		if (state.size() > BucketStates.BYTES_MAX) {
 			throw new IllegalArgumentException("The bucket takes " + state.size() + " bytes, but at most "
 					+ BucketStates.BYTES_MAX + " are stored. Give it fewer limits, or shorter ids for them");
 		}
-		if (!slot.put(id, new Slot.StoredBucket(time, fullAt, state), now)) {
-			throw new OverBudgetException("There is no room for the rate limit of a new key. Unless this is an attack, "
-					+ "raise 'kv.rate-limit.slots' (now " + this.slots + ")");
+		slot.put(id, new Slot.StoredBucket(time, time + timeToLiveMillis(request, after, nanos), state));
+		if (stored == null) {
+			makeRoom(slot, id, nanos);
 		}
 		this.budget.get().admit(slot.cost(stored == null));
 		return slot.toChange(now, result);
 	}
 
+	private static long timeToLiveMillis(Request<?> request, BucketContent content, long nanos) {
+		ExpirationAfterWriteStrategy chosen = request.getExpirationStrategy();
+		long millis = (chosen != null) ? chosen.calculateTimeToLiveMillis(content.state(), nanos)
+				: content.defaultTimeToLiveMillis(nanos);
+		return (millis > 0) ? Math.min(millis, Slot.LIFE_MILLIS_MAX) : Slot.LIFE_MILLIS_MAX;
+	}
+
+	/** Whatever the expiry is, the names of a past flood must not keep new ones out. */
+	private void makeRoom(Slot slot, ByteString id, long nanos) {
+		if (slot.isOverfull() || !this.budget.get().wouldAdmit(slot.cost(true))) {
+			slot.removeOthers(id, (state) -> isSpare(state, nanos));
+		}
+		if (slot.isOverfull()) {
+			throw new OverBudgetException("There is no room for the rate limit of a new key. Unless this is an attack, "
+					+ "raise 'kv.rate-limit.slots' (now " + this.slots + ")");
+		}
+	}
+
+	private static boolean isSpare(ByteString state, long nanos) {
+		try {
+			BucketContent content = BucketStates.decode(state);
+			return content == null || content.isSpare(nanos);
+		}
+		catch (BackwardCompatibilityException ex) {
+			return false;
+		}
+	}
+
 	private <R> CompletableFuture<R> update(ByteString id, BiFunction<Slot, Long, Change<R>> function) {
 		ByteString key = ByteString
 			.copyFromUtf8(this.prefix + Math.floorMod(id.asReadOnlyByteBuffer().getLong(), this.slots));
-		return KeyUpdates.of(this.client).submit(key, this.client.requestTimeout(), (entry) -> {
+		CompletableFuture<R> update = KeyUpdates.of(this.client).submit(key, this.client.requestTimeout(), (entry) -> {
 			long now = this.client.timer().now().toEpochMilli();
-			try {
-				return function.apply(decode(entry, now), now);
-			}
-			catch (OverBudgetException | UnsupportedFormatException ex) {
-				// The reactive gateway hides the failures of its limiter.
-				warn(ex.getClass(), String.valueOf(ex.getMessage()));
-				throw ex;
-			}
+			return function.apply(decode(entry, now), now);
 		});
+		CompletableFuture<R> result = (this.timeout != null) ? this.timeout.withTimeout(update) : update;
+		Futures.onDone(result, (value, failure) -> {
+			if (failure != null && !result.isCancelled()) {
+				// The reactive gateway hides the failures of its limiter.
+				RuntimeException cause = Futures.unwrap(failure);
+				warn(cause.getClass(), "A rate limit cannot be checked, so its request is not admitted. "
+						+ Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+			}
+			// Nobody waits for it any more, so it should take no tokens.
+			update.cancel(false);
+		});
+		return result;
 	}
 
 	private Slot decode(@Nullable KvEntry entry, long now) {
@@ -177,6 +222,30 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		if (this.warnings.tryAcquire(kind)) {
 			logger.warn(message);
 		}
+	}
+
+	/** Applications know this by the type of Bucket4j that it extends. */
+	public static final class Builder extends AbstractProxyManagerBuilder<String, KvProxyManager, Builder> {
+
+		private final KvClient client;
+
+		private final KvRateLimitProperties properties;
+
+		public Builder(KvClient client, KvRateLimitProperties properties) {
+			this.client = client;
+			this.properties = properties;
+		}
+
+		@Override
+		public boolean isExpireAfterWriteSupported() {
+			return true;
+		}
+
+		@Override
+		public KvProxyManager build() {
+			return new KvProxyManager(this.client, this.properties, getClientSideConfig());
+		}
+
 	}
 
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
@@ -30,17 +31,23 @@ final class Slot {
 
 	private static final int HEADER_BYTES = 1 + Long.BYTES;
 
-	/** How long a bucket is kept after it is full again, unless its place is needed. */
-	private static final long IDLE_MILLIS = 10_000;
+	/**
+	 * How long a bucket is usually kept after it is full again. The value has the time of
+	 * its expiry minus this.
+	 */
+	static final long IDLE_MILLIS = 10_000;
 
 	/** The id, two times and the length of the state. */
 	private static final int BUCKET_HEADER_BYTES = ID_BYTES + 2 * Long.BYTES + Integer.BYTES;
 
-	/** Keeps deadlines within the range of leases. */
-	static final long REFILL_MILLIS_MAX = TimeUnit.DAYS.toMillis(50 * 365);
+	/** Stands for no expiry, and keeps deadlines within the range of leases. */
+	static final long LIFE_MILLIS_MAX = TimeUnit.DAYS.toMillis(50 * 365);
 
 	/** No clock of an instance is further ahead. */
 	private static final long AHEAD_MILLIS_MAX = TimeUnit.DAYS.toMillis(10 * 365);
+
+	/** By how much a lease may always outlast the buckets. */
+	private static final long SURPLUS_MILLIS = TimeUnit.DAYS.toMillis(1);
 
 	private final Map<ByteString, StoredBucket> buckets = new LinkedHashMap<>();
 
@@ -71,14 +78,15 @@ final class Slot {
 			}
 			ByteString id = ByteString.copyFrom(input, ID_BYTES);
 			long changedAt = input.getLong();
-			long fullAt = input.getLong();
+			long idleFrom = input.getLong();
 			int length = input.getInt();
 			if (length < 0 || length > input.remaining() || changedAt > now + AHEAD_MILLIS_MAX
-					|| fullAt > now + AHEAD_MILLIS_MAX + REFILL_MILLIS_MAX) {
+					|| idleFrom > now + AHEAD_MILLIS_MAX + LIFE_MILLIS_MAX) {
 				return null;
 			}
-			StoredBucket bucket = new StoredBucket(changedAt, fullAt, ByteString.copyFrom(input, length));
-			if (now < bucket.fullAt() + IDLE_MILLIS) {
+			StoredBucket bucket = new StoredBucket(changedAt, idleFrom + IDLE_MILLIS,
+					ByteString.copyFrom(input, length));
+			if (now < bucket.expiresAt()) {
 				slot.buckets.put(id, bucket);
 			}
 		}
@@ -105,7 +113,7 @@ final class Slot {
 		ByteBuffer output = ByteBuffer.allocate(size()).put(LEVEL).putLong(this.deadline);
 		this.buckets.forEach((id, bucket) -> {
 			id.copyTo(output);
-			output.putLong(bucket.changedAt()).putLong(bucket.fullAt()).putInt(bucket.state().size());
+			output.putLong(bucket.changedAt()).putLong(bucket.expiresAt() - IDLE_MILLIS).putInt(bucket.state().size());
 			bucket.state().copyTo(output);
 		});
 		return ByteString.copyFrom(output.putInt(checksum(output.slice(0, output.position()))).flip());
@@ -125,17 +133,19 @@ final class Slot {
 		return this.buckets.remove(id) != null;
 	}
 
-	/**
-	 * Stores a bucket, and returns whether there was room. Only full buckets make room:
-	 * any other would get its tokens back.
-	 */
-	boolean put(ByteString id, StoredBucket bucket, long now) {
-		if (!this.buckets.containsKey(id) && this.buckets.size() >= BUCKETS_MAX
-				&& !this.buckets.values().removeIf((other) -> other.fullAt() <= now)) {
-			return false;
-		}
+	/** Stores a bucket. The slot must not be written while it {@link #isOverfull()}. */
+	void put(ByteString id, StoredBucket bucket) {
 		this.buckets.put(id, bucket);
-		return true;
+	}
+
+	boolean isOverfull() {
+		return this.buckets.size() > BUCKETS_MAX;
+	}
+
+	/** Removes the buckets whose states match, except for one. */
+	void removeOthers(ByteString id, Predicate<ByteString> states) {
+		this.buckets.entrySet()
+			.removeIf((other) -> !other.getKey().equals(id) && states.test(other.getValue().state()));
 	}
 
 	/** Returns the write of this slot, with a lease that outlasts its buckets. */
@@ -143,8 +153,9 @@ final class Slot {
 		if (this.buckets.isEmpty()) {
 			return Change.delete(result);
 		}
-		long needed = this.buckets.values().stream().mapToLong(StoredBucket::fullAt).max().orElseThrow() + IDLE_MILLIS;
-		if (needed <= this.deadline) {
+		long needed = this.buckets.values().stream().mapToLong(StoredBucket::expiresAt).max().orElseThrow();
+		// A lease that was meant for a bucket without an expiry must not keep the others.
+		if (needed <= this.deadline && this.deadline - needed <= Math.max(SURPLUS_MILLIS, needed - now)) {
 			return Change.replace(encode(), result);
 		}
 		// Few deadlines need few leases. The steps grow with the distance.
@@ -153,11 +164,8 @@ final class Slot {
 		return Change.put(encode(), Duration.ofMillis(this.deadline - now), result);
 	}
 
-	/**
-	 * A state in Bucket4j's format, with the times of its last change and of its complete
-	 * refill.
-	 */
-	record StoredBucket(long changedAt, long fullAt, ByteString state) {
+	/** A {@link BucketContent}, with the times of its last change and of its expiry. */
+	record StoredBucket(long changedAt, long expiresAt, ByteString state) {
 	}
 
 }

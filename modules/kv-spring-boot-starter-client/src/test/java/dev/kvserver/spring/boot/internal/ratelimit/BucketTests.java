@@ -7,8 +7,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
@@ -42,8 +45,13 @@ import dev.kvserver.testing.KeyLayoutPage;
 import dev.kvserver.testing.Waiting;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.TimeMeter;
 import io.github.bucket4j.TokensInheritanceStrategy;
+import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
+import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
+import io.github.bucket4j.distributed.proxy.optimization.DelayParameters;
+import io.github.bucket4j.distributed.proxy.optimization.Optimizations;
 import io.grpc.MethodDescriptor;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -131,9 +139,13 @@ class BucketTests {
 	}
 
 	private static ProxyManager<String> manager(KvClient client, int slots) {
+		return builder(client, slots).build();
+	}
+
+	private static KvProxyManager.Builder builder(KvClient client, int slots) {
 		KvRateLimitProperties properties = new KvRateLimitProperties();
 		properties.setSlots(slots);
-		return new KvProxyManager(client, properties);
+		return new KvProxyManager.Builder(client, properties);
 	}
 
 	private static Bucket bucket(ProxyManager<String> manager, String name) {
@@ -179,6 +191,162 @@ class BucketTests {
 		assertThat(manager.getProxyConfiguration("b")).isEmpty();
 		advance(Duration.ofMinutes(31));
 		assertThat(keys()).isEmpty();
+	}
+
+	/** Each of these reaches the store as another kind of command. */
+	private static Stream<Consumer<ProxyManager<String>>> upgrades() {
+		BucketConfiguration plan = perHour(20);
+		TokensInheritanceStrategy reset = TokensInheritanceStrategy.RESET;
+		Consumer<ProxyManager<String>> create = (manager) -> bucket(manager, "a").tryConsume(1);
+		Consumer<ProxyManager<String>> replace = (manager) -> bucket(manager, "a").replaceConfiguration(plan, reset);
+		Consumer<ProxyManager<String>> withVersion = (manager) -> manager.builder()
+			.withImplicitConfigurationReplacement(1, reset)
+			.build("a", () -> TEN)
+			.replaceConfiguration(plan, reset);
+		Consumer<ProxyManager<String>> createWithVersion = (manager) -> manager.builder()
+			.withImplicitConfigurationReplacement(1, reset)
+			.build("a", () -> TEN)
+			.tryConsume(1);
+		return Stream.of(replace, create.andThen(replace), withVersion, createWithVersion.andThen(withVersion),
+				(manager) -> manager.getProxy("a", () -> plan).replaceConfiguration(plan, reset),
+				(manager) -> bucket(manager, "a").asVerbose().replaceConfiguration(plan, reset),
+				(manager) -> manager.builder()
+					.withOptimization(Optimizations.delaying(new DelayParameters(1, Duration.ofSeconds(1))))
+					.build("a", () -> TEN)
+					.replaceConfiguration(plan, reset));
+	}
+
+	@Test
+	void replacedConfigurationIsKept() {
+		upgrades().forEach((upgrade) -> {
+			upgrade.accept(this.buckets);
+			advance(Duration.ofSeconds(13));
+			assertThat(bucket(this.buckets, "a").tryConsume(15)).isTrue();
+			advance(Duration.ofDays(400));
+			assertThat(bucket(this.buckets, "a").getAvailableTokens()).isEqualTo(20);
+			this.buckets.removeProxy("a");
+		});
+	}
+
+	@Test
+	void creditIsKeptUntilItIsUsed() {
+		Bucket bucket = bucket(this.buckets, "a");
+		bucket.forceAddTokens(90);
+		advance(Duration.ofDays(400));
+		assertThat(bucket.tryConsume(95)).isTrue();
+		advance(Duration.ofHours(1));
+		assertThat(keys()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 30 })
+	void initialTokensApplyOnce(int initial) {
+		Bucket bucket = this.buckets.getProxy("a",
+				() -> BucketConfiguration.builder()
+					.addLimit(
+							(limit) -> limit.capacity(10).refillGreedy(10, Duration.ofHours(1)).initialTokens(initial))
+					.build());
+		assertThat(bucket.tryConsumeAsMuchAsPossible()).isEqualTo(initial);
+		advance(Duration.ofDays(400));
+		assertThat(bucket.getAvailableTokens()).isEqualTo(10);
+	}
+
+	/** A bucket from which one of ten tokens is taken is full after 360 seconds. */
+	@Test
+	void expiryCanBeChosen() {
+		Map<Integer, ExpirationAfterWriteStrategy> lives = Map.of(1,
+				ExpirationAfterWriteStrategy.fixedTimeToLive(Duration.ofSeconds(1)), 7_200,
+				ExpirationAfterWriteStrategy.fixedTimeToLive(Duration.ofHours(2)), 361,
+				ExpirationAfterWriteStrategy.basedOnTimeForRefillingBucketUpToMax(Duration.ofSeconds(1)));
+		lives.forEach((seconds, expiry) -> {
+			ProxyManager<String> manager = builder(this.client, 1).expirationAfterWrite(expiry).build();
+			assertThat(bucket(manager, "a").tryConsume(1)).isTrue();
+			assertThat(
+					manager.asAsync().getProxy("b", () -> CompletableFuture.completedFuture(TEN)).tryConsume(1).join())
+				.isTrue();
+			advance(Duration.ofSeconds(seconds).minusMillis(1));
+			assertThat(List.of("a", "b")).allMatch((name) -> manager.getProxyConfiguration(name).isPresent());
+			advance(Duration.ofMillis(1));
+			assertThat(List.of("a", "b")).allMatch((name) -> manager.getProxyConfiguration(name).isEmpty());
+			advance(Duration.ofHours(2));
+			assertThat(keys()).isEmpty();
+		});
+	}
+
+	@Test
+	void withoutExpiryOnlyFullBucketsOfVisitorsMakeRoom() {
+		ProxyManager<String> manager = builder(this.client, 1).expirationAfterWrite(ExpirationAfterWriteStrategy.none())
+			.build();
+		bucket(manager, "plan").replaceConfiguration(perHour(20), TokensInheritanceStrategy.RESET);
+		bucket(manager, "credit").forceAddTokens(5);
+		IntStream.range(2, Slot.BUCKETS_MAX).forEach((name) -> bucket(manager, "stranger" + name).tryConsume(1));
+		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> bucket(manager, "new").tryConsume(1));
+		advance(Duration.ofDays(400));
+		assertThat(manager.getProxyConfiguration("stranger2")).isPresent();
+		assertThat(bucket(manager, "new").tryConsume(1)).isTrue();
+		assertThat(manager.getProxyConfiguration("stranger2")).isEmpty();
+		assertThat(bucket(manager, "plan").getAvailableTokens()).isEqualTo(20);
+		assertThat(bucket(manager, "credit").getAvailableTokens()).isEqualTo(15);
+	}
+
+	@Test
+	void withoutExpiryTheBudgetHoldsAndNewNamesReturn() {
+		KvServerOptions small = KvServerOptions.builder()
+			.store(StoreOptions.builder().quotaBytes(100_000).build())
+			.earlyCompaction(true)
+			.build();
+		AtomicLong nanos = new AtomicLong();
+		TimeMeter meter = new TimeMeter() {
+			@Override
+			public long currentTimeNanos() {
+				return nanos.get();
+			}
+
+			@Override
+			public boolean isWallClockBased() {
+				return true;
+			}
+		};
+		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
+			ProxyManager<String> manager = builder(own, 64).clientClock(meter)
+				.expirationAfterWrite(ExpirationAfterWriteStrategy.none())
+				.build();
+			Budget budget = Budgets.of(KvClient.contextOf(own)).get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			await("a measurement").until(() -> budget.figures() != null);
+			int name = 0;
+			while (!isRefusedByTheBudget(bucket(manager, "stranger" + name))) {
+				name++;
+			}
+			nanos.set(Duration.ofHours(1).toNanos());
+			assertThat(bucket(manager, "stranger" + name).tryConsume(1)).isTrue();
+		}
+	}
+
+	private static boolean isRefusedByTheBudget(Bucket bucket) {
+		try {
+			return !bucket.tryConsume(1);
+		}
+		catch (OverBudgetException ex) {
+			assertThat(ex).hasMessageContaining("their budget");
+			return true;
+		}
+	}
+
+	@Test
+	void builderBeanHasThePropertiesAndTheTimeout() {
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(KvBucket4jAutoConfiguration.class))
+			.withPropertyValues("kv.rate-limit.prefix=own/")
+			.withBean(KvClient.class,
+					() -> instance(new LateResponses(this.client.store(), new CompletableFuture<>()), Duration.ZERO))
+			.run((context) -> {
+				KvProxyManager.Builder builder = context.getBean(KvProxyManager.Builder.class);
+				assertThat(context.getBean(AbstractProxyManagerBuilder.class)).isNotSameAs(builder);
+				Bucket bucket = bucket(builder.requestTimeout(Duration.ofMillis(50)).build(), "a");
+				await("the write").untilAsserted(() -> {
+					assertThatThrownBy(() -> bucket.tryConsume(1)).hasMessageContaining("within 50 ms");
+					assertThat(keys()).singleElement().asString().startsWith("own/");
+				});
+			});
 	}
 
 	@Test

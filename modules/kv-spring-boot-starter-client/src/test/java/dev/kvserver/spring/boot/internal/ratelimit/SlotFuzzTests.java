@@ -44,14 +44,16 @@ class SlotFuzzTests extends DecoderFuzzing {
 		try {
 			Slot slot = Slot.decode(ID, withChecksum(value), NOW);
 			Slot.StoredBucket bucket = (slot != null) ? slot.get(ID) : null;
-			RemoteBucketState state = (bucket != null) ? BucketStates.decode(bucket.state()) : null;
+			BucketContent content = (bucket != null) ? BucketStates.decode(bucket.state()) : null;
 			if (slot != null) {
 				slot.toChange(NOW, true);
 			}
-			if (state != null) {
+			if (content != null) {
 				long later = (NOW + 5_000) * 1_000_000;
-				new TryConsumeAndReturnRemainingTokensCommand(5).execute(new MutableBucketEntry(state), later);
-				state.calculateFullRefillingTime(later);
+				content.isSpare(later);
+				new TryConsumeAndReturnRemainingTokensCommand(5).execute(new MutableBucketEntry(content.state()),
+						later);
+				content.defaultTimeToLiveMillis(later);
 			}
 		}
 		catch (UnsupportedFormatException | BackwardCompatibilityException ex) {

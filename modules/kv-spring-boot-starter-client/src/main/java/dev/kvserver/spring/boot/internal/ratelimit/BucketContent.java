@@ -1,0 +1,88 @@
+package dev.kvserver.spring.boot.internal.ratelimit;
+
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import io.github.bucket4j.Bandwidth;
+import io.github.bucket4j.distributed.remote.MutableBucketEntry;
+import io.github.bucket4j.distributed.remote.RemoteBucketState;
+import io.github.bucket4j.distributed.remote.RemoteCommand;
+import io.github.bucket4j.distributed.remote.commands.CheckConfigurationVersionAndExecuteCommand;
+import io.github.bucket4j.distributed.remote.commands.CreateInitialStateAndExecuteCommand;
+import io.github.bucket4j.distributed.remote.commands.CreateInitialStateWithVersionOrReplaceConfigurationAndExecuteCommand;
+import io.github.bucket4j.distributed.remote.commands.MultiCommand;
+import io.github.bucket4j.distributed.remote.commands.ReplaceConfigurationCommand;
+import io.github.bucket4j.distributed.remote.commands.VerboseCommand;
+import io.github.bucket4j.distributed.versioning.Version;
+
+/**
+ * What a bucket holds, and whether that would be missed. Most buckets can be forgotten
+ * once they are full, since the next request creates the same one again.
+ *
+ * @param state Bucket4j's state
+ * @param replaced whether the application has called {@code replaceConfiguration}
+ */
+record BucketContent(RemoteBucketState state, boolean replaced) {
+
+	/** Follows the state of a bucket whose configuration was replaced. */
+	private static final ByteString REPLACED = ByteString.copyFrom(new byte[] { 1 });
+
+	/**
+	 * Whether a command stands for {@code replaceConfiguration}. Comparing states would
+	 * miss a call that creates the bucket with its new configuration.
+	 */
+	static boolean replaces(RemoteCommand<?> command) {
+		if (command instanceof MultiCommand batch) {
+			return batch.getCommands().stream().anyMatch(BucketContent::replaces);
+		}
+		if (command instanceof VerboseCommand<?> verbose) {
+			return replaces(verbose.getTargetCommand());
+		}
+		if (command instanceof CreateInitialStateAndExecuteCommand<?> creation) {
+			return replaces(creation.getTargetCommand());
+		}
+		if (command instanceof CheckConfigurationVersionAndExecuteCommand<?> check) {
+			return replaces(check.getTargetCommand());
+		}
+		if (command instanceof CreateInitialStateWithVersionOrReplaceConfigurationAndExecuteCommand<?> upgrade) {
+			return replaces(upgrade.getTargetCommand());
+		}
+		return command instanceof ReplaceConfigurationCommand;
+	}
+
+	ByteString encode(Version version) {
+		ByteString bytes = ByteString.copyFrom(new MutableBucketEntry(this.state).getStateBytes(version));
+		return this.replaced ? bytes.concat(REPLACED) : bytes;
+	}
+
+	/** The time to live unless the application has chosen one; negative for no limit. */
+	long defaultTimeToLiveMillis(long nanos) {
+		boolean beginsFull = Stream.of(this.state.getConfiguration().getBandwidths())
+			.allMatch(
+					(limit) -> limit.getInitialTokens() == limit.getCapacity() && !limit.isUseAdaptiveInitialTokens());
+		return (beginsFull && !hasPlanOrCredit())
+				? TimeUnit.NANOSECONDS.toMillis(this.state.calculateFullRefillingTime(nanos)) + 1 + Slot.IDLE_MILLIS
+				: -1;
+	}
+
+	/**
+	 * Whether a new bucket may take the place of this one. One that is not full would get
+	 * its tokens back.
+	 */
+	boolean isSpare(long nanos) {
+		RemoteBucketState refilled = this.state.copy();
+		refilled.refillAllBandwidth(nanos);
+		return !hasPlanOrCredit() && refilled.calculateFullRefillingTime(nanos) == 0;
+	}
+
+	/** Initial tokens are no credit, since each visitor gets them. */
+	private boolean hasPlanOrCredit() {
+		Bandwidth[] limits = this.state.getConfiguration().getBandwidths();
+		return this.replaced || IntStream.range(0, limits.length)
+			.anyMatch((i) -> this.state.getState().getCurrentSize(i) > Math.max(limits[i].getCapacity(),
+					limits[i].getInitialTokens()));
+	}
+
+}
