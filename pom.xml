@@ -58,6 +58,7 @@
 		<module>tests/kv-flood</module>
 		<module>tests/kv-own-jraft</module>
 		<module>tests/kv-rate-limits</module>
+		<module>tests/kv-reactive</module>
 		<module>tests/kv-security</module>
 		<module>tests/kv-guide</module>
 		<module>tests/kv-snippets</module>

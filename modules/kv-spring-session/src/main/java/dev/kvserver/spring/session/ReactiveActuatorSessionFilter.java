@@ -17,7 +17,8 @@ import org.springframework.web.server.session.InMemoryWebSessionStore;
 
 /**
  * Replaces a session that cannot be read in reactive requests for {@link ActuatorPaths}.
- * The replacement is empty, ends with the request, and has no cookie.
+ * The replacement is empty, ends with the request, and has no cookie. A key in Reactor's
+ * context tells the repository that such a request reads the session.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE + 1)
 final class ReactiveActuatorSessionFilter implements WebFilter {
@@ -35,6 +36,7 @@ final class ReactiveActuatorSessionFilter implements WebFilter {
 		}
 		Mono<WebSession> empty = Mono.defer(() -> new InMemoryWebSessionStore().createWebSession());
 		Mono<WebSession> session = exchange.getSession()
+			.contextWrite((context) -> context.put(ActuatorPaths.class, true))
 			.timeout(ActuatorPaths.SESSION_TIMEOUT, empty)
 			.onErrorResume(CallFailures::isUnavailable, (failure) -> empty)
 			.cache();

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.session;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
 import org.springframework.session.ReactiveSessionRepository;
@@ -31,12 +32,22 @@ public final class ReactiveKvSessionRepository
 
 	@Override
 	public Mono<Void> save(KvSession session) {
-		return Mono.fromFuture(session::save, true).then();
+		return Mono.defer(() -> {
+			boolean awaited = !session.isOnlyProlongedByActuator();
+			CompletableFuture<?> saved = session.save();
+			// The Actuator must also answer if the store can only be read.
+			return awaited ? Mono.fromFuture(saved, true).then() : Mono.empty();
+		});
 	}
 
 	@Override
 	public Mono<KvSession> findById(String id) {
-		return Mono.fromFuture(() -> this.store.find(id), true).map(this::session);
+		return Mono.deferContextual(
+				(context) -> Mono.fromFuture(this.store.find(id), true).map(this::session).doOnNext((session) -> {
+					if (context.hasKey(ActuatorPaths.class)) {
+						session.markAsReadByActuator();
+					}
+				}));
 	}
 
 	@Override

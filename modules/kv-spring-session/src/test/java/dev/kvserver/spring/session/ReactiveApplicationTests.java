@@ -1,10 +1,12 @@
 package dev.kvserver.spring.session;
 
 import java.time.Duration;
+import java.util.Objects;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +81,28 @@ class ReactiveApplicationTests {
 			.isEqualTo(status)
 			.expectHeader()
 			.doesNotExist("Set-Cookie");
+	}
+
+	@Test
+	void actuatorAnswersIfTheSessionCanOnlyBeRead() {
+		String id = Objects
+			.requireNonNull(this.browser.get()
+				.uri("/visit")
+				.exchange()
+				.returnResult(String.class)
+				.getResponseCookies()
+				.getFirst("SESSION"))
+			.getValue();
+		HeldCall save = this.kv.delay(KvMethod.TXN);
+		this.browser.get()
+			.uri("/actuator/health")
+			.accept(MediaType.TEXT_HTML, MediaType.ALL)
+			.cookie("SESSION", id)
+			.exchange()
+			.expectStatus()
+			.isOk();
+		save.awaitArrival();
+		save.release();
 	}
 
 	@Test

@@ -2,7 +2,6 @@ package dev.kvserver.client.internal.encryption;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -61,7 +60,7 @@ final class EnvelopeCipher {
 	/** Separates these keys from other uses of the same secret. */
 	private static final byte[] HKDF_SALT = "dev.kvserver value encryption".getBytes(StandardCharsets.UTF_8);
 
-	private final SecureRandom random = new SecureRandom();
+	private final RandomBytes random = new RandomBytes();
 
 	/** The result of HKDF-Extract for each secret. */
 	private final List<byte[]> masterKeys;
@@ -88,8 +87,7 @@ final class EnvelopeCipher {
 	}
 
 	ByteString encrypt(ByteString name, ByteString plaintext, int level) {
-		byte[] randomBytes = new byte[HEADER_BYTES + KEY_BYTES];
-		this.random.nextBytes(randomBytes);
+		byte[] randomBytes = this.random.next(HEADER_BYTES + KEY_BYTES);
 		byte[] header = Arrays.copyOf(randomBytes, HEADER_BYTES);
 		header[0] = (byte) level;
 		header[1] = (byte) this.masterKeys.size();

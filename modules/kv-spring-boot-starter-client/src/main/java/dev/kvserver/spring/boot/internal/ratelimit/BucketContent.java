@@ -11,7 +11,6 @@ import io.github.bucket4j.distributed.remote.RemoteBucketState;
 import io.github.bucket4j.distributed.remote.RemoteCommand;
 import io.github.bucket4j.distributed.remote.commands.CheckConfigurationVersionAndExecuteCommand;
 import io.github.bucket4j.distributed.remote.commands.CreateInitialStateAndExecuteCommand;
-import io.github.bucket4j.distributed.remote.commands.CreateInitialStateWithVersionOrReplaceConfigurationAndExecuteCommand;
 import io.github.bucket4j.distributed.remote.commands.MultiCommand;
 import io.github.bucket4j.distributed.remote.commands.ReplaceConfigurationCommand;
 import io.github.bucket4j.distributed.remote.commands.VerboseCommand;
@@ -46,7 +45,10 @@ record BucketContent(RemoteBucketState state, boolean replaced) {
 		if (command instanceof CheckConfigurationVersionAndExecuteCommand<?> check) {
 			return replaces(check.getTargetCommand());
 		}
-		if (command instanceof CreateInitialStateWithVersionOrReplaceConfigurationAndExecuteCommand<?> upgrade) {
+		// @formatter:off
+		if (command instanceof io.github.bucket4j.distributed.remote.commands
+				.CreateInitialStateWithVersionOrReplaceConfigurationAndExecuteCommand<?> upgrade) {
+			// @formatter:on
 			return replaces(upgrade.getTargetCommand());
 		}
 		return command instanceof ReplaceConfigurationCommand;
