@@ -1,13 +1,13 @@
 package com.example.caches;
 
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
@@ -33,7 +33,6 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * What applications expect of Redis's caches. Redis can store a value after its method
@@ -85,18 +84,19 @@ class CachesControlTests {
 	void adviceInXmlNamesACacheManager(@Autowired Advised advised) {
 		awaitHit((value) -> advised.find(this.id, value));
 		advised.replace(this.id, "replaced");
-		await().pollDelay(Duration.ZERO).until(() -> advised.find(this.id, "loaded").equals("replaced"));
+		repeatUntil((attempt) -> advised.find(this.id, "loaded").equals("replaced"));
 		advised.remove(this.id);
-		await().pollDelay(Duration.ZERO).until(() -> advised.find(this.id, "loaded").equals("loaded"));
+		repeatUntil((attempt) -> advised.find(this.id, "loaded").equals("loaded"));
 	}
 
 	/** Calls a method with new values until it returns an earlier one. */
 	private static void awaitHit(UnaryOperator<String> method) {
-		AtomicInteger calls = new AtomicInteger();
-		await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).until(() -> {
-			String value = "call " + calls.incrementAndGet();
-			return !method.apply(value).equals(value);
-		});
+		repeatUntil((attempt) -> !method.apply("call " + attempt).equals("call " + attempt));
+	}
+
+	/** The control runs without this project's support for waiting. */
+	private static void repeatUntil(IntPredicate attempt) {
+		assertThat(IntStream.range(0, 10_000).anyMatch(attempt)).isTrue();
 	}
 
 	private static List<String> onNonBlockingThread(Supplier<Publisher<String>> method, String tenant) {

@@ -29,7 +29,7 @@ final class BoundedWait {
 		if (result.isDone()) {
 			return result;
 		}
-		return EventLoops.isCurrent() ? result.thenApplyAsync((same) -> same, EventLoops::resume)
+		return NonBlockingThreads.isCurrent() ? NonBlockingThreads.resumeAfter(result)
 				: CompletableFuture.completedFuture(await(result, fallback));
 	}
 

@@ -121,7 +121,7 @@ final class CacheLoads {
 			return CompletableFuture.completedFuture(before);
 		}
 		return CompletableFuture.completedFuture(before.miss())
-			.thenComposeAsync((miss) -> request.apply(store, miss), EventLoops::runOutside)
+			.thenComposeAsync((miss) -> request.apply(store, miss), NonBlockingThreads::runOutside)
 			.thenApply((found) -> {
 				if (found.value() != null) {
 					this.copy.store(found.miss(), found.miss().revision(), found.value().get(), found.remainingNanos());
@@ -150,7 +150,7 @@ final class CacheLoads {
 			return CompletableFuture.completedFuture(null);
 		}
 		CompletableFuture<?> written = completedFuture(SharedValues.bytes(value))
-			.thenComposeAsync((bytes) -> store.fill(miss, bytes), EventLoops::runOutside);
+			.thenComposeAsync((bytes) -> store.fill(miss, bytes), NonBlockingThreads::runOutside);
 		return written.handle((response, failure) -> {
 			if (failure != null) {
 				logger.debug("A value of the cache '" + this.cache + "' is only stored in this instance", failure);
@@ -190,9 +190,8 @@ final class CacheLoads {
 	 * other instances wait until {@link #end}.
 	 */
 	CompletableFuture<LookupResult> claim(Load load) {
-		return read(load.miss).thenCompose((found) -> needsStore(found)
-				? completedFuture(found).thenComposeAsync((missed) -> lock(load, missed), EventLoops::runOutside)
-				: completedFuture(found));
+		return read(load.miss).thenCompose((found) -> needsStore(found) ? completedFuture(found)
+			.thenComposeAsync((missed) -> lock(load, missed), NonBlockingThreads::runOutside) : completedFuture(found));
 	}
 
 	private CompletableFuture<LookupResult> lock(Load load, LookupResult found) {
@@ -244,7 +243,7 @@ final class CacheLoads {
 		load.ended = true;
 		KvOwnership hold = load.hold;
 		if (hold != null) {
-			EventLoops.runOutside(hold::close);
+			NonBlockingThreads.runOutside(hold::close);
 		}
 	}
 

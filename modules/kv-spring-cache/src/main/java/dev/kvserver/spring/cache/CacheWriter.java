@@ -95,7 +95,7 @@ final class CacheWriter {
 		TxnRequest deletions = deletions(id).build();
 		TxnRequest request = deletions.toBuilder().addSuccess(this.feed.announce(change)).build();
 		return CompletableFuture.completedFuture(request)
-			.thenComposeAsync(sender::txnAsync, EventLoops::runOutside)
+			.thenComposeAsync(sender::txnAsync, NonBlockingThreads::runOutside)
 			.thenApply((response) -> {
 				acknowledged(change, epoch, response);
 				return response.getResponses(0).getResponseDeleteRange().getDeleted() > 0;
@@ -133,7 +133,7 @@ final class CacheWriter {
 			}
 			// The value was not loaded after a miss, so no earlier eviction affects it.
 			return sendPut(new CacheMiss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
-		}, EventLoops::runOutside).whenComplete((written, failure) -> {
+		}, NonBlockingThreads::runOutside).whenComplete((written, failure) -> {
 			if (!waits && !this.deferred.remove(id, pending) && failure == null) {
 				// The caller's next change may have reached the store first.
 				lose(id, false);

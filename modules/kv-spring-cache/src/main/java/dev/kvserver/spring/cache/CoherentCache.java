@@ -28,8 +28,8 @@ import org.springframework.cache.support.SimpleValueWrapper;
  * an annotated method gets a {@linkplain #forInvocation view} of its own. Any other put
  * is a change.
  * <p>
- * An {@linkplain EventLoops event loop} never waits. Where it cannot get a future, it
- * does without the store, and without the loads of other threads.
+ * An {@linkplain NonBlockingThreads event loop} never waits. Where it cannot get a
+ * future, it does without the store, and without the loads of other threads.
  */
 final class CoherentCache implements Cache {
 
@@ -147,7 +147,8 @@ final class CoherentCache implements Cache {
 		if (hit != null) {
 			return hit;
 		}
-		LookupResult found = remember(EventLoops.isCurrent() ? findNow(key, id(key)) : find(key, id(key)).join());
+		LookupResult found = remember(
+				NonBlockingThreads.isCurrent() ? findNow(key, id(key)) : find(key, id(key)).join());
 		if (this.caller == Caller.UNKNOWN) {
 			this.parts.lastMiss().set((found.value() == null) ? found.miss() : null);
 		}
@@ -236,7 +237,7 @@ final class CoherentCache implements Cache {
 			return (T) hit.get();
 		}
 		EntryId id = id(key);
-		boolean waits = !EventLoops.isCurrent();
+		boolean waits = !NonBlockingThreads.isCurrent();
 		CacheLoads loads = this.parts.loads();
 		Load own = new Load(waits ? loads.begin(key, id).join() : bypass(key, id), Thread.currentThread());
 		Load load = waits ? loads.join(own) : own;
@@ -456,7 +457,7 @@ final class CoherentCache implements Cache {
 
 	/** Whether a change that this thread makes now waits for the store. */
 	private boolean waits() {
-		return this.blocking && !EventLoops.isCurrent() && !CacheCall.isFailing();
+		return this.blocking && !NonBlockingThreads.isCurrent() && !CacheCall.isFailing();
 	}
 
 	private boolean isInTransaction() {

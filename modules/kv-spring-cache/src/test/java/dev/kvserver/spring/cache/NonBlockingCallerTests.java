@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
+import reactor.core.scheduler.Schedulers;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -51,6 +52,32 @@ class NonBlockingCallerTests {
 		response.complete(null);
 		assertThat(load.join()).isEqualTo("one");
 		assertThat(this.other.cache().get("a", () -> "two")).isEqualTo("one");
+	}
+
+	/** Reactor's automatic propagation of its context installs such a hook. */
+	@Test
+	void loaderHasWhatReactorsHooksPassOn() {
+		ThreadLocal<String> tenant = ThreadLocal.withInitial(() -> "none");
+		Schedulers.onScheduleHook("tenant", (task) -> {
+			String captured = tenant.get();
+			return () -> {
+				tenant.set(captured);
+				task.run();
+			};
+		});
+		try {
+			this.one.hold("b", "confirmed");
+			CompletableFuture<?> response = this.one.connection().delayNextTransaction();
+			CompletableFuture<String> load = onEventLoop(() -> {
+				tenant.set("acme");
+				return this.one.cache().retrieve("a", () -> completedFuture(tenant.get()));
+			});
+			response.complete(null);
+			assertThat(load.join()).isEqualTo("acme");
+		}
+		finally {
+			Schedulers.resetOnScheduleHook("tenant");
+		}
 	}
 
 	@Test

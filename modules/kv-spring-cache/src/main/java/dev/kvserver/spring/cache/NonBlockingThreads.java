@@ -1,5 +1,7 @@
 package dev.kvserver.spring.cache;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 
@@ -9,9 +11,9 @@ import org.springframework.util.ClassUtils;
 import reactor.core.scheduler.Schedulers;
 
 /** The threads that must never wait: those of Netty, and Reactor's non-blocking ones. */
-final class EventLoops {
+final class NonBlockingThreads {
 
-	private static final ClassLoader LOADER = EventLoops.class.getClassLoader();
+	private static final ClassLoader LOADER = NonBlockingThreads.class.getClassLoader();
 
 	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.scheduler.Schedulers", LOADER);
 
@@ -27,7 +29,7 @@ final class EventLoops {
 		return thread;
 	}, null, true);
 
-	private EventLoops() {
+	private NonBlockingThreads() {
 	}
 
 	/** Whether this thread is one of them. */
@@ -42,8 +44,7 @@ final class EventLoops {
 	 */
 	static void runOutside(Runnable task) {
 		if (isCurrent()) {
-			// Reactor's hooks pass the trace on.
-			SENDERS.execute(REACTOR ? Schedulers.onSchedule(task) : task);
+			SENDERS.execute(withContext(task));
 		}
 		else {
 			task.run();
@@ -51,15 +52,24 @@ final class EventLoops {
 	}
 
 	/**
-	 * Continues the work of an event loop, which must not occupy a thread of the store.
+	 * Returns a copy of a future for an event loop, whose further work must not occupy a
+	 * thread of the store.
+	 * @param result must not fail
 	 */
-	static void resume(Runnable task) {
-		if (REACTOR) {
-			Schedulers.parallel().schedule(task);
-		}
-		else {
-			DaemonThreads.ASYNC.execute(task);
-		}
+	static <T> CompletableFuture<T> resumeAfter(CompletableFuture<T> result) {
+		CompletableFuture<T> resumed = new CompletableFuture<>();
+		Runnable resume = withContext(() -> resumed.complete(result.join()));
+		Executor threads = REACTOR ? Schedulers.parallel()::schedule : DaemonThreads.ASYNC;
+		var unused = result.thenRunAsync(resume, threads).exceptionally((rejection) -> {
+			resumed.completeExceptionally(rejection);
+			return null;
+		});
+		return resumed;
+	}
+
+	/** Reactor's hooks pass on the thread-locals that stand for its context. */
+	private static Runnable withContext(Runnable task) {
+		return REACTOR ? Schedulers.onSchedule(task) : task;
 	}
 
 }
