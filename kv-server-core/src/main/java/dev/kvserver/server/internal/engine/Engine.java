@@ -130,7 +130,8 @@ public final class Engine implements AutoCloseable {
 		this.space = SpaceLimits.of(options, this.data, opener.disk().segmentBytes(), this.state, consensus,
 				resources.heap(), log.spaceAuthority());
 		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers, options,
-				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.authorizer());
+				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.authorizer(),
+				this.state.receipts());
 
 		this.embedded = storeOf(Credentials.EMBEDDER, WatchAuthorizer.ALLOW_ALL, null);
 		this.metrics = new EngineMetrics(this, options, this.replication.applyMetrics());

@@ -1,6 +1,7 @@
 package dev.kvserver.api.internal;
 
 import java.time.Duration;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 
@@ -9,6 +10,7 @@ import dev.kvserver.proto.etcdserverpb.Compare.CompareTarget;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -60,6 +62,15 @@ public final class Requests {
 	/** Revokes a lease. */
 	public static LeaseRevokeRequest leaseRevoke(long id) {
 		return LeaseRevokeRequest.newBuilder().setID(id).build();
+	}
+
+	/** Whether a request cannot change anything, so that it is safe to repeat. */
+	public static boolean isRead(Object request) {
+		if (request instanceof TxnRequest txn) {
+			return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+				.allMatch((op) -> op.hasRequestRange() || (op.hasRequestTxn() && isRead(op.getRequestTxn())));
+		}
+		return request instanceof RangeRequest || request instanceof LeaseTimeToLiveRequest;
 	}
 
 	/** Runs an operation if a condition holds. */

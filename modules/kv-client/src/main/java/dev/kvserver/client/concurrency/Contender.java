@@ -17,6 +17,7 @@ import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.call.Reserve;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -79,6 +80,9 @@ final class Contender {
 
 	/** The last failure, set until the next attempt. Guarded by this. */
 	private @Nullable RuntimeException failure;
+
+	/** How many responses were lost. Only used by the step in progress. */
+	private int losses;
 
 	/** The last key that had to wait for older ones. */
 	private volatile @Nullable OwnedKey queued;
@@ -262,11 +266,9 @@ final class Contender {
 			.addSuccess(put)
 			.addAllFailure(counts ? countAndCheckPermits(queue) : queue)
 			.build();
-		Futures.onDone(Reserve.txn(enter, this.client::txnAsync), (entered, error) -> {
+		Futures.onDone(this.client.untilFailover(Reserve.txn(enter, this.client::txnAsync)), (entered, error) -> {
 			if (entered == null) {
-				// The key may exist. It is deleted with its lease.
-				session.end();
-				rejected(error);
+				rejected(session, error);
 			}
 			else if (counts && !entered.getSucceeded()) {
 				counted(session, key, entered, queues);
@@ -335,11 +337,17 @@ final class Contender {
 	}
 
 	/**
-	 * A reused lease may have expired on the server.
+	 * The key may exist, or may still be created. The end of its lease rules out both, so
+	 * even a request that does not wait can try again. And a reused lease may have
+	 * expired on the server.
 	 */
-	private void rejected(@Nullable Throwable error) {
+	private void rejected(Session session, @Nullable Throwable error) {
+		CompletableFuture<?> revoked = session.revoke();
 		if (error != null && Futures.failedWith(error, EtcdError.LEASE_NOT_FOUND)) {
 			attempt();
+		}
+		else if (error != null && Failovers.isLoss(error) && ++this.losses <= Failovers.LOSSES_MAX) {
+			Futures.onDone(revoked, (ended, never) -> attempt());
 		}
 		else {
 			retry(error, this::attempt);

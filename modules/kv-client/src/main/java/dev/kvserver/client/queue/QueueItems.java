@@ -20,13 +20,14 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.UnusedValues;
+import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.Session;
 import dev.kvserver.client.internal.session.SessionPool;
@@ -195,10 +196,12 @@ final class QueueItems {
 	}
 
 	String add(ByteString value, Duration delay) {
-		ByteString id = ItemKey.newId(checkFormat(), now());
+		long revision = checkFormat();
+		ByteString id = ItemKey.newId(revision, now());
 		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, ItemKey.after(now(), delay), 0)
 				: key(id);
-		BlockingCall.run(() -> this.client.putAsync(Requests.put(key, value, 0)));
+		this.client.txnOnce(TxnRequest.newBuilder().addSuccess(Requests.putOp(key, value, 0)).build(),
+				new WriteEvidence(revision, true));
 		return id.toStringUtf8();
 	}
 
@@ -410,12 +413,16 @@ final class QueueItems {
 		Session session = takeSession(consumer);
 		TxnResponse response;
 		try {
-			response = consumer.await(this.client.background()
-				.txnAsync(this.format.unlessChanged(page.formatRevision(), claimRequest(candidates, session.id()))));
+			response = consumer.await(this.client.untilFailover(this.client.background()
+				.txnAsync(this.format.unlessChanged(page.formatRevision(), claimRequest(candidates, session.id())))));
 		}
 		catch (InterruptedException | RuntimeException ex) {
 			// The claim may exist. It is deleted with its lease.
-			session.end();
+			CompletableFuture<?> revoked = session.revoke();
+			if (Failovers.isLoss(ex)) {
+				consumer.await(revoked);
+				return null;
+			}
 			if (Futures.failedWith(ex, EtcdError.LEASE_NOT_FOUND)) {
 				return null;
 			}
@@ -537,13 +544,13 @@ final class QueueItems {
 	boolean retry(KvEntry failed) {
 		ByteString id = failed.key().substring(Keys.of(failedPrefix()).size());
 		return this.client
-			.txn(TxnRequest.newBuilder()
+			.txnOnce(TxnRequest.newBuilder()
 				.addCompare(Requests.modifiedAt(failed.key(), failed.modRevision()))
 				.addCompare(Requests.createdAt(key(id), 0))
 				.addSuccess(Requests.putOp(key(id), failed.value(), 0))
 				.addSuccess(Requests.deleteOp(failed.key()))
 				.addSuccess(Requests.deleteOp(reasonKey(id)))
-				.build())
+				.build(), new WriteEvidence(failed.modRevision(), false))
 			.getSucceeded();
 	}
 

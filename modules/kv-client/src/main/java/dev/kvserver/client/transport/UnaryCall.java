@@ -20,10 +20,9 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
 
 /**
  * A unary call and its attempts, of which one runs at a time. A member without a leader
@@ -158,7 +157,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 
 	/** gRPC reports some lost connections as UNKNOWN. */
 	private boolean isRepeatableRead(Status status) {
-		return (this.request instanceof RangeRequest || this.request instanceof LeaseTimeToLiveRequest)
+		return Requests.isRead(this.request)
 				&& (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.UNKNOWN);
 	}
 

@@ -23,6 +23,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.internal.update.BufferedWrite;
 import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.lease.KvOwnership;
@@ -326,7 +327,8 @@ public final class KvStm {
 		if (this.returned.isEmpty() && bytes <= RETURNED_BYTES_MAX) {
 			this.requested = List.copyOf(this.stored.keySet());
 		}
-		TxnResponse response = this.client.expiring().write((leases) -> this.client.txn(request(leases)));
+		TxnResponse response = this.client.expiring()
+			.write((leases) -> this.client.txnOnce(request(leases), new WriteEvidence(this.revision, false)));
 		if (!response.getSucceeded() && !this.ownerships.isEmpty()
 				&& !response.getResponses(0).getResponseTxn().getSucceeded()) {
 			throw new KvConflictException("The transaction requires a lock or a leadership that is lost: "

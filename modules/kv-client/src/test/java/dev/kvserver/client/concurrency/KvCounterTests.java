@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
@@ -180,15 +179,6 @@ class KvCounterTests {
 	}
 
 	@Test
-	void unknownOutcomeIsReportedAndNotRetried() {
-		this.instances.line.loseNextResponse();
-		assertThatExceptionOfType(KvException.class).isThrownBy(this.near::incrementAndGet)
-			.matches(KvException::isOutcomeUnknown);
-		assertThat(this.far.get()).isOne();
-		assertThat(this.near.incrementAndGet()).isEqualTo(2);
-	}
-
-	@Test
 	void closedClientAddsNothing() {
 		this.instances.near.close();
 		assertThatIllegalStateException().isThrownBy(this.near::incrementAndGet);
@@ -202,8 +192,8 @@ class KvCounterTests {
 		assertThat(stored().version()).isOne();
 		KvIdGenerator restarted = this.near.idGenerator(10);
 		this.instances.line.loseNextResponse();
-		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(restarted::next);
-		assertThat(restarted.next()).isEqualTo(21);
+		assertThat(restarted.next()).isEqualTo(11);
+		assertThat(this.far.get()).isEqualTo(20);
 	}
 
 	@Test

@@ -505,6 +505,7 @@ class KvQueueTests {
 		this.near.add(1);
 		KvClaim<Integer> claim = this.near.take();
 		this.instances.line.loseNextResponse();
+		this.instances.line.cut();
 		assertThatExceptionOfType(KvException.class).isThrownBy(claim::acknowledge)
 			.matches(KvException::isOutcomeUnknown);
 		assertThat(claim.isHeld()).isFalse();

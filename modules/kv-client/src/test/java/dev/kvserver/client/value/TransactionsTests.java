@@ -153,12 +153,10 @@ class TransactionsTests {
 	}
 
 	@Test
-	void writeWithAnUnknownOutcomeIsNotRepeated() {
+	void updateWithALostResponseIsAppliedOnce() {
 		this.numbers.put("a", 0);
 		this.store.loseNextResponse();
-		assertThatExceptionOfType(KvException.class)
-			.isThrownBy(() -> this.numbers.update("a", (sum) -> requireNonNull(sum) + 1))
-			.matches(KvException::isOutcomeUnknown);
+		assertThat(this.numbers.update("a", (sum) -> requireNonNull(sum) + 1)).isEqualTo(1);
 		assertThat(this.numbers.get("a")).isEqualTo(1);
 	}
 

@@ -95,7 +95,7 @@ final class CacheWriter {
 		TxnRequest deletions = deletions(id).build();
 		TxnRequest request = deletions.toBuilder().addSuccess(this.feed.announce(change)).build();
 		return CompletableFuture.completedFuture(request)
-			.thenComposeAsync(sender::txnAsync, NonBlockingThreads::runOutside)
+			.thenComposeAsync((txn) -> sender.repeat(() -> sender.txnAsync(txn)), NonBlockingThreads::runOutside)
 			.thenApply((response) -> {
 				acknowledged(change, epoch, response);
 				return response.getResponses(0).getResponseDeleteRange().getDeleted() > 0;
@@ -166,7 +166,8 @@ final class CacheWriter {
 	/** Announces a value that only this instance keeps. */
 	private CompletableFuture<@Nullable Written> sendLocalPut(CacheChange change, CacheMiss miss,
 			@Nullable KvException refusal) {
-		return this.client.txnAsync(deletions(miss.id()).addSuccess(this.feed.announce(change)).build())
+		TxnRequest request = deletions(miss.id()).addSuccess(this.feed.announce(change)).build();
+		return this.client.repeat(() -> this.client.txnAsync(request))
 			.thenApply((response) -> written(change, miss, response, refusal));
 	}
 

@@ -22,6 +22,7 @@ import dev.kvserver.client.internal.budget.Eviction;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -193,7 +194,9 @@ final class SharedValues {
 	 * may be old as well as new. The key is deleted then.
 	 */
 	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, RequestOp announcement) {
-		return write(valueKey(miss).size() + value.size(), this.timeToLive, (lease) -> TxnRequest.newBuilder()
+		WriteCost cost = WriteCost.ofNewKey(valueKey(miss).size() + value.size());
+		Eviction eviction = new Eviction(0, this.client.timer().now().plus(this.timeToLive));
+		return this.budget.writeOnce(cost, eviction, WriteEvidence.PRESENT, (lease) -> TxnRequest.newBuilder()
 			.addAllCompare(
 					(miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker())) : List.of())
 			.addSuccess(putOp(miss, value, lease))

@@ -1,14 +1,27 @@
 package dev.kvserver.spring.cache;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
+import com.google.protobuf.Message;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
+import io.grpc.MethodDescriptor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.LoggingCacheErrorHandler;
 import org.springframework.transaction.TransactionDefinition;
@@ -41,6 +54,38 @@ class CacheFailureTests {
 	private final TransactionTemplate transaction = new TransactionTemplate(this.database);
 
 	private final List<RuntimeException> handled = new CopyOnWriteArrayList<>();
+
+	@Test
+	void lostResponseFailsNoChange() {
+		AtomicBoolean loses = new AtomicBoolean();
+		KvStore store = this.one.client().store();
+		Cache lossy = this.instances.start(new ForwardingKvStore() {
+
+			@Override
+			protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+					Function<KvStore, CompletableFuture<T>> send) {
+				boolean lost = request instanceof TxnRequest && !Requests.isRead(request) && loses.getAndSet(false);
+				return send.apply(store)
+					.thenCompose((response) -> lost
+							? CompletableFuture.failedFuture(new KvUnavailableException("lost", null))
+							: CompletableFuture.completedFuture(response));
+			}
+
+			@Override
+			public Watch watch(WatchCreateRequest request, WatchListener listener) {
+				return store.watch(request, listener);
+			}
+
+		}, Duration.ofMinutes(1), () -> {
+		}).cache();
+		loses.set(true);
+		lossy.put("a", "new");
+		assertThat(loses.getAndSet(true)).isFalse();
+		assertThat(this.other.afterTheBound().get("a", String.class)).isEqualTo("new");
+		lossy.evict("a");
+		assertThat(loses).isFalse();
+		assertThat(this.other.afterTheBound().get("a")).isNull();
+	}
 
 	@Test
 	void outageFailsTheCallerButSkipsNoEvictionOrCallback() {

@@ -19,10 +19,10 @@ import org.springframework.session.FlushMode;
 /**
  * The sessions of a servlet application. Thread-safe. The methods block, and fail with
  * the exceptions of {@link KvClient}. Saving a session that was deleted or has expired
- * has no effect. If the outcome of a save is unknown, further saves of that object fail,
- * too, and the session has to be read again. The session of a web request is not saved
- * again after the store was unavailable, and that failure is not thrown once the response
- * has a status of 500 or above.
+ * has no effect. If the outcome of a save cannot be found out, further saves of that
+ * object fail, too, and the session has to be read again. The session of a web request is
+ * not saved again after the store was unavailable, and that failure is not thrown once
+ * the response has a status of 500 or above.
  */
 public final class KvSessionRepository implements FindByIndexNameSessionRepository<KvSession> {
 

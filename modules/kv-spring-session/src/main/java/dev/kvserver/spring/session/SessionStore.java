@@ -35,6 +35,7 @@ import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.FeatureRegistry;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -179,7 +180,7 @@ final class SessionStore {
 			if (stored == null || !stored.content().hasEnded(now())) {
 				return CompletableFuture.completedFuture(stored);
 			}
-			return this.client.revokeAsync(stored.lease())
+			return this.client.repeat(() -> this.client.revokeAsync(stored.lease()))
 				.thenCompose((revoked) -> this.client.getAsync(key))
 				.thenApply(this::decode)
 				.thenApply((left) -> (left != null && !left.content().hasEnded(now())) ? left : null);
@@ -349,7 +350,8 @@ final class SessionStore {
 			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.announcement(current.content().id()))));
 		}
 		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
-		return this.client.txnAsync(txn.build())
+		// If a lost attempt has deleted the session, the next one finds nothing to do.
+		return this.client.repeat(() -> this.client.txnAsync(txn.build()))
 			.thenCompose((response) -> response.getSucceeded() ? CompletableFuture.completedFuture(null)
 					: retry.with(decode(entry(response, 0))));
 	}
@@ -409,17 +411,22 @@ final class SessionStore {
 			WriteCost cost = cost();
 			long end = this.next.endSeconds();
 			StoredSession before = this.current;
+			// Each encryption differs, and nobody else knows a new id yet.
+			WriteEvidence evidence = (before == null || createsKey()) ? WriteEvidence.PRESENT
+					: new WriteEvidence(before.modRevision(), true);
 			if (before != null && fitsLeaseOf(before)) {
-				return budget.write(cost, () -> client.txnAsync(request(before.lease()).build()));
+				return budget.write(cost, () -> client.txnOnceAsync(request(before.lease()).build(), evidence));
 			}
 			if (this.next.standing() != SessionStanding.LOGGED_IN) {
 				long evictedAt = (end != SessionRecord.NEVER) ? end : DISTANT_END_SECONDS;
-				return budget.write(cost,
-						new Eviction(this.next.standing().rank(cost), Instant.ofEpochSecond(evictedAt)),
+				return budget.writeOnce(cost,
+						new Eviction(this.next.standing().rank(cost), Instant.ofEpochSecond(evictedAt)), evidence,
 						(lease) -> request(lease, evictedAt));
 			}
-			return budget.write(cost, () -> (end == SessionRecord.NEVER) ? client.txnAsync(request(0).build())
-					: client.txnAsync(Instant.ofEpochSecond(end), (lease) -> request(lease, end).build()));
+			return budget.write(cost,
+					() -> (end == SessionRecord.NEVER) ? client.txnOnceAsync(request(0).build(), evidence)
+							: client.withLease(Instant.ofEpochSecond(end),
+									(lease) -> client.txnOnceAsync(request(lease, end).build(), evidence)));
 		}
 
 		private WriteCost cost() {

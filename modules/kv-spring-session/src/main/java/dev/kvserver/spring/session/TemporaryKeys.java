@@ -66,7 +66,7 @@ final class TemporaryKeys {
 	private void send(@Nullable Batch batch) {
 		if (batch != null) {
 			CompletableFuture.completedFuture(batch.txn.build())
-				.thenCompose((txn) -> Futures.detached(() -> this.client.txnAsync(txn)))
+				.thenCompose((txn) -> Futures.detached(() -> this.client.repeat(() -> this.client.txnAsync(txn))))
 				.whenComplete((response, failure) -> end(batch, failure));
 		}
 	}

@@ -23,6 +23,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.KeyIndex;
@@ -53,6 +54,8 @@ final class BackendApplier implements Applier {
 
 	private final TxnApplier txns;
 
+	private final Receipts receipts;
+
 	BackendApplier(ReplicatedState state, AuthRequests auth) {
 		this.store = state.store();
 		this.lessor = state.lessor();
@@ -61,6 +64,7 @@ final class BackendApplier implements Applier {
 		this.auth = auth;
 		this.epochs = state.epochs();
 		this.format = state.format();
+		this.receipts = state.receipts();
 		this.txns = new TxnApplier(state.lessor());
 	}
 
@@ -75,8 +79,11 @@ final class BackendApplier implements Applier {
 		if (request.hasTxn()) {
 			WriteTxn txn = this.store.begin();
 			checkCopies(txn, request);
-			Message.Builder response = this.txns.apply(txn, request.getTxn(), reply);
+			TxnResponse.Builder response = this.txns.apply(txn, request.getTxn(), reply);
 			txn.end();
+			if (request.getHeader().getReceiptId() != 0 && response.getSucceeded()) {
+				this.receipts.add(request.getHeader().getReceiptId(), response.getHeader().getRevision());
+			}
 			return response;
 		}
 		if (request.hasDeleteRange()) {

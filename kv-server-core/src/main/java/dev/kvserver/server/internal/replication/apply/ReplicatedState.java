@@ -16,15 +16,17 @@ import dev.kvserver.server.internal.store.storage.Storage;
  * @param auth users and roles
  * @param epochs says which writes the state has
  * @param format the active format level
+ * @param receipts the latest transactions with an id; only this part differs between
+ * members
  */
 public record ReplicatedState(MvccStore store, Lessor lessor, AlarmStore alarms, Membership membership, AuthStore auth,
-		EpochStore epochs, FormatLevel format) {
+		EpochStore epochs, FormatLevel format, Receipts receipts) {
 
 	/** Loads the alarms and the epochs, and adds them to the other parts. */
 	public static ReplicatedState load(Storage storage, FormatLevel format, MvccStore store, Lessor lessor,
 			Membership membership, AuthStore auth) {
 		return new ReplicatedState(store, lessor, AlarmStore.load(storage), membership, auth,
-				new EpochStore(storage, store), format);
+				new EpochStore(storage, store), format, Receipts.create());
 	}
 
 }

@@ -6,6 +6,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.ReceiptFields;
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -17,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.apply.Effect;
+import dev.kvserver.server.internal.replication.apply.Receipts;
 import dev.kvserver.server.internal.replication.apply.RequestCost;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
@@ -73,6 +75,8 @@ public final class KvRequests {
 
 	private final SpaceReporter space;
 
+	private final Receipts receipts;
+
 	private final Authorizer authorizer;
 
 	private final TrafficSampler traffic;
@@ -90,10 +94,13 @@ public final class KvRequests {
 	 * @param readers executes large reads and those from the disk
 	 * @param memory the limit for the size of responses
 	 * @param authorizer checks permissions
+	 * @param receipts knows the outcomes of recent transactions
 	 */
 	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
-			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Authorizer authorizer) {
+			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Authorizer authorizer,
+			Receipts receipts) {
 		this.store = store;
+		this.receipts = receipts;
 		this.proposer = proposer;
 		this.barrier = barrier;
 		this.headers = headers;
@@ -118,6 +125,7 @@ public final class KvRequests {
 		this.large = other.large;
 		this.writes = other.writes;
 		this.space = other.space;
+		this.receipts = other.receipts;
 		this.authorizer = other.authorizer;
 		this.traffic = other.traffic;
 		this.credentials = credentials;
@@ -184,6 +192,10 @@ public final class KvRequests {
 		if (found != null) {
 			if (SpaceFields.asksForReport(request)) {
 				SpaceFields.addReport(found, this.space.report(request));
+			}
+			long asked = ReceiptFields.id(request);
+			if (asked != 0) {
+				ReceiptFields.addReceipt(found, this.receipts.find(asked));
 			}
 			completeRange(found, info, begin, completion);
 		}

@@ -3,7 +3,10 @@ package dev.kvserver.server.internal.service.kv;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
+import com.google.protobuf.UnknownFieldSet;
+
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.ReceiptFields;
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
@@ -107,11 +110,21 @@ final class KvWrites {
 			if (usesReserve) {
 				request.getHeaderBuilder().setUsesReserve(true);
 			}
+			moveReceiptId(request);
 			if (cost.copies() > 1) {
 				request.getHeaderBuilder().setCopiedBytesMax(copiedBytesMax());
 			}
 			awaitTurn(request.build(), cost, completion);
 		});
+	}
+
+	/** The log keeps no unknown fields, and is slow to remove them. */
+	private static void moveReceiptId(InternalRaftRequest.Builder request) {
+		long id = ReceiptFields.id(request.getTxn());
+		if (id != 0) {
+			request.getHeaderBuilder().setReceiptId(id);
+			request.setTxn(request.getTxn().toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()));
+		}
 	}
 
 	/**

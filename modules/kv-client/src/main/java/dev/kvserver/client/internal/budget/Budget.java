@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -14,6 +15,7 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.spacepb.SpaceLimit;
@@ -174,8 +176,19 @@ public final class Budget {
 	 */
 	public CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction,
 			LongFunction<TxnRequest.Builder> txn) {
+		return write(cost, eviction, txn, this.sender::txnAsync);
+	}
+
+	/** The same with {@link ClientContext#txnOnceAsync}. */
+	public CompletableFuture<TxnResponse> writeOnce(WriteCost cost, Eviction eviction, WriteEvidence evidence,
+			LongFunction<TxnRequest.Builder> txn) {
+		return write(cost, eviction, txn, (request) -> this.sender.txnOnceAsync(request, evidence));
+	}
+
+	private CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction,
+			LongFunction<TxnRequest.Builder> txn, Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
 		return submit(cost, true,
-				() -> this.leases.write(this.sender, eviction, this.usage.share(1, cost.bytes()), cost.bytes(), txn)
+				() -> this.leases.write(send, eviction, this.usage.share(1, cost.bytes()), cost.bytes(), txn)
 					.exceptionallyCompose((failure) -> CompletableFuture
 						.failedFuture(Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)
 								? refusal(this.usage.tightest()) : failure)));

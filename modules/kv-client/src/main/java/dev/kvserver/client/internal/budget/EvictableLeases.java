@@ -2,6 +2,7 @@ package dev.kvserver.client.internal.budget;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -61,16 +62,16 @@ final class EvictableLeases {
 	 * the key of the lease.
 	 * @param share which part of the budget the entry takes
 	 */
-	CompletableFuture<TxnResponse> write(ClientContext sender, Eviction eviction, double share, long bytes,
-			LongFunction<TxnRequest.Builder> request) {
+	CompletableFuture<TxnResponse> write(Function<TxnRequest, CompletableFuture<TxnResponse>> sender, Eviction eviction,
+			double share, long bytes, LongFunction<TxnRequest.Builder> request) {
 		double load = Math.max(share / LEASE_SHARE, bytes / LEASE_BYTES_MAX);
 		return this.ranks.get(eviction.rank()).writeAsync(eviction.deadline(), load, (lease) -> {
 			TxnRequest.Builder txn = request.apply(lease.id());
 			if (lease.isListed()) {
-				return sender.txnAsync(txn.build());
+				return sender.apply(txn.build());
 			}
 			String key = "%s%012x-%x".formatted(rankPrefix(eviction.rank()), lease.opened().toEpochMilli(), lease.id());
-			return sender.txnAsync(txn.addSuccess(Requests.putOp(Keys.of(key), ByteString.EMPTY, lease.id())).build())
+			return sender.apply(txn.addSuccess(Requests.putOp(Keys.of(key), ByteString.EMPTY, lease.id())).build())
 				.thenApply((response) -> {
 					if (response.getSucceeded()) {
 						lease.setListed();

@@ -25,6 +25,7 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.call.Reserve;
 import dev.kvserver.client.internal.call.TracedFuture;
@@ -73,10 +74,11 @@ public final class ClientContext {
 		this.tracing = tracing;
 		this.store = new ClientStore(settings.store(), tracing);
 		KvStore background = new ClientStore(settings.store(), (tracing != null) ? tracing.background() : null);
+		Failovers failovers = new Failovers(settings.timeouts(), settings.external());
 		this.state = new State(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet(),
 				ConcurrentHashMap.newKeySet(), new AtomicBoolean(), onClose,
-				new ExpiringLeases(background, settings.timeouts(), settings.timer()), new ConcurrentHashMap<>(),
-				ConcurrentHashMap.newKeySet());
+				new ExpiringLeases(background, settings.timeouts(), failovers, settings.timer()),
+				new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet(), failovers, new AtomicBoolean());
 	}
 
 	private ClientContext(Settings settings, State state, @Nullable ClientTracing tracing) {
@@ -153,6 +155,38 @@ public final class ClientContext {
 		return this.settings.timeouts().withTimeout(response);
 	}
 
+	/**
+	 * Sends a request again if its response is lost, within one request timeout. It must
+	 * be safe to apply it twice, also after the call has returned.
+	 */
+	public <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> request) {
+		return this.state.failovers().begin().repeat(request);
+	}
+
+	/** Stops waiting for a response that a change of the leader has probably lost. */
+	public <T> CompletableFuture<T> untilFailover(CompletableFuture<T> response) {
+		return this.state.failovers().untilFailover(response);
+	}
+
+	/**
+	 * Runs a transaction that succeeds at most once, and finds out its outcome if the
+	 * response is lost. A success may come without the responses of its operations. Those
+	 * for a failure must be safe to {@link #repeat}.
+	 */
+	public CompletableFuture<TxnResponse> txnOnceAsync(TxnRequest request, WriteEvidence evidence) {
+		return new SingleWrite(this, this.state.failovers().begin(), request, evidence).send();
+	}
+
+	/** Like {@link #txnOnceAsync}, and blocks. */
+	public TxnResponse txnOnce(TxnRequest request, WriteEvidence evidence) {
+		return BlockingCall.run(() -> txnOnceAsync(request, evidence));
+	}
+
+	/** Whether the user has turned out to have no permission for the keys of fences. */
+	AtomicBoolean fencesDenied() {
+		return this.state.fencesDenied();
+	}
+
 	/** Reads one key. */
 	public CompletableFuture<@Nullable KvEntry> getAsync(String key) {
 		RangeRequest request = Requests.range(Keys.of(key));
@@ -180,17 +214,12 @@ public final class ClientContext {
 		return withTimeout(this.store.txn(request));
 	}
 
-	/** Runs a transaction with a lease that expires after a time. */
-	public CompletableFuture<TxnResponse> txnAsync(Duration timeToLive, LongFunction<TxnRequest> request) {
-		return txnAsync(timer().now().plus(ExpiringLeases.check(timeToLive)), request);
-	}
-
 	/**
-	 * Runs a transaction with a lease that expires at a deadline. The function gets the
-	 * id of the lease, must not block, and is called again if the lease was revoked.
+	 * Runs a write with a lease that expires at a deadline. The function gets the id of
+	 * the lease, must not block, and is called again if the lease was revoked.
 	 */
-	public CompletableFuture<TxnResponse> txnAsync(Instant deadline, LongFunction<TxnRequest> request) {
-		return expiring().writeAsync(deadline, 0, (lease) -> txnAsync(request.apply(lease.id())));
+	public <T> CompletableFuture<T> withLease(Instant deadline, LongFunction<CompletableFuture<T>> write) {
+		return expiring().writeAsync(deadline, 0, (lease) -> write.apply(lease.id()));
 	}
 
 	/** Runs a transaction, and blocks. */
@@ -251,15 +280,15 @@ public final class ClientContext {
 
 	/** Grants a lease, and keeps it alive. */
 	public CompletableFuture<KvLease> leaseAsync(Duration timeToLive, Consumer<KvLease> listener) {
-		return leaseAsync(timeToLive, listener, this.store::leaseGrant);
+		return leaseAsync(timeToLive, listener, this.store::leaseGrant).thenApply(KvLease.class::cast);
 	}
 
 	/** The same for the lease of a lock, which a full store grants from its reserve. */
-	public CompletableFuture<KvLease> lockLeaseAsync(Duration timeToLive, Consumer<KvLease> listener) {
+	public CompletableFuture<KeepAliveLease> lockLeaseAsync(Duration timeToLive, Consumer<KvLease> listener) {
 		return leaseAsync(timeToLive, listener, (request) -> Reserve.grant(request, this.store::leaseGrant));
 	}
 
-	private CompletableFuture<KvLease> leaseAsync(Duration timeToLive, Consumer<KvLease> listener,
+	private CompletableFuture<KeepAliveLease> leaseAsync(Duration timeToLive, Consumer<KvLease> listener,
 			Function<LeaseGrantRequest, CompletableFuture<LeaseGrantResponse>> grant) {
 		checkOpen();
 		LeaseGrantRequest request = Requests.leaseGrant(timeToLive);
@@ -268,10 +297,11 @@ public final class ClientContext {
 			return this.settings.timeouts().start().thenCompose((started) -> leaseAsync(timeToLive, listener, grant));
 		}
 		long sent = timer().nanoTime();
-		return withTimeout(grant.apply(request)).thenApply((granted) -> keep(granted, sent, listener));
+		// A lease whose response is lost has no keys, and expires.
+		return repeat(() -> withTimeout(grant.apply(request))).thenApply((granted) -> keep(granted, sent, listener));
 	}
 
-	private KvLease keep(LeaseGrantResponse granted, long sent, Consumer<KvLease> listener) {
+	private KeepAliveLease keep(LeaseGrantResponse granted, long sent, Consumer<KvLease> listener) {
 		KeepAliveLease lease = new KeepAliveLease(background(), listener, granted, sent, this.state.leases()::remove);
 		this.state.leases().add(lease);
 		lease.start();
@@ -372,7 +402,8 @@ public final class ClientContext {
 	/** What all views of a client share. */
 	private record State(Set<ResumingWatch> watches, Set<KeepAliveLease> leases,
 			Set<Supplier<CompletableFuture<?>>> closeActions, AtomicBoolean closed, List<Runnable> onClose,
-			ExpiringLeases expiring, Map<Class<?>, Object> shared, Set<Recoverable> recoverables) {
+			ExpiringLeases expiring, Map<Class<?>, Object> shared, Set<Recoverable> recoverables, Failovers failovers,
+			AtomicBoolean fencesDenied) {
 	}
 
 }

@@ -20,6 +20,7 @@ import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 
@@ -52,6 +53,8 @@ public final class ExpiringLeases {
 
 	private final RequestTimeout timeouts;
 
+	private final Failovers failovers;
+
 	private final Clock clock;
 
 	private final int firstNumber;
@@ -59,11 +62,12 @@ public final class ExpiringLeases {
 	/** The lease that takes further keys, for recent deadlines. Guarded by this. */
 	private final Map<Instant, Shared> open = new LinkedHashMap<>();
 
-	ExpiringLeases(KvStore store, RequestTimeout timeouts, Clock clock) {
-		this(store, timeouts, clock, 0);
+	ExpiringLeases(KvStore store, RequestTimeout timeouts, Failovers failovers, Clock clock) {
+		this(store, timeouts, failovers, clock, 0);
 	}
 
-	private ExpiringLeases(KvStore store, RequestTimeout timeouts, Clock clock, int firstNumber) {
+	private ExpiringLeases(KvStore store, RequestTimeout timeouts, Failovers failovers, Clock clock, int firstNumber) {
+		this.failovers = failovers;
 		this.store = store;
 		this.timeouts = timeouts;
 		this.clock = clock;
@@ -72,7 +76,7 @@ public final class ExpiringLeases {
 
 	/** Creates a separate set of leases, which a budget may revoke early. */
 	public ExpiringLeases newEvictable() {
-		return new ExpiringLeases(this.store, this.timeouts, this.clock, FIRST_EVICTABLE_NUMBER);
+		return new ExpiringLeases(this.store, this.timeouts, this.failovers, this.clock, FIRST_EVICTABLE_NUMBER);
 	}
 
 	/** Whether an id is one that only {@link #newEvictable()} gives out. */
@@ -166,7 +170,9 @@ public final class ExpiringLeases {
 				.setID(DeadlineLeases.id(deadline,
 						this.firstNumber + ThreadLocalRandom.current().nextInt(FIRST_EVICTABLE_NUMBER)))
 				.build();
-			Futures.onDone(Futures.detached(() -> this.timeouts.withTimeout(this.store.leaseGrant(request))),
+			Futures.onDone(
+					Futures.detached(() -> this.failovers.begin()
+						.repeat(() -> this.timeouts.withTimeout(this.store.leaseGrant(request)))),
 					(response, failure) -> {
 						if (failure == null) {
 							result.complete(request.getID());

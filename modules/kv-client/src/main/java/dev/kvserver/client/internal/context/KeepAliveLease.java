@@ -7,9 +7,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
@@ -23,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <em>sent</em>. The server counts from its arrival, so listeners have at least the last
  * tenth to stop the work that the lease protects.
  */
-final class KeepAliveLease implements KvLease {
+public final class KeepAliveLease implements KvLease {
 
 	private static final Logger logger = LoggerFactory.getLogger(KeepAliveLease.class);
 
@@ -34,7 +32,7 @@ final class KeepAliveLease implements KvLease {
 
 	private static final int MARGINS_PER_TTL = 10;
 
-	private final KvStore store;
+	private final ClientContext client;
 
 	private final KvTimer timer;
 
@@ -73,7 +71,7 @@ final class KeepAliveLease implements KvLease {
 	 */
 	KeepAliveLease(ClientContext client, Consumer<KvLease> listener, LeaseGrantResponse granted, long sent,
 			Consumer<KeepAliveLease> onEnd) {
-		this.store = client.store();
+		this.client = client;
 		this.timer = client.timer();
 		this.listeners = client.listeners();
 		this.listener = listener;
@@ -123,9 +121,9 @@ final class KeepAliveLease implements KvLease {
 	 * again.
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-	CompletableFuture<?> release() {
+	public CompletableFuture<?> release() {
 		if (end()) {
-			Futures.detached(() -> this.store.leaseRevoke(Requests.leaseRevoke(this.id)))
+			Futures.detached(() -> this.client.repeat(() -> this.client.revokeAsync(this.id)))
 				.whenComplete((response, failure) -> {
 					if (failure != null) {
 						logger.debug("Lease {} could not be revoked, it ends by itself", this.id, failure);
@@ -160,7 +158,7 @@ final class KeepAliveLease implements KvLease {
 	/** Completes when the response was processed. */
 	CompletableFuture<?> sendRenewal() {
 		long sent = this.timer.nanoTime();
-		return this.store.leaseKeepAlive(this.id).whenComplete((response, failure) -> {
+		return this.client.store().leaseKeepAlive(this.id).whenComplete((response, failure) -> {
 			if (response != null) {
 				renewed(response, sent);
 			}

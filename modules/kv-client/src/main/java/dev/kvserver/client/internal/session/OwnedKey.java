@@ -10,6 +10,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -201,7 +202,8 @@ public final class OwnedKey implements KvOwnership {
 		}
 		this.watch.close();
 		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(this.key).setPrevKv(true).build();
-		return this.client.withTimeout(Futures.detached(() -> this.client.store().deleteRange(delete)))
+		return this.client
+			.untilFailover(this.client.withTimeout(Futures.detached(() -> this.client.store().deleteRange(delete))))
 			.handle((deleted, failure) -> {
 				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
 						&& isOwn(KvEntry.of(deleted.getPrevKvs(0)));
@@ -211,8 +213,8 @@ public final class OwnedKey implements KvOwnership {
 	}
 
 	/**
-	 * Releases the ownership and runs operations in one transaction, which is sent once.
-	 * The ownership ends whatever the outcome is.
+	 * Releases the ownership and runs operations in one transaction, which is applied at
+	 * most once. The ownership ends whatever the outcome is.
 	 * @return {@code false} if the ownership had ended before, so that nothing was done
 	 */
 	public CompletableFuture<Boolean> releaseWith(List<RequestOp> operations) {
@@ -225,7 +227,8 @@ public final class OwnedKey implements KvOwnership {
 			.addAllSuccess(operations)
 			.addSuccess(Requests.deleteOp(this.key))
 			.build();
-		return Futures.detached(() -> this.client.txnAsync(txn))
+		// Only the owner makes these changes.
+		return Futures.detached(() -> this.client.txnOnceAsync(txn, new WriteEvidence(this.token, true)))
 			.whenComplete((response, failure) -> closed(response != null && response.getSucceeded()))
 			.thenApply(TxnResponse::getSucceeded);
 	}

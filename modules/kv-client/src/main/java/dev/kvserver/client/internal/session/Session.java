@@ -1,8 +1,10 @@
 package dev.kvserver.client.internal.session;
 
+import java.util.concurrent.CompletableFuture;
+
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.client.lease.KvLease;
+import dev.kvserver.client.internal.context.KeepAliveLease;
 
 import static java.util.Objects.requireNonNull;
 
@@ -12,7 +14,7 @@ import static java.util.Objects.requireNonNull;
  */
 public final class Session {
 
-	private volatile @Nullable KvLease lease;
+	private volatile @Nullable KeepAliveLease lease;
 
 	/** Guarded by this. */
 	private Runnable onLost = () -> {
@@ -24,7 +26,7 @@ public final class Session {
 	private volatile boolean retired;
 
 	/** Sets the lease when it was granted. */
-	Session begin(KvLease granted) {
+	Session begin(KeepAliveLease granted) {
 		this.lease = granted;
 		return this;
 	}
@@ -69,7 +71,12 @@ public final class Session {
 		lease().close();
 	}
 
-	private KvLease lease() {
+	/** Like {@link #end()}. Completes when the server has responded, and never fails. */
+	public CompletableFuture<?> revoke() {
+		return lease().release();
+	}
+
+	private KeepAliveLease lease() {
 		return requireNonNull(this.lease);
 	}
 

@@ -30,7 +30,7 @@ import static java.util.Objects.requireNonNull;
  * Changes single keys atomically. A conflict costs as much as a write, so the updates of
  * a key wait for each other within a client, and each starts from the value that its
  * predecessor has written. Only the comparison in each write makes it correct. A write
- * with an unknown outcome is never repeated. Thread-safe.
+ * whose response is lost is applied at most once. Thread-safe.
  * <p>
  * A function gets the entry, or {@code null} if there is none or it has expired. It is
  * called again if that entry turns out to be old. After conflicts for the whole timeout,

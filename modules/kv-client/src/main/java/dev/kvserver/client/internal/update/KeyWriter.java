@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +15,7 @@ import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -51,6 +53,9 @@ final class KeyWriter {
 
 	/** Has version 0 if the key did not exist; {@code null} if it must be read. */
 	private @Nullable KvEntry known;
+
+	/** The revision of the store in the last response. */
+	private long seenRevision;
 
 	/** The first write of the current pipeline, which only grows until its response. */
 	private @Nullable CompletableFuture<?> firstPipelined;
@@ -147,6 +152,7 @@ final class KeyWriter {
 
 		private KvEntry onRead(RangeResponse response) {
 			this.current = true;
+			KeyWriter.this.seenRevision = response.getHeader().getRevision();
 			return (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : absent();
 		}
 
@@ -165,8 +171,11 @@ final class KeyWriter {
 			return Step.after(send(stored, write), (response) -> {
 				KeyWriter.this.reservation.afterAttempt(response.getSucceeded(), sent - begun,
 						System.nanoTime() - sent);
-				return response.getSucceeded() ? end(written(stored, write, response.getHeader().getRevision()))
-						: onConflict(response);
+				if (!response.getSucceeded()) {
+					return onConflict(response);
+				}
+				KeyWriter.this.seenRevision = response.getHeader().getRevision();
+				return end(written(stored, write, KeyWriter.this.seenRevision));
 			});
 		}
 
@@ -182,7 +191,7 @@ final class KeyWriter {
 		private Step pipeline(KvEntry stored, BufferedWrite write, Turns.Turn turn) {
 			TxnRequest request = request(stored, write, 0).toBuilder().clearFailure().build();
 			TxnResponse response = BlockingCall.run(() -> {
-				CompletableFuture<TxnResponse> sent = this.client.txnAsync(request);
+				CompletableFuture<TxnResponse> sent = this.client.txnOnceAsync(request, evidence());
 				KeyWriter.this.known = written(stored, write, UNCONFIRMED);
 				if (KeyWriter.this.firstPipelined == null) {
 					KeyWriter.this.firstPipelined = sent;
@@ -214,13 +223,20 @@ final class KeyWriter {
 		private CompletableFuture<TxnResponse> send(KvEntry stored, BufferedWrite write) {
 			Duration timeToLive = write.timeToLive();
 			if (KeyWriter.this.combined) {
-				return (timeToLive != null)
-						? this.client.txnAsync(timeToLive, (granted) -> request(stored, write, granted))
-						: this.client.txnAsync(request(stored, write, 0));
+				LongFunction<CompletableFuture<TxnResponse>> txn = (granted) -> this.client
+					.txnOnceAsync(request(stored, write, granted), evidence());
+				return (timeToLive != null) ? this.client.withLease(this.client.timer().now().plus(timeToLive), txn)
+						: txn.apply(0);
 			}
 			return CompletableFuture.completedFuture(this.client.expiring()
-				.write((leases) -> this.client
-					.txn(request(stored, write, (timeToLive != null) ? leases.applyAsLong(timeToLive) : 0))));
+				.write((leases) -> this.client.txnOnce(
+						request(stored, write, (timeToLive != null) ? leases.applyAsLong(timeToLive) : 0),
+						evidence())));
+		}
+
+		/** Other instances may compute the same value. */
+		private WriteEvidence evidence() {
+			return new WriteEvidence(KeyWriter.this.seenRevision, false);
 		}
 
 		private TxnRequest request(KvEntry stored, BufferedWrite write, long granted) {

@@ -60,7 +60,7 @@ class EvictableLeasesTests {
 	private void write(EvictableLeases instance, int rank, int step) {
 		ByteString key = ByteString.copyFromUtf8("sessions/data/" + rank + "/" + this.sessions++);
 		instance
-			.write(this.context, new Eviction(rank, this.deadline.plusSeconds(32L * step)), 0, 0,
+			.write(this.context::txnAsync, new Eviction(rank, this.deadline.plusSeconds(32L * step)), 0, 0,
 					(lease) -> TxnRequest.newBuilder().addSuccess(Requests.putOp(key, ByteString.EMPTY, lease)))
 			.join();
 	}

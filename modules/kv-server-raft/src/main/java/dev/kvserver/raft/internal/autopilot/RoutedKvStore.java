@@ -13,9 +13,8 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.raft.internal.autopilot.MemberRouter.Route;
 import dev.kvserver.server.internal.engine.Engine;
@@ -44,9 +43,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 	@Override
 	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
-		return new Call<>(send, request instanceof RangeRequest || request instanceof LeaseKeepAliveRequest
-				|| request instanceof LeaseTimeToLiveRequest)
-			.start();
+		return new Call<>(send, Requests.isRead(request) || request instanceof LeaseKeepAliveRequest).start();
 	}
 
 	@Override

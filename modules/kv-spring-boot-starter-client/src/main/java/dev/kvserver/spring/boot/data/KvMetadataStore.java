@@ -19,6 +19,7 @@ import dev.kvserver.client.watch.KvWatchRequest;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.integration.metadata.ListenableMetadataStore;
 import org.springframework.integration.metadata.MetadataStoreListener;
 import org.springframework.util.Assert;
@@ -63,13 +64,11 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 
 	@Override
 	public void put(String key, String value) {
-		reportUse();
-		if (this.timeToLive != null) {
-			this.values.put(key, value, this.timeToLive);
-		}
-		else {
-			this.values.put(key, value);
-		}
+		// Unlike a plain put, a transaction outlasts a failover.
+		KvStm.atomically(this.client, (stm) -> {
+			put(stm, key, value);
+			return true;
+		});
 	}
 
 	@Override
@@ -94,12 +93,8 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 		});
 	}
 
-	private void reportUse() {
-		KvClient.contextOf(this.client).features().use("Spring Integration's metadata");
-	}
-
 	private void put(KvStm stm, String key, String value) {
-		reportUse();
+		KvClient.contextOf(this.client).features().use("Spring Integration's metadata");
 		if (this.timeToLive != null) {
 			stm.put(this.values, key, value, this.timeToLive);
 		}

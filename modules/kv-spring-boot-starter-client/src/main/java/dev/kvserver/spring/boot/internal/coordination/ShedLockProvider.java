@@ -23,6 +23,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.Reserve;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
@@ -176,11 +177,17 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 		Duration timeToLive = Duration.between(ClockProvider.now(), until);
 		LeaseGrantRequest request = Requests
 			.leaseGrant((timeToLive.toSeconds() < 1) ? Duration.ofSeconds(1) : timeToLive);
-		return limited(Reserve.grant(request, this.client.store()::leaseGrant)).thenApply(LeaseGrantResponse::getID);
+		return this.client.repeat(() -> limited(Reserve.grant(request, this.client.store()::leaseGrant)))
+			.thenApply(LeaseGrantResponse::getID);
 	}
 
 	private TxnResponse write(TxnRequest request) {
-		return await(limited(Reserve.txn(request, this.client.store()::txn)), "The lock cannot be written");
+		return await(send(request), "The lock cannot be written");
+	}
+
+	/** Only its holder sets the key of a lock. */
+	private CompletableFuture<TxnResponse> send(TxnRequest request) {
+		return limited(Reserve.txn(request, (txn) -> this.client.txnOnceAsync(txn, WriteEvidence.PRESENT)));
 	}
 
 	/** If this fails, the lease expires. */
@@ -315,8 +322,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 
 		private CompletableFuture<Boolean> writeIfHeld(RequestOp write) {
 			TxnRequest request = Requests.txnIf(Requests.createdAt(this.key, this.token), write);
-			return limited(Reserve.txn(request, ShedLockProvider.this.client.store()::txn))
-				.thenApply(TxnResponse::getSucceeded);
+			return send(request).thenApply(TxnResponse::getSucceeded);
 		}
 
 	}

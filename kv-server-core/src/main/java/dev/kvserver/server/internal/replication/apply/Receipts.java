@@ -1,0 +1,73 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.ReceiptFields.Receipt;
+
+/**
+ * The ids of the latest transactions that have succeeded, for clients that have lost a
+ * response. The history cannot tell them: two instances that add 1 to the same counter
+ * write the same bytes.
+ * <p>
+ * Each member applies all entries, so any of them can answer. This is not replicated
+ * state. It is only in memory, and has no influence on what an entry does. So a receipt
+ * also says how far back this member knows. Thread-safe.
+ */
+public final class Receipts {
+
+	/** Takes 384 KB. Clients ask right after a failover, during which nobody writes. */
+	static final int COUNT_MAX = 1 << 14;
+
+	private final Clock clock;
+
+	/** These are rings, which are allocated for the first id. Guarded by this. */
+	private long[] ids = {};
+
+	private long[] revisions = {};
+
+	private long[] appliedNanos = {};
+
+	private int next;
+
+	/** All that was applied after this time is in the rings. Guarded by this. */
+	private long completeSinceNanos;
+
+	/** Must be created when the state is loaded, since it knows nothing of that. */
+	Receipts(Clock clock) {
+		this.clock = clock;
+		this.completeSinceNanos = clock.nanoTime();
+	}
+
+	/** Creates the receipts of a state that has just been loaded. */
+	public static Receipts create() {
+		// Clients compare the time with their own, so it is not that of a test's clock.
+		return new Receipts(Clock.system());
+	}
+
+	/** Notes a success, before its revision is published. The id is not 0. */
+	synchronized void add(long id, long revision) {
+		if (this.ids.length == 0) {
+			this.ids = new long[COUNT_MAX];
+			this.revisions = new long[COUNT_MAX];
+			this.appliedNanos = new long[COUNT_MAX];
+		}
+		if (this.ids[this.next] != 0) {
+			this.completeSinceNanos = this.appliedNanos[this.next];
+		}
+		this.ids[this.next] = id;
+		this.revisions[this.next] = revision;
+		this.appliedNanos[this.next] = this.clock.nanoTime();
+		this.next = (this.next + 1) % COUNT_MAX;
+	}
+
+	/** Looks up an id other than 0. That takes some microseconds. */
+	public synchronized Receipt find(long id) {
+		long coveredNanos = this.clock.nanoTime() - this.completeSinceNanos;
+		for (int i = 0; i < this.ids.length; i++) {
+			if (this.ids[i] == id) {
+				return new Receipt(this.revisions[i], coveredNanos);
+			}
+		}
+		return new Receipt(0, coveredNanos);
+	}
+
+}

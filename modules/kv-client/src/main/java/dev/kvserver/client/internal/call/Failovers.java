@@ -1,0 +1,194 @@
+package dev.kvserver.client.internal.call;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+
+/**
+ * Lets the calls of a client outlast the loss of the server that had them.
+ * <p>
+ * The stores themselves wait for a connection and for a leader, and repeat reads. What is
+ * left is a write that was sent, and whose response is lost. A few quick attempts are
+ * enough for that, so a store that is known to be away still fails a call at once.
+ * <p>
+ * An etcd does not report such a loss. It drops what it has passed to a dead leader, and
+ * lets the client wait for longer than its timeout. So while the response of an external
+ * server is late, the client asks for the term. If that has risen, the response counts as
+ * lost. A fixed time instead would multiply the writes to a store that is merely
+ * overloaded. Thread-safe.
+ */
+public final class Failovers {
+
+	/** How often one call continues after a lost response. */
+	public static final int LOSSES_MAX = 5;
+
+	private static final Duration FIRST_DELAY = Duration.ofMillis(10);
+
+	private static final Duration DELAY_MAX = Duration.ofMillis(200);
+
+	private static final long TERM_POLL_MILLIS = 300;
+
+	/** A timeout that is reported sooner is a refusal, and no wait for a leader. */
+	private static final long SERVER_TIMEOUT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+
+	private final RequestTimeout timeouts;
+
+	private final @Nullable KvStore external;
+
+	/** The term in the latest response, 0 before the first one. */
+	private volatile long term;
+
+	private volatile CompletableFuture<?> poll = CompletableFuture.completedFuture(true);
+
+	/**
+	 * Creates it for a client.
+	 * @param timeouts limits all attempts of a call together
+	 * @param external the store, if it is on external servers
+	 */
+	public Failovers(RequestTimeout timeouts, @Nullable KvStore external) {
+		this.timeouts = timeouts;
+		this.external = external;
+	}
+
+	/** Whether a call has failed because its connection or its server has ended. */
+	public static boolean isLoss(Throwable failure) {
+		RuntimeException cause = Futures.unwrap(failure);
+		return (cause instanceof KvUnavailableException && !(cause instanceof KvNoMajorityException))
+				|| Futures.failedWith(cause, EtcdError.STOPPED) || Futures.failedWith(cause, EtcdError.LEADER_CHANGED);
+	}
+
+	/** Begins a call, and with it its timeout. */
+	public Attempts begin() {
+		return new Attempts();
+	}
+
+	/**
+	 * Returns the response, or a {@link #isLoss loss} if the leader changes before it.
+	 */
+	public <T> CompletableFuture<T> untilFailover(CompletableFuture<T> response) {
+		KvStore store = this.external;
+		if (store == null) {
+			return response;
+		}
+		long sentTerm = this.term;
+		CompletableFuture<T> outcome = response.thenApply(this::noteTerm);
+		pollLater(store, outcome, sentTerm);
+		return outcome;
+	}
+
+	private <T> T noteTerm(T response) {
+		if (response instanceof TxnResponse txn) {
+			this.term = txn.getHeader().getRaftTerm();
+		}
+		else if (response instanceof LeaseGrantResponse grant) {
+			this.term = grant.getHeader().getRaftTerm();
+		}
+		return response;
+	}
+
+	private void pollLater(KvStore store, CompletableFuture<?> outcome, long sentTerm) {
+		CompletableFuture<Boolean> late = outcome.handle((response, failure) -> false)
+			.completeOnTimeout(true, TERM_POLL_MILLIS, TimeUnit.MILLISECONDS);
+		Futures.onDone(late, (isLate, never) -> {
+			if (!outcome.isDone()) {
+				// Interceptors must not run on the JDK's only thread for timeouts.
+				DaemonThreads.ASYNC.execute(() -> poll(store, outcome, sentTerm));
+			}
+		});
+	}
+
+	/** An empty transaction needs no permission. Calls share one that is under way. */
+	private void poll(KvStore store, CompletableFuture<?> outcome, long sentTerm) {
+		CompletableFuture<?> polled = this.poll;
+		if (polled.isDone()) {
+			polled = store.txn(TxnRequest.getDefaultInstance()).thenApply(this::noteTerm);
+			this.poll = polled;
+		}
+		Futures.onDone(polled, (response, failure) -> {
+			long now = this.term;
+			if (sentTerm != 0 && now > sentTerm) {
+				DaemonThreads.ASYNC.execute(() -> outcome.completeExceptionally(
+						new KvUnavailableException("The leader has changed before there was a response", null)));
+			}
+			else {
+				pollLater(store, outcome, (sentTerm != 0) ? sentTerm : now);
+			}
+		});
+	}
+
+	/** The requests of one call, of which one follows the other. */
+	public final class Attempts {
+
+		private final long beginNanos = System.nanoTime();
+
+		private @Nullable Backoff backoff;
+
+		private int losses;
+
+		private Attempts() {
+		}
+
+		/** Sends a request until it has a response. It must be safe to apply it twice. */
+		public <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> request) {
+			return send(request.get(), (loss) -> repeat(request));
+		}
+
+		/**
+		 * Returns a response. If it is lost and there is time left, the outcome is that
+		 * of the function, which gets the failure.
+		 */
+		public <T> CompletableFuture<T> send(CompletableFuture<T> response,
+				Function<RuntimeException, CompletableFuture<T>> afterLoss) {
+			long sentNanos = System.nanoTime();
+			// The store knows that it is away, so a delay would not help.
+			boolean failedAtOnce = response.isCompletedExceptionally();
+			return untilFailover(response).exceptionallyCompose((failure) -> {
+				RuntimeException cause = Futures.unwrap(failure);
+				boolean timedOut = cause instanceof KvTimeoutException
+						&& System.nanoTime() - sentNanos >= SERVER_TIMEOUT_NANOS_MIN;
+				if (!(timedOut || isLoss(cause)) || ++this.losses > LOSSES_MAX || isOver()) {
+					return CompletableFuture.failedFuture(cause);
+				}
+				CompletableFuture<?> paused = failedAtOnce ? CompletableFuture.completedFuture(true) : pause();
+				return new RequestTimeout(Duration.ofNanos(remainingNanos()), false).withTimeout(paused.thenCompose(
+						(ended) -> isOver() ? CompletableFuture.<T>failedFuture(cause) : afterLoss.apply(cause)));
+			});
+		}
+
+		/** Waits in real time, since the clock of a test may stand still. */
+		private CompletableFuture<?> pause() {
+			if (this.backoff == null) {
+				this.backoff = new Backoff(FIRST_DELAY, DELAY_MAX, this.beginNanos);
+			}
+			return CompletableFuture.supplyAsync(() -> true, CompletableFuture
+				.delayedExecutor(this.backoff.next().toNanos(), TimeUnit.NANOSECONDS, DaemonThreads.ASYNC));
+		}
+
+		/** Whether the request timeout has passed. */
+		public boolean isOver() {
+			return remainingNanos() <= 0;
+		}
+
+		private long remainingNanos() {
+			return TimeUnit.NANOSECONDS.convert(Failovers.this.timeouts.timeout())
+					- (System.nanoTime() - this.beginNanos);
+		}
+
+	}
+
+}

@@ -1,0 +1,129 @@
+package dev.kvserver.client.internal.context;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.call.Failovers;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+/**
+ * Searches the versions of a key for a write, from the newest to the oldest. That is for
+ * servers without a receipt of it, such as an etcd.
+ */
+final class KeyHistory {
+
+	/** The result if the history does not tell whether the write was applied. */
+	static final long UNKNOWN = -1;
+
+	/** Well below the default of {@code max-txn-ops}. */
+	private static final int READS_MAX = 64;
+
+	private final ClientContext client;
+
+	private final Failovers.Attempts attempts;
+
+	private final RequestOp write;
+
+	private final WriteEvidence evidence;
+
+	KeyHistory(ClientContext client, Failovers.Attempts attempts, RequestOp write, WriteEvidence evidence) {
+		this.client = client;
+		this.attempts = attempts;
+		this.write = write;
+		this.evidence = evidence;
+	}
+
+	/** Returns the key of a put or a deletion. */
+	static ByteString keyOf(RequestOp write) {
+		return write.hasRequestPut() ? write.getRequestPut().getKey() : write.getRequestDeleteRange().getKey();
+	}
+
+	/**
+	 * Returns the revision of the write, 0 if it was not applied up to the given one, or
+	 * {@link #UNKNOWN}. Fails if the history was compacted.
+	 */
+	CompletableFuture<Long> search(long newest) {
+		boolean wentBack = newest < this.evidence.since() && !this.evidence.equals(WriteEvidence.PRESENT);
+		if (this.evidence.since() == 0 || wentBack) {
+			return completedFuture(UNKNOWN);
+		}
+		return this.write.hasRequestPut() ? searchPut(newest) : read(newest).thenApply((kv) -> deletion(kv, newest));
+	}
+
+	private long deletion(@Nullable KeyValue present, long revision) {
+		if (present != null) {
+			return (present.getCreateRevision() <= this.evidence.since()) ? 0 : UNKNOWN;
+		}
+		return this.evidence.unique() ? revision : UNKNOWN;
+	}
+
+	private CompletableFuture<Long> searchPut(long revision) {
+		return read(revision).thenCompose((version) -> {
+			if (version == null) {
+				return skipAbsence(revision - 1);
+			}
+			if (version.getValue().equals(this.write.getRequestPut().getValue())) {
+				if (this.evidence.unique()) {
+					return completedFuture(version.getModRevision());
+				}
+				if (version.getModRevision() > this.evidence.since()) {
+					return completedFuture(UNKNOWN);
+				}
+			}
+			long before = version.getModRevision() - 1;
+			return (before > this.evidence.since()) ? searchPut(before) : completedFuture(0L);
+		});
+	}
+
+	/** A read does not tell when a key was deleted, so this tries each revision. */
+	private CompletableFuture<Long> skipAbsence(long newest) {
+		if (newest <= this.evidence.since()) {
+			return completedFuture(0L);
+		}
+		int count = (int) Math.min(READS_MAX, newest - this.evidence.since());
+		TxnRequest.Builder reads = TxnRequest.newBuilder();
+		for (int i = 0; i < count; i++) {
+			reads.addSuccess(Requests.op(at(newest - i).setCountOnly(true).build()));
+		}
+		return send(reads.build()).thenCompose((response) -> {
+			for (int i = 0; i < count; i++) {
+				if (response.getResponses(i).getResponseRange().getCount() > 0) {
+					return searchPut(newest - i);
+				}
+			}
+			return skipAbsence(newest - count);
+		});
+	}
+
+	private CompletableFuture<@Nullable KeyValue> read(long revision) {
+		return send(TxnRequest.newBuilder().addSuccess(Requests.op(at(revision).build())).build())
+			.thenApply((response) -> response.getResponses(0).getResponseRange())
+			.thenApply((range) -> (range.getKvsCount() > 0) ? range.getKvs(0) : null);
+	}
+
+	private RangeRequest.Builder at(long revision) {
+		return RangeRequest.newBuilder().setKey(keyOf(this.write)).setRevision(revision);
+	}
+
+	/** Continues on another thread, since a store can respond at once, and very often. */
+	private CompletableFuture<TxnResponse> send(TxnRequest reads) {
+		if (this.attempts.isOver()) {
+			throw new KvTimeoutException("The history of the key was not read in time");
+		}
+		return this.attempts.repeat(() -> this.client.txnAsync(reads))
+			.thenApplyAsync(Function.identity(), DaemonThreads.ASYNC);
+	}
+
+}

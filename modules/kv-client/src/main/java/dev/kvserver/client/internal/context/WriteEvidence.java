@@ -1,0 +1,20 @@
+package dev.kvserver.client.internal.context;
+
+/**
+ * What the history of a key can tell about a write whose response is lost. The key is
+ * that of its first put, or else of its first deletion.
+ *
+ * @param since a revision that the store had before the write was sent; 0 if none is
+ * known
+ * @param unique whether no other writer makes the same change, as with an encrypted
+ * value. The next value of a counter is not unique
+ */
+public record WriteEvidence(long since, boolean unique) {
+
+	/**
+	 * For a unique write of which only the present state of the key matters, such as one
+	 * of a key that nobody else knows yet.
+	 */
+	public static final WriteEvidence PRESENT = new WriteEvidence(Long.MAX_VALUE, true);
+
+}

@@ -1,0 +1,293 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.concurrency.KvCounter;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.queue.KvClaim;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** The features find out what has become of a write whose response is lost. */
+class LostResponseTests {
+
+	private final TwoInstances instances = new TwoInstances();
+
+	private final LossyStore store = new LossyStore(this.instances.store);
+
+	private final KvClient near = this.instances.client(this.store);
+
+	private final KvClient far = this.instances.far;
+
+	@AfterEach
+	void close() {
+		this.instances.close();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, 0", "true, 5", "false, 0", "false, 5" })
+	void counterTellsItsOwnWriteFromTheSameOfAnother(boolean applied, long start) {
+		if (start > 0) {
+			counter(this.far).addAndGet(start);
+		}
+		AtomicLong other = new AtomicLong();
+		this.store.loseWrite(applied, () -> other.set(counter(this.far).incrementAndGet()));
+		assertThat(counter(this.near).incrementAndGet()).isEqualTo(start + (applied ? 1 : 2));
+		assertThat(other).hasValue(start + (applied ? 2 : 1));
+		this.store.deliverLostWrite();
+		assertThat(counter(this.far).get()).isEqualTo(start + 2);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void withoutReceiptsAnEqualValueProvesNothing(boolean applied) {
+		this.store.dropReceipts();
+		counter(this.far).addAndGet(5);
+		this.store.loseWrite(applied, () -> counter(this.far).incrementAndGet());
+		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(counter(this.near)::incrementAndGet)
+			.matches(KvException::isOutcomeUnknown);
+		assertThat(counter(this.far).get()).isEqualTo(applied ? 7 : 6);
+	}
+
+	@Test
+	void withoutReceiptsOtherValuesProveThatNothingWasWritten() {
+		this.store.dropReceipts();
+		counter(this.far).addAndGet(5);
+		this.store.loseWrite(false, () -> List.of(10, 10).forEach(counter(this.far)::addAndGet));
+		assertThat(counter(this.near).incrementAndGet()).isEqualTo(26);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, true", "true, false", "false, true", "false, false" })
+	void itemIsAddedOnceEvenIfItIsGoneMeanwhile(boolean applied, boolean receipts) {
+		if (!receipts) {
+			this.store.dropReceipts();
+		}
+		AtomicLong taken = new AtomicLong();
+		Runnable take = () -> taken.addAndGet(this.far.deleteAll("queues/"));
+		this.store.loseWrite(applied, () -> {
+			take.run();
+			IntStream.range(0, 70).forEach((i) -> this.far.put("other", "x"));
+		});
+		queue(this.near).add("item");
+		take.run();
+		this.store.deliverLostWrite();
+		take.run();
+		assertThat(taken).hasValue(1);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void itemIsClaimedAndAcknowledged(boolean applied) throws Exception {
+		KvQueue<String> queue = queue(this.near);
+		queue.add("item");
+		this.store.loseWrite(applied);
+		KvClaim<String> claim = requireNonNull(queue.poll(Duration.ZERO));
+		this.store.loseWrite(applied);
+		assertThat(claim.acknowledge()).isTrue();
+		assertThat(this.far.getAll("queues/")).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void onlyOneOfTwoEqualValuesIsTheFirst(boolean applied) {
+		KvValues<String> others = KvValues.of(this.far, "v/", KvCodec.text());
+		AtomicBoolean otherWasFirst = new AtomicBoolean();
+		this.store.loseWrite(applied, () -> otherWasFirst.set(others.putIfAbsent("a", "x")));
+		assertThat(KvValues.of(this.near, "v/", KvCodec.text()).putIfAbsent("a", "x")).isEqualTo(applied);
+		assertThat(otherWasFirst.get()).isEqualTo(!applied);
+		others.delete("a");
+		this.store.deliverLostWrite();
+		assertThat(others.get("a")).isNull();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void freeLockIsAcquiredWithoutWaiting(boolean applied) {
+		this.store.loseGrant();
+		this.store.loseWrite(applied);
+		requireNonNull(this.instances.locks(this.near).tryAcquire("a")).close();
+		this.store.deliverLostWrite();
+		this.instances.awaitKeys("a/", 0);
+	}
+
+	@Test
+	void valueGetsALeaseAfterALostGrant() {
+		this.store.loseGrant();
+		KvValues.of(this.near, "v/", KvCodec.text()).put("a", "x", Duration.ofMinutes(1));
+		assertThat(requireNonNull(this.far.get("v/a")).lease()).isNotZero();
+	}
+
+	@Test
+	void transactionOfTheUserIsNotRepeated() {
+		this.store.loseWrite(false);
+		TxnRequest put = TxnRequest.newBuilder().addSuccess(Requests.putOp(Keys.of("a"), Keys.of("x"), 0)).build();
+		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(() -> this.near.txn(put));
+		assertThat(this.far.get("a")).isNull();
+	}
+
+	@ParameterizedTest
+	@ValueSource(longs = { 0, 5 })
+	void lostMajorityEndsTheAttemptsWithAnUnknownOutcome(long start) {
+		if (start > 0) {
+			counter(this.far).addAndGet(start);
+		}
+		this.store.loseWrite(true, () -> this.store.outage = new KvNoMajorityException("away", false));
+		assertThatExceptionOfType(KvNoMajorityException.class).isThrownBy(counter(this.near)::incrementAndGet)
+			.matches(KvException::isOutcomeUnknown);
+		assertThat(this.store.refused).hasValueBetween(1, 2);
+	}
+
+	@Test
+	void userWithoutPermissionForFencesOnlyFailsIfAnAttemptMayStillArrive() {
+		this.store.deniesFences = true;
+		KvQueue<String> queue = queue(this.near);
+		queue.add("a");
+		this.store.loseWrite(true);
+		queue.add("b");
+		this.store.loseWrite(false);
+		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(() -> queue.add("c"));
+		assertThat(queue.size()).isEqualTo(2);
+	}
+
+	private static KvCounter counter(KvClient client) {
+		return new KvCounters(client).counter("a");
+	}
+
+	private static KvQueue<String> queue(KvClient client) {
+		return new KvQueues(client).queue("q", KvCodec.text());
+	}
+
+	/** Loses a request before it is applied, or its response afterwards. */
+	private static final class LossyStore extends ForwardingStore {
+
+		private final KvStore target;
+
+		private final AtomicReference<@Nullable Consumer<TxnRequest>> loss = new AtomicReference<>();
+
+		private final AtomicBoolean losesGrant = new AtomicBoolean();
+
+		private final AtomicInteger refused = new AtomicInteger();
+
+		private volatile @Nullable TxnRequest underWay;
+
+		private volatile @Nullable KvException outage;
+
+		private volatile boolean receipts = true;
+
+		private volatile boolean deniesFences;
+
+		LossyStore(KvStore target) {
+			super(target);
+			this.target = target;
+		}
+
+		void loseWrite(boolean applied) {
+			loseWrite(applied, () -> {
+			});
+		}
+
+		/** The action runs before the client learns of the loss. */
+		void loseWrite(boolean applied, Runnable meanwhile) {
+			this.loss.set((request) -> {
+				this.underWay = applied ? null : request;
+				if (applied) {
+					this.target.txn(request).join();
+				}
+				meanwhile.run();
+			});
+		}
+
+		void deliverLostWrite() {
+			assertThat(this.loss.get()).isNull();
+			TxnRequest late = this.underWay;
+			if (late != null) {
+				this.target.txn(late).handle((response, failure) -> true).join();
+			}
+		}
+
+		void loseGrant() {
+			this.losesGrant.set(true);
+		}
+
+		/** Behaves like an etcd. */
+		void dropReceipts() {
+			this.receipts = false;
+		}
+
+		@Override
+		public CompletableFuture<RangeResponse> range(RangeRequest request) {
+			return super.range(this.receipts ? request
+					: request.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build());
+		}
+
+		@Override
+		protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+				Function<KvStore, CompletableFuture<T>> send) {
+			KvException away = this.outage;
+			if (away != null) {
+				this.refused.incrementAndGet();
+				return CompletableFuture.failedFuture(away);
+			}
+			if (this.deniesFences && request.toString().contains("fences/")) {
+				return CompletableFuture.failedFuture(EtcdError.PERMISSION_DENIED.exception());
+			}
+			if (request instanceof LeaseGrantRequest && this.losesGrant.getAndSet(false)) {
+				return lose(() -> send.apply(this.target).join());
+			}
+			if (request instanceof TxnRequest txn && !Requests.isRead(txn)) {
+				Consumer<TxnRequest> next = this.loss.getAndSet(null);
+				if (next != null) {
+					return lose(() -> next.accept(txn));
+				}
+			}
+			return send.apply(this.target);
+		}
+
+		private static <T> CompletableFuture<T> lose(Runnable before) {
+			return CompletableFuture.supplyAsync(() -> {
+				before.run();
+				throw new KvUnavailableException("The connection is lost", null);
+			}, DaemonThreads.ASYNC);
+		}
+
+	}
+
+}
