@@ -9,12 +9,14 @@
 	</parent>
 	<artifactId>kv-reactive</artifactId>
 	<name>KV Server with WebFlux</name>
-	<description>Tests with BlockHound that sessions and rate limits never make an event loop wait</description>
+	<description>Tests with BlockHound that sessions, caches and rate limits never make an event loop wait</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<!-- BlockHound changes the whole JVM, which is why these tests have their own module. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+AllowRedefinitionToAddDeleteMethods</argLine>
+		<!-- The sessions come first, since their tests also cover what the client only does once. -->
+		<surefire.runOrder>reversealphabetical</surefire.runOrder>
 	</properties>
 
 	<dependencies>
@@ -36,6 +38,11 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter-test</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-cache</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -11,9 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import dev.kvserver.api.KvStore;
@@ -24,65 +22,31 @@ import dev.kvserver.spring.boot.test.KvTestCluster;
 import dev.kvserver.spring.session.ReactiveKvSessionRepository;
 import dev.kvserver.testing.DatabaseProxy;
 import io.micrometer.core.instrument.MeterRegistry;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import reactor.blockhound.BlockHound;
-import reactor.blockhound.BlockingMethod;
-import reactor.core.scheduler.NonBlocking;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Sessions and rate limits never wait on a thread of Reactor. BlockHound is there before
- * the first request, so it also sees what is only done once. Its findings are collected,
- * since an exception could be swallowed.
- */
+/** Sessions and rate limits never wait on a thread of Reactor. */
+@ExtendWith(BlockingCalls.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EventLoopTests {
 
 	private static final String NO_COOKIE = "other=1";
 
-	private static final Set<String> waits = ConcurrentHashMap.newKeySet();
-
 	private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
 	private String url = "";
-
-	@BeforeAll
-	static void installBlockHound() {
-		BlockHound.install((builder) -> builder.blockingMethodCallback(EventLoopTests::record));
-	}
-
-	private static void record(BlockingMethod method) {
-		List<String> frames = StackWalker.getInstance().walk((stack) -> stack.map(Object::toString).toList());
-		if (Thread.currentThread() instanceof NonBlocking && !isLockOfAnExecutor(frames)) {
-			waits.add(frames.stream().limit(40).collect(Collectors.joining("\n", method + "\n", "\n")));
-		}
-	}
-
-	/** The JDK's pools and timers hold a lock while they add a task to their queue. */
-	private static boolean isLockOfAnExecutor(List<String> frames) {
-		return IntStream.range(1, frames.size())
-			.anyMatch((i) -> frames.get(i - 1).contains("ReentrantLock.lock(")
-					&& frames.get(i).matches(".*java\\.util\\.concurrent\\.\\w*(Executor|Queue)\\b.*"));
-	}
-
-	@AfterEach
-	void nothingHasWaited() {
-		List<String> found = List.copyOf(waits);
-		waits.clear();
-		assertThat(found).isEmpty();
-	}
 
 	@Test
 	@Tag("integration")
@@ -100,11 +64,13 @@ class EventLoopTests {
 				.contains(503);
 			shop.getBean(KvServer.class).close();
 			assertOutage(cookie, shop);
-			assertThat(waits).isEmpty();
+			assertThat(BlockingCalls.take()).isEmpty();
 
 			get("/wait", NO_COOKIE).join();
-			assertThat(waits).as("what BlockHound must find").singleElement().asString().contains("sleep");
-			waits.clear();
+			assertThat(BlockingCalls.take()).as("what BlockHound must find")
+				.singleElement()
+				.asString()
+				.contains("sleep");
 		}
 	}
 
