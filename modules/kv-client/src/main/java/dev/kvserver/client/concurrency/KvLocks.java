@@ -18,10 +18,12 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ProcessIdentity;
 import dev.kvserver.client.internal.session.OwnedKey;
@@ -48,6 +50,9 @@ import static java.util.Objects.requireNonNull;
 public final class KvLocks implements AutoCloseable {
 
 	private static final int IDLE_LEASES_MAX = 8;
+
+	/** The time that the server has to grant a free lock, however short the wait is. */
+	private static final Duration RESPONSE_TIME = Duration.ofSeconds(1);
 
 	private final ClientContext client;
 
@@ -222,6 +227,29 @@ public final class KvLocks implements AutoCloseable {
 		}
 	}
 
+	/** Returns {@code null} after the wait, even if the server has not responded. */
+	@Nullable KvOwnership acquireInTime(String name, Duration wait) throws InterruptedException {
+		Contender contender = join(lockOf(name), true);
+		KvTimer timer = this.client.timer();
+		Runnable cancelWait = timer.schedule(contender::expire, wait);
+		Runnable cancelRequests = timer.schedule(
+				() -> contender.outcome().completeExceptionally(new TimeoutException()),
+				(wait.compareTo(RESPONSE_TIME) > 0) ? wait : RESPONSE_TIME);
+		try {
+			return await(contender);
+		}
+		catch (RuntimeException ex) {
+			if (CallFailures.isUnavailable(ex)) {
+				return null;
+			}
+			throw ex;
+		}
+		finally {
+			cancelWait.run();
+			cancelRequests.run();
+		}
+	}
+
 	/**
 	 * The same lock as a {@link Lock} of Java. It belongs to a thread and is reentrant.
 	 * Use a {@link KvOwnership} instead if you need the fencing token, or notifications
@@ -231,11 +259,27 @@ public final class KvLocks implements AutoCloseable {
 	 * {@link java.util.ConcurrentModificationException} if the lock was lost. The latter
 	 * is also thrown if the thread acquires a lost lock once more. If the thread ends
 	 * without unlocking, the lock is released. Conditions are not supported.
+	 * <p>
+	 * {@code tryLock} with a time above 0 returns {@code false} after that time also if
+	 * the server is unavailable. The server has at least a second to grant a free lock.
 	 * @param name the name of the lock, not empty
-	 * @return the lock; objects with the same name are the same lock
+	 * @return the lock; objects with the same name are equal, and are the same lock
 	 */
 	public Lock lock(String name) {
 		return new ThreadBoundLock(this, name, this.owners);
+	}
+
+	/**
+	 * Sets when a {@link #lock(String) lock} of the calling thread is lost if it is still
+	 * held. This replaces an earlier time.
+	 * @param name the name of the lock
+	 * @param time the time from now, or {@code null} for never
+	 * @return {@code false} if the lock is already lost
+	 * @throws IllegalMonitorStateException if the thread does not hold the lock
+	 */
+	@KvSpi
+	public boolean expireAfter(String name, @Nullable Duration time) {
+		return this.owners.expireAfter(name, time);
 	}
 
 	/**

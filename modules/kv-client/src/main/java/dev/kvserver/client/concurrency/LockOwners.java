@@ -3,6 +3,7 @@ package dev.kvserver.client.concurrency;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.spi.KvTimer;
 
@@ -37,6 +39,33 @@ final class LockOwners {
 	/** Returns the lock if the calling thread holds it. */
 	@Nullable ReentrantOwnership get(String name) {
 		return this.locks.get(self(name));
+	}
+
+	ReentrantOwnership require(String name) {
+		ReentrantOwnership held = get(name);
+		if (held == null) {
+			throw new IllegalMonitorStateException("This thread does not hold the lock '" + name + "'");
+		}
+		return held;
+	}
+
+	/** See {@link KvLocks#expireAfter}. */
+	boolean expireAfter(String name, @Nullable Duration time) {
+		ReentrantOwnership held = require(name);
+		if (!held.expiry().cancel(false) || !held.ownership().isHeld()) {
+			return false;
+		}
+		CompletableFuture<Void> expiry = new CompletableFuture<>();
+		put(name, new ReentrantOwnership(held.ownership(), held.times(), expiry));
+		if (time != null) {
+			Runnable cancel = this.timer.schedule(() -> {
+				if (expiry.complete(null)) {
+					held.ownership().close();
+				}
+			}, time);
+			Futures.onDone(expiry, (expired, cancelled) -> cancel.run());
+		}
+		return true;
 	}
 
 	void put(String name, ReentrantOwnership owned) {
@@ -79,8 +108,14 @@ final class LockOwners {
 	 *
 	 * @param ownership the lock
 	 * @param times how often it was acquired and not released, from 1
+	 * @param expiry completes when the lock has expired; cancelling it prevents that
 	 */
-	record ReentrantOwnership(KvOwnership ownership, int times) {
+	record ReentrantOwnership(KvOwnership ownership, int times, CompletableFuture<Void> expiry) {
+
+		ReentrantOwnership plus(int more) {
+			return new ReentrantOwnership(this.ownership, this.times + more, this.expiry);
+		}
+
 	}
 
 }

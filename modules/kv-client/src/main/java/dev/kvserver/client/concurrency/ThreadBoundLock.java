@@ -2,6 +2,7 @@ package dev.kvserver.client.concurrency;
 
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -14,20 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock of {@link KvLocks} that belongs to a thread. It has no state of its own: all
  * held locks are in a map, so names that are not in use need no memory.
+ *
+ * @param locks acquires the lock
+ * @param name the name of the lock
+ * @param owners the locks that are held
  */
-final class ThreadBoundLock implements Lock {
-
-	private final KvLocks locks;
-
-	private final String name;
-
-	private final LockOwners owners;
-
-	ThreadBoundLock(KvLocks locks, String name, LockOwners owners) {
-		this.locks = locks;
-		this.name = name;
-		this.owners = owners;
-	}
+record ThreadBoundLock(KvLocks locks, String name, LockOwners owners) implements Lock {
 
 	/**
 	 * Acquires the lock once more if the thread already holds it; returns whether it
@@ -42,7 +35,7 @@ final class ThreadBoundLock implements Lock {
 			throw new ConcurrentModificationException(
 					"The lock '" + this.name + "' was lost, and this thread has not released it yet");
 		}
-		this.owners.put(this.name, new ReentrantOwnership(held.ownership(), held.times() + 1));
+		this.owners.put(this.name, held.plus(1));
 		return true;
 	}
 
@@ -50,7 +43,7 @@ final class ThreadBoundLock implements Lock {
 		if (ownership == null) {
 			return false;
 		}
-		this.owners.put(this.name, new ReentrantOwnership(ownership, 1));
+		this.owners.put(this.name, new ReentrantOwnership(ownership, 1, new CompletableFuture<>()));
 		return true;
 	}
 
@@ -63,6 +56,7 @@ final class ThreadBoundLock implements Lock {
 
 	@Override
 	public void lockInterruptibly() throws InterruptedException {
+		checkInterrupt();
 		if (!reenter()) {
 			own(this.locks.acquire(this.name));
 		}
@@ -75,20 +69,26 @@ final class ThreadBoundLock implements Lock {
 
 	@Override
 	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-		return reenter() || own(this.locks.tryAcquire(this.name, Duration.ofNanos(unit.toNanos(time))));
+		checkInterrupt();
+		return reenter() || own((time > 0) ? this.locks.acquireInTime(this.name, Duration.ofNanos(unit.toNanos(time)))
+				: this.locks.tryAcquire(this.name, Duration.ZERO));
+	}
+
+	private static void checkInterrupt() throws InterruptedException {
+		if (Thread.interrupted()) {
+			throw new InterruptedException();
+		}
 	}
 
 	@Override
 	public void unlock() {
-		ReentrantOwnership held = this.owners.get(this.name);
-		if (held == null) {
-			throw new IllegalMonitorStateException("This thread does not hold the lock '" + this.name + "'");
-		}
+		ReentrantOwnership held = this.owners.require(this.name);
 		if (held.times() > 1) {
-			this.owners.put(this.name, new ReentrantOwnership(held.ownership(), held.times() - 1));
+			this.owners.put(this.name, held.plus(-1));
 			return;
 		}
 		this.owners.remove(this.name);
+		held.expiry().cancel(false);
 		if (!((OwnedKey) held.ownership()).release().join()) {
 			throw new ConcurrentModificationException("The lock '" + this.name + "' was lost before it was released");
 		}

@@ -24,7 +24,7 @@ import org.springframework.session.FlushMode;
  * not saved again after the store was unavailable, and that failure is not thrown once
  * the response has a status of 500 or above.
  */
-public final class KvSessionRepository implements FindByIndexNameSessionRepository<KvSession> {
+public class KvSessionRepository implements FindByIndexNameSessionRepository<KvSession> {
 
 	private final SessionStore store;
 

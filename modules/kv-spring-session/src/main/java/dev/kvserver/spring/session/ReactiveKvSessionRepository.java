@@ -3,17 +3,18 @@ package dev.kvserver.spring.session;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
-import org.springframework.session.ReactiveSessionRepository;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+
+import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
+import org.springframework.session.ReactiveSessionRepository;
 
 /**
  * The sessions of a reactive application, with the behavior of
  * {@link KvSessionRepository}. Thread-safe; no method waits for a response. Results can
  * be emitted on threads of the client. A write that has begun is not cancelled.
  */
-public final class ReactiveKvSessionRepository
+public class ReactiveKvSessionRepository
 		implements ReactiveSessionRepository<KvSession>, ReactiveFindByIndexNameSessionRepository<KvSession> {
 
 	private final SessionStore store;

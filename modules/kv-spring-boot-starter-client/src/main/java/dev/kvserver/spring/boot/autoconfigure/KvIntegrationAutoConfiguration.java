@@ -5,12 +5,15 @@ import java.time.Duration;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.data.KvMetadataStore;
+import dev.kvserver.spring.boot.internal.coordination.Initiators;
 import dev.kvserver.spring.boot.internal.coordination.IntegrationCandidates;
-import dev.kvserver.spring.boot.internal.coordination.KvLockRegistry;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.leader.KvLeadership;
+import dev.kvserver.spring.boot.lock.KvLockRegistry;
 import dev.kvserver.spring.boot.properties.KvMetadataProperties;
+
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -54,7 +57,8 @@ public final class KvIntegrationAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean(name = "kvCandidateFeature")
 	static SharedFeature kvCandidateFeature() {
-		return new SharedFeature("Spring Integration's leaders", (beans) -> beans.has(Candidate.class));
+		return new SharedFeature("Spring Integration's leaders",
+				(beans) -> beans.has(Candidate.class) && !beans.hasClass(Initiators::runsElections));
 	}
 
 	@Bean(IntegrationContextUtils.METADATA_STORE_BEAN_NAME)
@@ -70,9 +74,9 @@ public final class KvIntegrationAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	IntegrationCandidates kvIntegrationCandidates(KvLeadership leadership, ObjectProvider<Candidate> candidates,
+	IntegrationCandidates kvIntegrationCandidates(KvLeadership leadership, ConfigurableListableBeanFactory beans,
 			ObjectProvider<SmartLifecycleRoleController> controllers, ApplicationEventPublisher events) {
-		return new IntegrationCandidates(leadership, candidates, controllers, new DefaultLeaderEventPublisher(events));
+		return new IntegrationCandidates(leadership, beans, controllers, new DefaultLeaderEventPublisher(events));
 	}
 
 }

@@ -105,8 +105,8 @@ public final class KvListenerAutoConfiguration {
 		@Bean
 		@ConditionalOnBean(JsonMapper.class)
 		@ConditionalOnMissingBean
-		JsonValues kvJsonValues(JsonMapper mapper) {
-			Function<Type, KvCodec<?>> codecs = JsonCodec.codecs(() -> mapper);
+		JsonValues kvJsonValues(ObjectProvider<JsonMapper> mappers) {
+			Function<Type, KvCodec<?>> codecs = JsonCodec.codecs(mappers::getObject);
 			return (value, type) -> codecs.apply(type).decode(value);
 		}
 

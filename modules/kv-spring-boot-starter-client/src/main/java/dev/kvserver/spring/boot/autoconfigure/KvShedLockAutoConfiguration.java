@@ -1,13 +1,16 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+import net.javacrumbs.shedlock.core.LockProvider;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.spring.boot.internal.coordination.ShedLockProvider;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.lock.KvLockProvider;
 import dev.kvserver.spring.boot.properties.KvLockProperties;
-import net.javacrumbs.shedlock.core.LockProvider;
+
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -27,28 +30,33 @@ import org.springframework.scheduling.TaskScheduler;
 @EnableConfigurationProperties(KvLockProperties.class)
 public final class KvShedLockAutoConfiguration {
 
-	private static final String PROVIDER = "kvShedLockProvider";
+	@Bean
+	@ConditionalOnMissingBean(LockProvider.class)
+	KvLockProvider kvShedLockProvider(KvClient client, KvLockProperties properties) {
+		return new KvLockProvider(client, properties.getPrefix());
+	}
 
 	/**
 	 * Executors interrupt their jobs when they are destroyed. That has to happen before
-	 * the provider is closed, which waits for these jobs to release their locks.
+	 * the provider is closed, which waits for these jobs to release their locks. A
+	 * provider of the application may wrap one that is closed with the client.
 	 */
-	@Bean(PROVIDER)
-	@ConditionalOnMissingBean(LockProvider.class)
-	ShedLockProvider kvShedLockProvider(KvClient client, KvLockProperties properties,
-			ConfigurableListableBeanFactory beans) {
-		for (Class<?> type : List.of(Executor.class, TaskScheduler.class)) {
-			for (String executor : beans.getBeanNamesForType(type, false, false)) {
-				beans.registerDependentBean(PROVIDER, executor);
+	@Bean
+	@ConditionalOnMissingBean(name = "kvShedLockShutdownOrder")
+	SmartInitializingSingleton kvShedLockShutdownOrder(ConfigurableListableBeanFactory beans) {
+		return () -> {
+			for (String provider : beans.getBeanNamesForType(LockProvider.class, false, false)) {
+				Stream.of(Executor.class, TaskScheduler.class)
+					.flatMap((type) -> Stream.of(beans.getBeanNamesForType(type, false, false)))
+					.forEach((executor) -> beans.registerDependentBean(provider, executor));
 			}
-		}
-		return new ShedLockProvider(client, properties.getPrefix());
+		};
 	}
 
 	@Bean
 	@ConditionalOnMissingBean(name = "kvShedLockFeature")
 	static SharedFeature kvShedLockFeature() {
-		return new SharedFeature("ShedLock", (beans) -> beans.has(ShedLockProvider.class)
+		return new SharedFeature("ShedLock", (beans) -> beans.has(KvLockProvider.class)
 				&& beans.hasMethodWith("net.javacrumbs.shedlock.spring.annotation.SchedulerLock"));
 	}
 

@@ -28,7 +28,7 @@ import org.springframework.util.Assert;
  * Spring Integration's metadata, shared by all instances. Each entry is one key with
  * text. Thread-safe. Methods block, and fail with a {@link dev.kvserver.api.KvException}.
  */
-public final class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
+public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 
 	private static final Log logger = LogFactory.getLog(KvMetadataStore.class);
 

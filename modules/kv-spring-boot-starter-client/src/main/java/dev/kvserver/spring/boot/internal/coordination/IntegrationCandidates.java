@@ -2,7 +2,9 @@ package dev.kvserver.spring.boot.internal.coordination;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.kvserver.spring.boot.leader.KvLeadership;
@@ -10,8 +12,10 @@ import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import dev.kvserver.spring.boot.leader.KvLeadershipRevokedEvent;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -24,7 +28,8 @@ import org.springframework.integration.support.SmartLifecycleRoleController;
  * Notifies Spring Integration's candidates of leadership, and publishes its events, which
  * start and stop the endpoints of a role. Each candidate runs on a thread of its own,
  * which is interrupted when the leadership ends. If a candidate fails, or an endpoint
- * does not start, another instance gets the leadership.
+ * does not start, another instance gets the leadership. A role for which the application
+ * has an initiator is left to that, or it would have two leaders.
  */
 public final class IntegrationCandidates implements SmartInitializingSingleton {
 
@@ -34,18 +39,21 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 
 	private final KvLeadership leadership;
 
-	private final ObjectProvider<Candidate> candidates;
+	private final ConfigurableListableBeanFactory beans;
 
 	private final ObjectProvider<SmartLifecycleRoleController> controllers;
 
 	private final LeaderEventPublisher events;
 
+	/** The candidates without an initiator, by their roles. */
+	private volatile Map<String, List<Candidate>> adopted = Map.of();
+
 	private final Map<Candidate, Thread> working = new ConcurrentHashMap<>();
 
-	public IntegrationCandidates(KvLeadership leadership, ObjectProvider<Candidate> candidates,
+	public IntegrationCandidates(KvLeadership leadership, ConfigurableListableBeanFactory beans,
 			ObjectProvider<SmartLifecycleRoleController> controllers, LeaderEventPublisher events) {
 		this.leadership = leadership;
-		this.candidates = candidates;
+		this.beans = beans;
 		this.controllers = controllers;
 		this.events = events;
 	}
@@ -53,19 +61,31 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 	/** Reading the leadership of a role makes this instance a candidate for it. */
 	@Override
 	public void afterSingletonsInstantiated() {
-		this.candidates.forEach((candidate) -> this.leadership.leadership(candidate.getRole()));
-	}
-
-	private List<Candidate> candidates(String role) {
-		return this.candidates.stream().filter((candidate) -> role.equals(candidate.getRole())).toList();
+		Map<String, List<Candidate>> roles = this.beans.getBeanProvider(Candidate.class)
+			.stream()
+			.collect(Collectors.groupingBy(Candidate::getRole, TreeMap::new, Collectors.toList()));
+		if (roles.isEmpty()) {
+			return;
+		}
+		for (String role : Initiators.roles(this.beans)) {
+			if (roles.remove(role) != null) {
+				logger.info("The leader of the role '" + role + "' is elected by the application's own initiator");
+			}
+		}
+		this.adopted = roles;
+		roles.keySet().forEach(this.leadership::leadership);
 	}
 
 	/** Runs first, since an exception in another listener would skip this one. */
 	@EventListener
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	void granted(KvLeadershipGrantedEvent event) {
+		List<Candidate> granted = this.adopted.get(event.role());
+		if (granted == null) {
+			return;
+		}
 		Context context = new RoleContext(this.leadership, event.role());
-		for (Candidate candidate : candidates(event.role())) {
+		for (Candidate candidate : granted) {
 			Thread thread = new Thread(() -> work(candidate, context, event), "kv-leader-" + event.role());
 			this.working.put(candidate, thread);
 			thread.start();
@@ -110,8 +130,11 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 	@EventListener
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	void revoked(KvLeadershipRevokedEvent event) {
+		List<Candidate> revoked = this.adopted.get(event.role());
+		if (revoked == null) {
+			return;
+		}
 		Context context = new RoleContext(this.leadership, event.role());
-		List<Candidate> revoked = candidates(event.role());
 		revoked.stream()
 			.flatMap((candidate) -> Stream.ofNullable(this.working.get(candidate)))
 			.forEach(Thread::interrupt);

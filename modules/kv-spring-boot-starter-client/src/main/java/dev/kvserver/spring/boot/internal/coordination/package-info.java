@@ -1,4 +1,4 @@
-/** Internal: adapters for Spring Integration and ShedLock. */
+/** Internal: the lifecycle of locks, and the leaders of Spring Integration. */
 @NullMarked
 package dev.kvserver.spring.boot.internal.coordination;
 

@@ -7,6 +7,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
+import net.javacrumbs.shedlock.util.TrackingLockProviderWrapper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.lease.KvOwnership;
@@ -17,16 +26,13 @@ import dev.kvserver.spring.boot.autoconfigure.KvShedLockAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
-import net.javacrumbs.shedlock.core.ClockProvider;
-import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
-import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.LockProvider;
-import net.javacrumbs.shedlock.core.LockingTaskExecutor;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import dev.kvserver.spring.boot.lock.KvLockProvider;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
@@ -111,7 +117,18 @@ class FailingHoldersTests {
 	/** The executor is created first, so Spring would destroy it after the client. */
 	@Test
 	void jobThatTheShutdownInterruptsReleasesItsLock() {
-		this.runner.withBean(ThreadPoolTaskExecutor.class, FailingHoldersTests::executor).run((context) -> {
+		assertThatInterruptedJobReleasesItsLock(
+				this.runner.withBean(ThreadPoolTaskExecutor.class, FailingHoldersTests::executor));
+	}
+
+	@Test
+	void jobReleasesItsLockIfTheApplicationWrapsTheProvider() {
+		assertThatInterruptedJobReleasesItsLock(this.runner.withUserConfiguration(WrappedProvider.class));
+	}
+
+	private void assertThatInterruptedJobReleasesItsLock(ApplicationContextRunner application) {
+		application.run((context) -> {
+			assertThat(context).hasSingleBean(LockProvider.class);
 			LockingTaskExecutor jobs = new DefaultLockingTaskExecutor(context.getBean(LockProvider.class));
 			CountDownLatch started = new CountDownLatch(1);
 			Runnable job = () -> {
@@ -138,6 +155,21 @@ class FailingHoldersTests {
 		ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
 		executor.setAcceptTasksAfterContextClose(true);
 		return executor;
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class WrappedProvider {
+
+		@Bean
+		ThreadPoolTaskExecutor jobs() {
+			return executor();
+		}
+
+		@Bean
+		LockProvider lockProvider(KvClient client) {
+			return new TrackingLockProviderWrapper(new KvLockProvider(client));
+		}
+
 	}
 
 	/** Fails to start the work of the leader. */

@@ -1,11 +1,17 @@
 package dev.kvserver.spring.boot.internal.coordination;
 
+import java.time.Duration;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvElection;
@@ -17,15 +23,16 @@ import dev.kvserver.spring.boot.autoconfigure.KvShedLockAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.leader.KvLeadershipRevokedEvent;
-import net.javacrumbs.shedlock.core.LockProvider;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
+import dev.kvserver.spring.boot.lock.KvLockRegistry;
+
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.aggregator.AggregatingMessageHandler;
 import org.springframework.integration.annotation.InboundChannelAdapter;
 import org.springframework.integration.annotation.Poller;
@@ -39,12 +46,16 @@ import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.support.MessageBuilder;
 import org.springframework.integration.support.SmartLifecycleRoleController;
+import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * Spring Integration's locks and leaders.
@@ -70,6 +81,35 @@ class KvIntegrationAutoConfigurationTests {
 			}
 			finally {
 				lock.unlock();
+			}
+		});
+	}
+
+	@Test
+	void lockEndsAfterItsTimeToLiveUnlessTheRegistryRenewsAll() {
+		this.runner.run((context) -> {
+			KvLockRegistry renewing = new KvLockRegistry(context.getBean(KvLocks.class));
+			renewing.setRenewalTaskScheduler(new ThreadPoolTaskScheduler());
+			renewing.obtain("renewed").lock(Duration.ofNanos(1));
+			KvLockRegistry registry = context.getBean(KvLockRegistry.class);
+			DistributedLock lock = registry.obtain("a");
+			lock.lock(Duration.ofMillis(1));
+			KvClient client = context.getBean(KvClient.class);
+			await().until(() -> client.getAll("locks/a/").isEmpty());
+			assertThatIllegalStateException().isThrownBy(() -> registry.renewLock("a"));
+			assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(lock::tryLock);
+			assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(lock::unlock);
+			renewing.obtain("renewed").unlock();
+		});
+	}
+
+	@Test
+	void aspectsCanProxyTheClassesOfTheAdapters() {
+		this.runner.run((context) -> {
+			for (String name : List.of("kvLockRegistry", "kvShedLockProvider", "metadataStore")) {
+				ProxyFactory proxies = new ProxyFactory(context.getBean(name));
+				proxies.setProxyTargetClass(true);
+				assertThat(proxies.getProxy()).isInstanceOf(context.getType(name));
 			}
 		});
 	}

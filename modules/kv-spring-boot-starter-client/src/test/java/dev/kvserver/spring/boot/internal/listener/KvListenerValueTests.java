@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.json.JsonMapper;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -57,6 +59,13 @@ class KvListenerValueTests {
 					.doesNotContain("customer\":\"a\"")
 					.doesNotContain("Unrecognized token");
 			});
+	}
+
+	@Test
+	void applicationWithoutJsonListenersCanHaveSeveralMappers() {
+		this.contextRunner.withBean("a", JsonMapper.class, JsonMapper::shared)
+			.withBean("b", JsonMapper.class, JsonMapper::shared)
+			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test

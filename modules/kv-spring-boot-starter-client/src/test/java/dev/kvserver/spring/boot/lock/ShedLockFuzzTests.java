@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.coordination;
+package dev.kvserver.spring.boot.lock;
 
 import java.time.Instant;
 import java.util.List;

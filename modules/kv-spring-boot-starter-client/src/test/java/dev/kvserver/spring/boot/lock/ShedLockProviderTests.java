@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.coordination;
+package dev.kvserver.spring.boot.lock;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -7,15 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import dev.kvserver.api.KvStore;
-import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.spring.boot.fixture.MovedClock;
-import dev.kvserver.testing.Waiting;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -28,6 +19,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.fixture.MovedClock;
+import dev.kvserver.testing.Waiting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

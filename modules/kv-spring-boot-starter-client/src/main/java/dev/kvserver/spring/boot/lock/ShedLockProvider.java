@@ -1,4 +1,4 @@
-package dev.kvserver.spring.boot.internal.coordination;
+package dev.kvserver.spring.boot.lock;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * release that has failed is repeated in the background, and {@link #close()} waits for
  * jobs that are about to end.
  */
-public final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
+final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
 	private static final Log logger = LogFactory.getLog(ShedLockProvider.class);
 
@@ -73,7 +73,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 
 	private volatile boolean closed;
 
-	public ShedLockProvider(KvClient client, String prefix) {
+	ShedLockProvider(KvClient client, String prefix) {
 		this.client = KvClient.contextOf(client).background();
 		this.prefix = prefix;
 	}

@@ -1,0 +1,67 @@
+package dev.kvserver.spring.boot.lock;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+
+import dev.kvserver.client.KvClient;
+
+/**
+ * ShedLock's provider of locks. The starter defines one as a bean, unless the application
+ * has its own provider, which can wrap this one. It is closed with its client at the
+ * latest. Thread-safe.
+ */
+public class KvLockProvider implements ExtensibleLockProvider, AutoCloseable {
+
+	private final ShedLockProvider locks;
+
+	private final Set<Supplier<CompletableFuture<?>>> closeActions;
+
+	private final Supplier<CompletableFuture<?>> closeAction;
+
+	/**
+	 * Creates a provider with the prefix {@code locks/}.
+	 * @param client the client
+	 */
+	public KvLockProvider(KvClient client) {
+		this(client, "locks/");
+	}
+
+	/**
+	 * Creates a provider without sending a request.
+	 * @param client the client
+	 * @param prefix the prefix of the keys of all locks
+	 */
+	public KvLockProvider(KvClient client, String prefix) {
+		ShedLockProvider created = new ShedLockProvider(client, prefix);
+		this.locks = created;
+		this.closeAction = () -> {
+			created.close();
+			return CompletableFuture.completedFuture(null);
+		};
+		this.closeActions = KvClient.contextOf(client).closeActions();
+		this.closeActions.add(this.closeAction);
+	}
+
+	@Override
+	public Optional<SimpleLock> lock(LockConfiguration configuration) {
+		return this.locks.lock(configuration);
+	}
+
+	/**
+	 * Waits a few seconds for running jobs to release their locks. The locks that remain
+	 * are not released, since their jobs may continue.
+	 */
+	@Override
+	public void close() {
+		if (this.closeActions.remove(this.closeAction)) {
+			this.locks.close();
+		}
+	}
+
+}

@@ -1,0 +1,194 @@
+package dev.kvserver.spring.boot.lock;
+
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.concurrency.KvLocks;
+
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.integration.support.locks.DistributedLock;
+import org.springframework.integration.support.locks.ExpirableLockRegistry;
+import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * Spring Integration's registry of locks, which are those of {@link KvLocks#lock}. A
+ * failure to acquire one is a {@link CannotAcquireLockException}. Thread-safe.
+ * <p>
+ * A lock is renewed as long as its thread holds it. If the last call that has acquired or
+ * renewed it had a time to live, it is lost after that time. The locks of a process that
+ * has died always end after the time to live of the {@link KvLocks}.
+ */
+public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, RenewableLockRegistry<DistributedLock> {
+
+	private final KvLocks locks;
+
+	/** Each lock keeps its own entry alive through its name. Guarded by itself. */
+	private final Map<String, WeakReference<RegistryLock>> obtained = new WeakHashMap<>();
+
+	private volatile boolean alwaysRenewed;
+
+	/**
+	 * Creates a registry without sending a request.
+	 * @param locks the locks
+	 */
+	public KvLockRegistry(KvLocks locks) {
+		this.locks = locks;
+	}
+
+	/**
+	 * Returns a lock without acquiring it.
+	 * @param lockKey an object whose text is the name of the lock
+	 * @return the same object for the same name
+	 */
+	@Override
+	public DistributedLock obtain(Object lockKey) {
+		String name = name(lockKey);
+		synchronized (this.obtained) {
+			WeakReference<RegistryLock> known = this.obtained.get(name);
+			RegistryLock lock = (known != null) ? known.get() : null;
+			if (lock == null) {
+				lock = new RegistryLock(name);
+				// A put alone would keep the former key object.
+				this.obtained.remove(name);
+				this.obtained.put(name, new WeakReference<>(lock));
+			}
+			return lock;
+		}
+	}
+
+	/** No escaped text is a single percent sign. */
+	private static String name(Object lockKey) {
+		String text = lockKey.toString();
+		return text.isEmpty() ? "%" : Keys.escape(text);
+	}
+
+	/** Has no effect, since the garbage collector removes unused locks. */
+	@Override
+	public void expireUnusedOlderThan(long age) {
+	}
+
+	@Override
+	public void renewLock(Object lockKey) {
+		renew(lockKey, null);
+	}
+
+	@Override
+	public void renewLock(Object lockKey, Duration ttl) {
+		renew(lockKey, ttl);
+	}
+
+	private void renew(Object lockKey, @Nullable Duration timeToLive) {
+		if (!expireAfter(name(lockKey), timeToLive)) {
+			throw new IllegalStateException("The lock '" + lockKey + "' cannot be renewed, since it was lost");
+		}
+	}
+
+	private boolean expireAfter(String name, @Nullable Duration timeToLive) {
+		return this.locks.expireAfter(name, this.alwaysRenewed ? null : timeToLive);
+	}
+
+	/**
+	 * Also renews the locks that are acquired with a time to live from now on.
+	 * @param renewalTaskScheduler not used, since the client has its own timer
+	 */
+	@Override
+	public void setRenewalTaskScheduler(TaskScheduler renewalTaskScheduler) {
+		this.alwaysRenewed = true;
+	}
+
+	@FunctionalInterface
+	private interface Attempt<E extends Exception> {
+
+		boolean run() throws E;
+
+	}
+
+	private final class RegistryLock implements DistributedLock {
+
+		private final String name;
+
+		private final Lock lock;
+
+		RegistryLock(String name) {
+			this.name = name;
+			this.lock = KvLockRegistry.this.locks.lock(name);
+		}
+
+		private <E extends Exception> boolean acquire(@Nullable Duration timeToLive, Attempt<E> attempt) throws E {
+			try {
+				boolean acquired = attempt.run();
+				if (acquired) {
+					expireAfter(this.name, timeToLive);
+				}
+				return acquired;
+			}
+			catch (RuntimeException ex) {
+				throw new CannotAcquireLockException("The lock '" + this.name + "' cannot be acquired", ex);
+			}
+		}
+
+		private boolean await() {
+			this.lock.lock();
+			return true;
+		}
+
+		@Override
+		public void lock() {
+			acquire(null, this::await);
+		}
+
+		@Override
+		public void lock(Duration ttl) {
+			acquire(ttl, this::await);
+		}
+
+		@Override
+		public void lockInterruptibly() throws InterruptedException {
+			acquire(null, () -> {
+				this.lock.lockInterruptibly();
+				return true;
+			});
+		}
+
+		@Override
+		public boolean tryLock() {
+			return acquire(null, () -> this.lock.tryLock());
+		}
+
+		@Override
+		public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+			return acquire(null, () -> this.lock.tryLock(time, unit));
+		}
+
+		@Override
+		public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
+			return acquire(ttl, () -> this.lock.tryLock(TimeUnit.NANOSECONDS.convert(waitTime), TimeUnit.NANOSECONDS));
+		}
+
+		@Override
+		public void unlock() {
+			this.lock.unlock();
+		}
+
+		@Override
+		public Condition newCondition() {
+			return this.lock.newCondition();
+		}
+
+		@Override
+		public String toString() {
+			return "RegistryLock[name=" + this.name + "]";
+		}
+
+	}
+
+}

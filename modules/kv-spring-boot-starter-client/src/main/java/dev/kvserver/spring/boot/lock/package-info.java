@@ -1,0 +1,5 @@
+/** Public: the locks of Spring Integration and ShedLock. */
+@NullMarked
+package dev.kvserver.spring.boot.lock;
+
+import org.jspecify.annotations.NullMarked;
