@@ -26,6 +26,13 @@ public interface KvRegistration extends AutoCloseable {
 	boolean isRegistered();
 
 	/**
+	 * Changes the address or the metadata without waiting for the server. The instance
+	 * remains registered meanwhile.
+	 * @param instance the new values, with the same id
+	 */
+	void update(KvServiceInstance instance);
+
+	/**
 	 * Removes the instance without waiting for the server. Closing again has no effect.
 	 */
 	@Override

@@ -84,8 +84,7 @@ public final class KvServices {
 	 */
 	public KvRegistration register(String service, KvServiceInstance instance) {
 		this.client.features().use("service registration");
-		String key = checked(service) + "/" + instance.id();
-		Registration registration = new Registration(this.client, this.timeToLive, key, InstanceJson.write(instance));
+		Registration registration = new Registration(this.client, this.timeToLive, checked(service), instance);
 		registration.start();
 		return registration;
 	}

@@ -10,14 +10,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.Recoverable;
+import dev.kvserver.client.internal.context.Recoverable.Progress;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.lease.KvLease;
+import dev.kvserver.proto.etcdserverpb.Compare;
 
 import static java.util.Objects.requireNonNull;
 
@@ -38,7 +41,9 @@ final class Registration implements KvRegistration, Recoverable {
 
 	private final String key;
 
-	private final ByteString value;
+	private final String id;
+
+	private volatile ByteString value;
 
 	private final CompletableFuture<Void> first = new CompletableFuture<>();
 
@@ -56,11 +61,12 @@ final class Registration implements KvRegistration, Recoverable {
 
 	private volatile boolean closed;
 
-	Registration(ClientContext client, Duration timeToLive, String key, ByteString value) {
+	Registration(ClientContext client, Duration timeToLive, String service, KvServiceInstance instance) {
 		this.client = client;
 		this.timeToLive = timeToLive;
-		this.key = key;
-		this.value = value;
+		this.key = service + "/" + instance.id();
+		this.id = instance.id();
+		this.value = InstanceJson.write(instance);
 		this.backoff = client.newBackoff();
 	}
 
@@ -130,10 +136,50 @@ final class Registration implements KvRegistration, Recoverable {
 		if (entry != null && entry.lease() != 0 && entry.lease() != own.id()) {
 			replaced(own);
 		}
-		else if ((entry == null || entry.lease() == 0 || !entry.value().equals(this.value)) && end(own)) {
+		else if (entry != null && entry.lease() == own.id()) {
+			// An update can overtake an earlier write.
+			if (!entry.value().equals(this.value)) {
+				rewrite(own);
+			}
+		}
+		else if (end(own)) {
 			logger.warn("{} was deleted or overwritten, and is registered again", this.key);
 			register();
 		}
+	}
+
+	@Override
+	public void update(KvServiceInstance instance) {
+		Checks.require(instance.id().equals(this.id), "id", instance.id(), this.id);
+		ByteString next = InstanceJson.write(instance);
+		KvLease own;
+		synchronized (this) {
+			own = next.equals(this.value) ? null : this.lease;
+			this.value = next;
+		}
+		if (own != null) {
+			rewrite(own);
+		}
+	}
+
+	/** Sets the value if the key still has the lease. Otherwise, the watch reacts. */
+	private void rewrite(KvLease own) {
+		ByteString name = Keys.of(this.key);
+		Compare leased = Compare.newBuilder()
+			.setKey(name)
+			.setTarget(Compare.CompareTarget.LEASE)
+			.setLease(own.id())
+			.build();
+		Futures.onDone(this.client.txnAsync(Requests.txnIf(leased, Requests.putOp(name, this.value, own.id()))),
+				(response, failure) -> {
+					if (failure != null && isCurrent(own)) {
+						this.client.timer().schedule(() -> rewrite(own), this.client.settings().maxBackoff());
+					}
+				});
+	}
+
+	private synchronized boolean isCurrent(KvLease own) {
+		return this.lease == own && !this.client.isClosed();
 	}
 
 	private synchronized void replaced(KvLease own) {

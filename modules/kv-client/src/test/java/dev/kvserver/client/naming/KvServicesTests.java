@@ -11,10 +11,12 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.EventLog;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import org.junit.jupiter.api.AfterEach;
@@ -99,6 +101,19 @@ class KvServicesTests {
 		put("other", "1");
 		assertThat(registration.isRegistered()).isTrue();
 		assertThat(requireNonNull(this.client.get("orders/10.0.0.1:80")).lease()).isNotEqualTo(lease);
+	}
+
+	@Test
+	void updateKeepsTheKeyAndOutlastsALateWrite() {
+		KvRegistration registration = this.services.register("orders", A);
+		registration.registered().join();
+		KvEntry first = requireNonNull(this.client.get("orders/10.0.0.1:80"));
+		registration.update(A.withMetadata(Map.of("zone", "a")));
+		await().until(() -> requireNonNull(this.client.get(first.keyText())).text().contains("zone"));
+		this.direct.put(Requests.put(first.key(), first.value(), first.lease())).join();
+		this.timer.advance(OwnKeyWatch.DELAY);
+		await().until(() -> requireNonNull(this.client.get(first.keyText())).text().contains("zone"));
+		assertThat(requireNonNull(this.client.get(first.keyText())).createRevision()).isEqualTo(first.createRevision());
 	}
 
 	@Test

@@ -1,41 +1,87 @@
 package dev.kvserver.spring.cloud;
 
 import java.net.URI;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import dev.kvserver.client.naming.KvServiceInstance;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
 /**
  * The registration of this application's web server. The host and port are unknown until
- * the application is ready, since the port can be chosen at the start.
+ * that has started, since the port can be chosen then. The application can change the
+ * metadata at any time.
  */
-final class ApplicationInstance implements Registration {
+class ApplicationInstance implements Registration {
 
 	private final String service;
 
-	private volatile @Nullable KvServiceInstance instance;
+	private final Supplier<@Nullable KvServiceInstance> webServer;
 
-	ApplicationInstance(String service) {
+	private final Map<String, String> metadata = Collections.synchronizedMap(new LinkedHashMap<>());
+
+	/** The metadata that was last taken from the configuration. Guarded by this. */
+	private Map<String, String> configured;
+
+	/** Guarded by this. */
+	private @Nullable KvServiceInstance instance;
+
+	private volatile boolean withheld;
+
+	/**
+	 * Creates the registration.
+	 * @param service the name of the service
+	 * @param configured the initial metadata
+	 * @param webServer returns {@code null} before the server has started
+	 * @param automatic whether it is registered as soon as traffic is accepted
+	 */
+	ApplicationInstance(String service, Map<String, String> configured, Supplier<@Nullable KvServiceInstance> webServer,
+			boolean automatic) {
 		this.service = service;
+		this.webServer = webServer;
+		this.configured = Map.copyOf(configured);
+		this.metadata.putAll(configured);
+		this.withheld = automatic;
 	}
 
-	/** Called when the server has started. */
-	void setInstance(KvServiceInstance started) {
+	/**
+	 * Keeps the application's changes of the metadata, unless they were configured anew.
+	 */
+	synchronized void setInstance(KvServiceInstance started) {
+		this.configured.keySet()
+			.stream()
+			.filter((name) -> !started.metadata().containsKey(name))
+			.forEach(this.metadata::remove);
+		started.metadata().forEach((name, value) -> {
+			if (!value.equals(this.configured.get(name))) {
+				this.metadata.put(name, value);
+			}
+		});
+		this.configured = started.metadata();
 		this.instance = started;
 	}
 
-	/** Returns the instance, or {@code null} before the server has started. */
-	@Nullable KvServiceInstance instance() {
-		return this.instance;
+	/** Whether it waits to be registered until the application accepts traffic. */
+	boolean isWithheld() {
+		return this.withheld;
 	}
 
-	private DefaultServiceInstance current() {
-		KvServiceInstance found = this.instance;
-		return (found != null) ? HttpServices.of(this.service, found)
-				: new DefaultServiceInstance(this.service, this.service, "", 0, false);
+	void setWithheld(boolean withheld) {
+		this.withheld = withheld;
+	}
+
+	private synchronized DefaultServiceInstance current() {
+		KvServiceInstance found = (this.instance != null) ? this.instance : this.webServer.get();
+		if (found == null) {
+			return new DefaultServiceInstance(this.service, this.service, "", 0, false);
+		}
+		setInstance(found);
+		return HttpServices.of(this.service, found);
 	}
 
 	@Override
@@ -69,8 +115,8 @@ final class ApplicationInstance implements Registration {
 	}
 
 	@Override
-	public @Nullable Map<String, String> getMetadata() {
-		return current().getMetadata();
+	public Map<String, String> getMetadata() {
+		return this.metadata;
 	}
 
 }

@@ -1,16 +1,22 @@
 package dev.kvserver.spring.cloud;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 import dev.kvserver.client.naming.KvRegistration;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.util.LambdaSafe;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.context.ApplicationContext;
 
 /**
  * Registers the web server with Spring Cloud's registry, and publishes its events. The
@@ -20,40 +26,66 @@ final class CloudRegistrar implements KvRegistrar, AutoServiceRegistration {
 
 	private final KvServices services;
 
-	private final KvServiceRegistry registry;
+	private final Registrations registrations;
 
-	private final ApplicationInstance application;
+	private final ServiceRegistry<Registration> registry;
 
-	private final String httpPrefix;
+	private final Registration application;
 
-	private final ApplicationEventPublisher publisher;
+	private final ApplicationContext context;
 
-	CloudRegistrar(KvServices services, KvServiceRegistry registry, ApplicationInstance application, String httpPrefix,
-			ApplicationEventPublisher publisher) {
+	CloudRegistrar(KvServices services, Registrations registrations, ServiceRegistry<Registration> registry,
+			Registration application, ApplicationContext context) {
 		this.services = services;
+		this.registrations = registrations;
 		this.registry = registry;
 		this.application = application;
-		this.httpPrefix = httpPrefix;
-		this.publisher = publisher;
+		this.context = context;
 	}
 
 	@Override
 	public KvRegistration register(String service, KvServiceInstance instance) {
-		if (!service.equals(this.httpPrefix + this.application.getServiceId())) {
-			return this.services.register(service, instance);
+		return this.services.register(service, instance);
+	}
+
+	@Override
+	public KvRegistration registerWebServer(String service, KvServiceInstance instance) {
+		if (this.application instanceof ApplicationInstance own) {
+			own.setInstance(instance);
 		}
-		this.application.setInstance(instance);
-		this.publisher.publishEvent(new InstancePreRegisteredEvent(this, this.application));
-		this.registry.register(this.application);
+		this.context.publishEvent(new InstancePreRegisteredEvent(this, this.application));
+		callLifecycles(RegistrationLifecycle::postProcessBeforeStartRegister);
+		withhold(false);
 		try {
-			this.publisher.publishEvent(new InstanceRegisteredEvent<>(this, this.application));
+			this.registry.register(this.application);
+			callLifecycles(RegistrationLifecycle::postProcessAfterStartRegister);
+			this.context.publishEvent(new InstanceRegisteredEvent<>(this, this.application));
 		}
 		catch (RuntimeException | Error ex) {
 			// The caller gets no registration that it could close.
-			this.registry.deregister(this.application);
+			deregister();
 			throw ex;
 		}
 		return new WebRegistration();
+	}
+
+	private void withhold(boolean withheld) {
+		if (this.application instanceof ApplicationInstance own) {
+			own.setWithheld(withheld);
+		}
+	}
+
+	private void deregister() {
+		withhold(true);
+		this.registry.deregister(this.application);
+	}
+
+	/** Calls the beans whose type argument accepts the application's registration. */
+	@SuppressWarnings("unchecked") // by the callback
+	private void callLifecycles(BiConsumer<RegistrationLifecycle<Registration>, Registration> step) {
+		LambdaSafe.callbacks(RegistrationLifecycle.class,
+				this.context.getBeanProvider(RegistrationLifecycle.class).orderedStream().toList(), this.application)
+			.invoke((lifecycle) -> step.accept(lifecycle, this.application));
 	}
 
 	/**
@@ -74,12 +106,26 @@ final class CloudRegistrar implements KvRegistrar, AutoServiceRegistration {
 		}
 
 		private @Nullable KvRegistration current() {
-			return CloudRegistrar.this.registry.current(CloudRegistrar.this.application);
+			return CloudRegistrar.this.registrations.current(CloudRegistrar.this.application);
+		}
+
+		@Override
+		public void update(KvServiceInstance instance) {
+			KvRegistration current = current();
+			if (current != null) {
+				current.update(instance);
+			}
 		}
 
 		@Override
 		public void close() {
-			CloudRegistrar.this.registry.deregister(CloudRegistrar.this.application);
+			try {
+				callLifecycles(RegistrationLifecycle::postProcessBeforeStopRegister);
+			}
+			finally {
+				deregister();
+			}
+			callLifecycles(RegistrationLifecycle::postProcessAfterStopRegister);
 		}
 
 	}

@@ -11,7 +11,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
  * Finds services with registered web servers. The instances of a service are read from
  * the server the first time, and updated by a watch from then on.
  */
-final class KvDiscoveryClient implements DiscoveryClient {
+class KvDiscoveryClient implements DiscoveryClient {
 
 	private final HttpServices services;
 

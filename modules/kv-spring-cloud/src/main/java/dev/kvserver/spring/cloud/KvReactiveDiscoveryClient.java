@@ -9,7 +9,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 /**
  * Finds services as {@link KvDiscoveryClient} does, without blocking.
  */
-final class KvReactiveDiscoveryClient implements ReactiveDiscoveryClient {
+class KvReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
 	private final HttpServices services;
 

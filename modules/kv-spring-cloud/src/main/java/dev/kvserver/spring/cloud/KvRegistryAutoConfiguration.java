@@ -1,23 +1,27 @@
 package dev.kvserver.spring.cloud;
 
+import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
+import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
+import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
+import dev.kvserver.spring.boot.internal.discovery.LocalInstances;
+import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
+
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
-
-import dev.kvserver.client.naming.KvServices;
-import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
-import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
-import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for Spring Cloud's registration of
@@ -31,25 +35,37 @@ import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 public final class KvRegistryAutoConfiguration {
 
 	@Bean
+	@ConditionalOnMissingBean({ Registrations.class, ServiceRegistry.class })
+	Registrations kvRegistrations(KvServices services, KvRegistrationProperties properties) {
+		return new Registrations(services, properties.getHttpPrefix());
+	}
+
+	@Bean
 	@ConditionalOnMissingBean(ServiceRegistry.class)
-	KvServiceRegistry kvServiceRegistry(KvServices services, KvRegistrationProperties properties) {
-		return new KvServiceRegistry(services, properties.getHttpPrefix());
+	KvServiceRegistry kvServiceRegistry(Registrations registrations) {
+		return new KvServiceRegistry(registrations);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean(Registration.class)
-	ApplicationInstance kvApplicationInstance(KvRegistrationProperties properties, Environment environment) {
-		String service = properties.getService();
-		return new ApplicationInstance(
-				(service != null) ? service : environment.getProperty("spring.application.name", ""));
+	ApplicationInstance kvApplicationInstance(KvRegistrationProperties properties, ApplicationContext context) {
+		Environment environment = context.getEnvironment();
+		String service = (properties.getService() != null) ? properties.getService()
+				: environment.getProperty("spring.application.name", "");
+		return new ApplicationInstance(service, properties.getMetadata(),
+				() -> service.isEmpty() ? null : new LocalInstances(environment, properties, () -> null).web(),
+				context.getBeanNamesForType(ApplicationRegistration.class, false, false).length > 0);
 	}
 
+	/** Another registry's auto-configuration may add its own beans after these. */
 	@Bean
 	@ConditionalOnMissingBean(KvRegistrar.class)
-	@ConditionalOnBean({ KvServiceRegistry.class, ApplicationInstance.class })
-	CloudRegistrar kvCloudRegistrar(KvServices services, KvServiceRegistry registry, ApplicationInstance application,
-			KvRegistrationProperties properties, ApplicationEventPublisher publisher) {
-		return new CloudRegistrar(services, registry, application, properties.getHttpPrefix(), publisher);
+	@ConditionalOnBean(KvServiceRegistry.class)
+	@ConditionalOnSingleCandidate(Registration.class)
+	CloudRegistrar kvCloudRegistrar(KvServices services, Registrations registrations,
+			@Qualifier("kvServiceRegistry") ServiceRegistry<Registration> registry, Registration kvApplicationInstance,
+			ApplicationContext context) {
+		return new CloudRegistrar(services, registrations, registry, kvApplicationInstance, context);
 	}
 
 }

@@ -15,6 +15,8 @@ import dev.kvserver.client.watch.KvWatchRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import reactor.adapter.JdkFlowAdapter;
+
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.ServiceInstance;
@@ -22,12 +24,10 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
-import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.ResolvableType;
 import org.springframework.web.client.RestClient;
-import reactor.adapter.JdkFlowAdapter;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -93,7 +93,7 @@ class DiscoveryTests {
 	void applicationCanBeTakenOutOfService() {
 		KvServiceRegistry registry = context.getBean(KvServiceRegistry.class);
 		ApplicationInstance self = context.getBean(ApplicationInstance.class);
-		requireNonNull(registry.current(self)).registered().join();
+		requireNonNull(context.getBean(Registrations.class).current(self)).registered().join();
 		assertThat(registry.<String>getStatus(self)).isEqualTo("UP");
 		registry.setStatus(self, "OUT_OF_SERVICE");
 		assertThat(registry.<String>getStatus(self)).isEqualTo("OUT_OF_SERVICE");
@@ -105,7 +105,7 @@ class DiscoveryTests {
 		store.put("other", "2");
 		assertThat(store.getAll("http/orders/")).isEmpty();
 		registry.setStatus(self, "UP");
-		requireNonNull(registry.current(self)).registered().join();
+		requireNonNull(context.getBean(Registrations.class).current(self)).registered().join();
 		assertThat(store.getAll("http/orders/")).hasSize(1);
 	}
 

@@ -12,6 +12,7 @@ import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
@@ -98,8 +99,11 @@ public final class ApplicationRegistration extends PhasedLifecycle implements Ap
 		found.forEach((service, instance) -> logger
 			.info("Registering this application as '" + service + "' at " + instance.address()));
 		try {
-			found.forEach((service, instance) -> this.registrations
-				.add(new Registered(service, instance.address(), this.registrar.register(service, instance))));
+			found.forEach((service,
+					instance) -> this.registrations.add(new Registered(service, instance.address(),
+							service.equals(this.instances.webService())
+									? this.registrar.registerWebServer(service, instance)
+									: this.registrar.register(service, instance))));
 		}
 		catch (RuntimeException ex) {
 			unregister();

@@ -19,4 +19,9 @@ public interface KvRegistrar {
 	 */
 	KvRegistration register(String service, KvServiceInstance instance);
 
+	/** Registers the web server, by default in the same way. */
+	default KvRegistration registerWebServer(String service, KvServiceInstance instance) {
+		return register(service, instance);
+	}
+
 }

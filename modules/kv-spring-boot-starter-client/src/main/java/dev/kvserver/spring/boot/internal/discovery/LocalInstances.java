@@ -10,6 +10,7 @@ import dev.kvserver.api.internal.DefaultHost;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.core.env.Environment;
 
@@ -51,7 +52,7 @@ public final class LocalInstances {
 		Map<String, KvServiceInstance> found = new LinkedHashMap<>();
 		KvServiceInstance web = web();
 		if (web != null) {
-			found.put(this.properties.getHttpPrefix() + this.service, web);
+			found.put(webService(), web);
 		}
 		InetSocketAddress address = this.grpc.get();
 		if (address != null) {
@@ -60,7 +61,12 @@ public final class LocalInstances {
 		return found;
 	}
 
-	private @Nullable KvServiceInstance web() {
+	String webService() {
+		return this.properties.getHttpPrefix() + this.service;
+	}
+
+	/** Returns the web server, or {@code null} while its port is unknown. */
+	public @Nullable KvServiceInstance web() {
 		String address = this.properties.getAddress();
 		int port = (address != null) ? KvServiceInstance.of(address).port() : 0;
 		if (port == 0) {
