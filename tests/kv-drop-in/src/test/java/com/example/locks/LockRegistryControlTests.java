@@ -75,6 +75,7 @@ class LockRegistryControlTests {
 	}
 
 	@Test
+	@SuppressWarnings("LockNotBeforeTry") // no other test uses the key
 	void onlyTheHolderRenewsAndUnlocks() throws InterruptedException {
 		DistributedLock lock = this.registry.obtain("renewed");
 		lock.lock(LONG);

@@ -86,6 +86,7 @@ class KvIntegrationAutoConfigurationTests {
 	}
 
 	@Test
+	@SuppressWarnings("LockNotBeforeTry") // the locks end with the context
 	void lockEndsAfterItsTimeToLiveUnlessTheRegistryRenewsAll() {
 		this.runner.run((context) -> {
 			KvLockRegistry renewing = new KvLockRegistry(context.getBean(KvLocks.class));
