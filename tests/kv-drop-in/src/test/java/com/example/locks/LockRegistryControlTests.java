@@ -1,9 +1,9 @@
 package com.example.locks;
 
 import java.time.Duration;
-import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
@@ -35,7 +35,6 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 /** Spring Integration's locks and leaders. The control is its registry for JDBC. */
 @SpringBootTest(webEnvironment = WebEnvironment.NONE, properties = { "kv.server.listen.enabled=false",
@@ -105,13 +104,13 @@ class LockRegistryControlTests {
 
 	@Test
 	void initiatorOfTheApplicationRunsTheOnlyElection(@Autowired LockRegistryLeaderInitiator initiator,
-			@Autowired Application application) {
+			@Autowired Application application) throws InterruptedException {
 		initiator.start();
-		await().until(() -> !application.events.isEmpty());
+		assertThat(application.sources.poll(30, TimeUnit.SECONDS)).isSameAs(initiator);
 		assertThat(isFreeForOthers("files")).isFalse();
 		initiator.stop();
-		await().until(() -> application.events.size() > 1);
-		assertThat(application.events).hasSize(2).allMatch((event) -> event.getSource().equals(initiator));
+		assertThat(application.sources.poll(30, TimeUnit.SECONDS)).isSameAs(initiator);
+		assertThat(application.sources).isEmpty();
 	}
 
 	@SpringBootConfiguration(proxyBeanMethods = false)
@@ -119,11 +118,11 @@ class LockRegistryControlTests {
 			exclude = { HibernateJpaAutoConfiguration.class, DataJpaRepositoriesAutoConfiguration.class })
 	static class Application {
 
-		private final List<AbstractLeaderEvent> events = new CopyOnWriteArrayList<>();
+		private final BlockingQueue<Object> sources = new LinkedBlockingQueue<>();
 
 		@EventListener
 		void leadershipChanged(AbstractLeaderEvent event) {
-			this.events.add(event);
+			this.sources.add(event.getSource());
 		}
 
 		@Bean

@@ -58,7 +58,7 @@ class ThreadBoundLockTests {
 		FutureTask<Boolean> call = new FutureTask<>(() -> this.lock.tryLock(millis, TimeUnit.MILLISECONDS));
 		Thread thread = new Thread(call);
 		thread.start();
-		await().until(() -> thread.getState() == Thread.State.WAITING && this.timer.waiting() > 0);
+		await().until(() -> call.isDone() || (thread.getState() == Thread.State.WAITING && this.timer.waiting() > 0));
 		return call;
 	}
 

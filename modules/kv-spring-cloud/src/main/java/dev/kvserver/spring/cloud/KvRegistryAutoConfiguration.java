@@ -5,6 +5,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
 import dev.kvserver.spring.boot.internal.discovery.LocalInstances;
+import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
 import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -21,6 +22,7 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.core.env.Environment;
 
 /**
@@ -35,13 +37,14 @@ import org.springframework.core.env.Environment;
 public final class KvRegistryAutoConfiguration {
 
 	@Bean
-	@ConditionalOnMissingBean({ Registrations.class, ServiceRegistry.class })
+	@ConditionalOnMissingBean
 	Registrations kvRegistrations(KvServices services, KvRegistrationProperties properties) {
 		return new Registrations(services, properties.getHttpPrefix());
 	}
 
 	@Bean
-	@ConditionalOnMissingBean(ServiceRegistry.class)
+	@Fallback
+	@ConditionalOnMissingOrWrappingBean(ServiceRegistry.class)
 	KvServiceRegistry kvServiceRegistry(Registrations registrations) {
 		return new KvServiceRegistry(registrations);
 	}

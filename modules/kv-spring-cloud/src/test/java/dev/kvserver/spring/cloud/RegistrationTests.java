@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -123,6 +124,46 @@ class RegistrationTests {
 			AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
 			awaitMetadata(Map.of("event", "80", "lifecycle", "1"));
 		});
+	}
+
+	@Test
+	void registryOfTheApplicationWrapsOrReplacesTheDefault() {
+		this.runner.withBean(WrappingRegistry.class)
+			.run((context) -> assertThat(registry(context)).isInstanceOf(WrappingRegistry.class));
+		this.runner
+			.withBean(ServiceRegistry.class,
+					() -> new KvServiceRegistry(new Registrations(new KvServices(this.client), "")))
+			.run((context) -> assertThat(context).hasSingleBean(ServiceRegistry.class));
+	}
+
+	record WrappingRegistry(ServiceRegistry<Registration> wrapped) implements ServiceRegistry<Registration> {
+
+		@Override
+		public void register(@Nullable Registration registration) {
+			this.wrapped.register(registration);
+		}
+
+		@Override
+		public void deregister(@Nullable Registration registration) {
+			this.wrapped.deregister(registration);
+		}
+
+		@Override
+		public void close() {
+			this.wrapped.close();
+		}
+
+		@Override
+		public void setStatus(Registration registration, String status) {
+			this.wrapped.setStatus(registration, status);
+		}
+
+		@Override
+		@SuppressWarnings("TypeParameterUnusedInFormals") // as declared
+		public <T> T getStatus(Registration registration) {
+			return this.wrapped.getStatus(registration);
+		}
+
 	}
 
 	static class Own extends DefaultServiceInstance implements Registration {

@@ -5,6 +5,13 @@ import java.util.stream.Stream;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
 import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
+import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -14,12 +21,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Scope;
-
-import dev.kvserver.client.KvClient;
-import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
-import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
-import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the rate limits of Bucket4j.
@@ -32,7 +35,8 @@ import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 public final class KvBucket4jAutoConfiguration {
 
 	@Bean
-	@ConditionalOnMissingBean(ProxyManager.class)
+	@Fallback
+	@ConditionalOnMissingOrWrappingBean(ProxyManager.class)
 	KvProxyManager kvProxyManager(KvClient client, KvRateLimitProperties properties) {
 		return new KvProxyManager(client, properties);
 	}

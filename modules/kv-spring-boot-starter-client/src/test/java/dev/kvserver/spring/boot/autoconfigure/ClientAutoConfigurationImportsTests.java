@@ -6,6 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
+
+import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
+
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -43,7 +46,8 @@ class ClientAutoConfigurationImportsTests {
 		assertThat(types).flatMap((type) -> Arrays.asList(type.getDeclaredMethods()))
 			.filteredOn((method) -> method.isAnnotationPresent(Bean.class))
 			.hasSizeGreaterThan(20)
-			.allMatch((method) -> method.isAnnotationPresent(ConditionalOnMissingBean.class));
+			.allMatch((method) -> method.isAnnotationPresent(ConditionalOnMissingBean.class)
+					|| method.isAnnotationPresent(ConditionalOnMissingOrWrappingBean.class));
 	}
 
 	@Test

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.internal.sharing;
 
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -51,6 +52,12 @@ public final class DeclaredBeans {
 				|| names(Object.class).flatMap(this::creators)
 					.flatMap((creator) -> Stream.of(creator.getParameterTypes()))
 					.anyMatch(type::isAssignableFrom);
+	}
+
+	/** Whether each bean of a type, if there is any, takes that type as a parameter. */
+	boolean hasOnlyWrappers(Class<?> type) {
+		return names(type).allMatch(
+				(name) -> creators(name).anyMatch((creator) -> List.of(creator.getParameterTypes()).contains(type)));
 	}
 
 	/** Whether this context has beans of a type, and the starters define all of them. */

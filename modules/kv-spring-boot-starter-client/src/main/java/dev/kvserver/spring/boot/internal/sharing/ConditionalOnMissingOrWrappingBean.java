@@ -1,0 +1,23 @@
+package dev.kvserver.spring.boot.internal.sharing;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+import org.springframework.context.annotation.Conditional;
+
+/**
+ * Matches if there is no bean of a type, or if each one takes that type as a parameter,
+ * and so needs another one to wrap. For beans that an application cannot create itself.
+ * They should be a {@code @Fallback}, so that the wrapper is injected elsewhere.
+ */
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+@Conditional(MissingOrWrappingCondition.class)
+public @interface ConditionalOnMissingOrWrappingBean {
+
+	/** The type. */
+	Class<?> value();
+
+}

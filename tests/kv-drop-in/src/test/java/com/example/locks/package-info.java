@@ -1,0 +1,4 @@
+/**
+ * An application with the locks and leaders of Spring Integration.
+ */
+package com.example.locks;
