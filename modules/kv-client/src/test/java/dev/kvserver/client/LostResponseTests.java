@@ -27,10 +27,12 @@ import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
@@ -185,6 +187,18 @@ class LostResponseTests {
 		this.store.loseWrite(false);
 		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(() -> queue.add("c"));
 		assertThat(queue.size()).isEqualTo(2);
+	}
+
+	@Test
+	void repeatedWriteIsNotReportedAsRefusedAfterALostResponse() {
+		this.far.put("a", "x");
+		ClientContext context = KvClient.contextOf(this.near);
+		TxnRequest delete = TxnRequest.newBuilder().addSuccess(Requests.deleteOp(Keys.of("a"))).build();
+		this.store.loseWrite(true, () -> this.store.outage = new KvNoMajorityException("away", false));
+		assertThatExceptionOfType(KvNoMajorityException.class)
+			.isThrownBy(() -> Futures.await(context.repeat(() -> context.txnAsync(delete))))
+			.matches(KvException::isOutcomeUnknown);
+		assertThat(this.far.get("a")).isNull();
 	}
 
 	private static KvCounter counter(KvClient client) {

@@ -145,7 +145,12 @@ public final class Failovers {
 
 		/** Sends a request until it has a response. It must be safe to apply it twice. */
 		public <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> request) {
-			return send(request.get(), (loss) -> repeat(request));
+			return send(request.get(), (loss) -> repeat(request).exceptionally((failure) -> {
+				// The refusal of a later request says nothing about the first one.
+				RuntimeException cause = Futures.unwrap(failure);
+				throw (cause instanceof KvNoMajorityException)
+						? new KvNoMajorityException(String.valueOf(cause.getMessage()), true) : cause;
+			}));
 		}
 
 		/**

@@ -10,6 +10,7 @@ import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Failovers;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -74,7 +75,7 @@ final class KeyHistory {
 			if (version == null) {
 				return skipAbsence(revision - 1);
 			}
-			if (version.getValue().equals(this.write.getRequestPut().getValue())) {
+			if (isResultOf(this.write.getRequestPut(), version)) {
 				if (this.evidence.unique()) {
 					return completedFuture(version.getModRevision());
 				}
@@ -85,6 +86,12 @@ final class KeyHistory {
 			long before = version.getModRevision() - 1;
 			return (before > this.evidence.since()) ? searchPut(before) : completedFuture(0L);
 		});
+	}
+
+	/** A put may change nothing but the lease. */
+	private static boolean isResultOf(PutRequest put, KeyValue version) {
+		return version.getValue().equals(put.getValue())
+				&& (put.getIgnoreLease() || version.getLease() == put.getLease());
 	}
 
 	/** A read does not tell when a key was deleted, so this tries each revision. */

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import com.google.protobuf.UnknownFieldSet;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -22,9 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.fixture.MovedClock;
@@ -203,6 +206,31 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 		assertThatExceptionOfType(LockException.class).isThrownBy(lock::unlock);
 		failing.set(false);
 		Waiting.await().until(() -> this.client.getAll(this.prefix).isEmpty());
+	}
+
+	/** The release writes the value that the key already has, with another lease. */
+	@Test
+	void lockKeepsItsMinimumTimeWhenItsReleaseIsLostOnAServerWithoutReceipts() {
+		AtomicBoolean losing = new AtomicBoolean();
+		KvStore store = (KvStore) Proxy.newProxyInstance(KvStore.class.getClassLoader(),
+				new Class<?>[] { KvStore.class }, (proxy, method, arguments) -> {
+					if (method.getName().equals("range")) {
+						arguments[0] = ((RangeRequest) arguments[0]).toBuilder()
+							.setUnknownFields(UnknownFieldSet.getDefaultInstance())
+							.build();
+					}
+					return (method.getName().equals("txn") && losing.getAndSet(false))
+							? CompletableFuture.failedFuture(new KvUnavailableException("expected", null))
+							: method.invoke(this.client.store(), arguments);
+				});
+		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix);
+		Duration time = Duration.ofMinutes(14);
+		SimpleLock lock = provider.lock(lockConfig("job", time, time)).orElseThrow();
+		long first = this.client.getAll(this.prefix).get(0).lease();
+		losing.set(true);
+		lock.unlock();
+		Waiting.await().until(() -> this.client.getAll(this.prefix).stream().noneMatch((key) -> key.lease() == first));
+		assertLocked("job");
 	}
 
 	@Test
