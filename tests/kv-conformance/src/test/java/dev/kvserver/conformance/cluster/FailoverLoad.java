@@ -1,0 +1,210 @@
+package dev.kvserver.conformance.cluster;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvCounter;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.spring.cache.KvCacheManager;
+import dev.kvserver.spring.cache.KvCacheProperties;
+import dev.kvserver.spring.session.PlainSessions;
+import dev.kvserver.testing.Waiting;
+
+import org.springframework.cache.Cache;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * 32 threads that use the features through several clients. No call may fail, and none
+ * may take effect twice.
+ */
+final class FailoverLoad implements AutoCloseable {
+
+	private static final int THREADS = 32;
+
+	private static final Duration PAUSE = Duration.ofMillis(40);
+
+	private final List<KvClient> clients;
+
+	/** Whether the servers can tell which of two equal writes has succeeded. */
+	private final boolean receipts;
+
+	private final List<KvCacheManager> caches = new ArrayList<>();
+
+	private final List<CompletableFuture<Void>> threads = new ArrayList<>();
+
+	private final AtomicLongArray rounds = new AtomicLongArray(THREADS);
+
+	private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+
+	private final AtomicLong longestNanos = new AtomicLong();
+
+	private final Set<Long> counted = ConcurrentHashMap.newKeySet();
+
+	private final Set<Long> updated = ConcurrentHashMap.newKeySet();
+
+	private final AtomicLong unknown = new AtomicLong();
+
+	private final AtomicLong added = new AtomicLong();
+
+	private final AtomicBoolean locked = new AtomicBoolean();
+
+	private volatile boolean stopped;
+
+	FailoverLoad(List<KvClient> clients, boolean receipts) {
+		this.clients = clients;
+		this.receipts = receipts;
+		KvCacheProperties shared = new KvCacheProperties();
+		shared.setShared(true);
+		clients.forEach((client) -> this.caches.add(new KvCacheManager(client, shared)));
+		for (int i = 0; i < THREADS; i++) {
+			int thread = i;
+			this.threads.add(ServerGroup.inBackground(() -> run(thread)));
+		}
+	}
+
+	private void run(int thread) {
+		Runnable request = request(thread);
+		while (!this.stopped) {
+			long begin = System.nanoTime();
+			try {
+				request.run();
+			}
+			catch (RuntimeException | AssertionError ex) {
+				this.failures.add(ex);
+			}
+			this.longestNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
+			this.rounds.incrementAndGet(thread);
+			Waiting.pause(PAUSE);
+		}
+	}
+
+	private Runnable request(int thread) {
+		int instance = thread % this.clients.size();
+		KvClient client = this.clients.get(instance);
+		KvLocks locks = new KvLocks(client);
+		return switch (thread / this.clients.size() % 8) {
+			case 0 -> () -> changeCache(requireNonNull(this.caches.get(instance).getCache("a")), thread);
+			case 1, 2 -> () -> useSession(client);
+			case 3 -> () -> increment(this.counted, counter(client)::incrementAndGet);
+			case 4 -> () -> increment(this.updated, () -> update(client));
+			case 5 -> () -> holdAlone(locks);
+			case 6 -> () -> requireNonNull(locks.tryAcquire("free-" + UUID.randomUUID()), "a free lock").close();
+			default -> () -> {
+				queue(client).add("item");
+				this.added.incrementAndGet();
+			};
+		};
+	}
+
+	private static void changeCache(Cache cache, int key) {
+		cache.put(key, "value");
+		cache.evict(key);
+	}
+
+	private static void useSession(KvClient client) {
+		PlainSessions.Handle session = PlainSessions.create(client);
+		assertThat(session.save("first")).as("writes of a new session").isEqualTo(1);
+		assertThat(session.save("second")).as("writes of a session").isEqualTo(2);
+		session.delete();
+	}
+
+	private void increment(Set<Long> results, LongSupplier increment) {
+		try {
+			assertThat(results.add(increment.getAsLong())).as("a new number").isTrue();
+		}
+		catch (KvUnavailableException ex) {
+			if (this.receipts || !ex.isOutcomeUnknown()) {
+				throw ex;
+			}
+			this.unknown.incrementAndGet();
+		}
+	}
+
+	private static long update(KvClient client) {
+		return Long.parseLong(requireNonNull(KvValues.of(client, "values/", KvCodec.text())
+			.update("a", (value) -> Long.toString((value != null) ? Long.parseLong(value) + 1 : 1))));
+	}
+
+	private void holdAlone(KvLocks locks) {
+		KvOwnership lock = locks.acquireAsync("shared").join();
+		try {
+			assertThat(this.locked.getAndSet(true)).as("another holder").isFalse();
+			Waiting.pause(Duration.ofMillis(1));
+			this.locked.set(false);
+		}
+		finally {
+			lock.close();
+		}
+	}
+
+	private static KvCounter counter(KvClient client) {
+		return new KvCounters(client).counter("a");
+	}
+
+	private static KvQueue<String> queue(KvClient client) {
+		return new KvQueues(client).queue("a", KvCodec.text());
+	}
+
+	/**
+	 * Waits until each thread has made several requests. Returns the longest since the
+	 * last call.
+	 */
+	Duration awaitRequests() {
+		long[] before = IntStream.range(0, THREADS).mapToLong(this.rounds::get).toArray();
+		await("requests of all threads")
+			.until(() -> IntStream.range(0, THREADS).allMatch((i) -> this.rounds.get(i) >= before[i] + 5));
+		return Duration.ofNanos(this.longestNanos.getAndSet(0));
+	}
+
+	/** Stops the threads, and compares the store with what they were told. */
+	void verify() {
+		stop();
+		assertThat(this.failures).isEmpty();
+		KvClient client = this.clients.get(0);
+		long increments = counter(client).get() + update(client) - 1;
+		long confirmed = (long) this.counted.size() + this.updated.size();
+		assertThat(increments).isBetween(confirmed, confirmed + this.unknown.get());
+		assertThat(queue(client).size()).isEqualTo(this.added.get());
+		await("the end of all locks").until(() -> client.getAll("locks/").isEmpty());
+	}
+
+	/** The number of increments that have failed with an unknown outcome. */
+	long unknown() {
+		return this.unknown.get();
+	}
+
+	private void stop() {
+		this.stopped = true;
+		this.threads.forEach(CompletableFuture::join);
+	}
+
+	@Override
+	public void close() {
+		stop();
+		this.caches.forEach(KvCacheManager::close);
+	}
+
+}

@@ -1,0 +1,63 @@
+package dev.kvserver.spring.session;
+
+import java.time.Duration;
+import java.util.Map;
+
+import com.google.protobuf.ByteString;
+
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.session.KvSession;
+import dev.kvserver.spring.session.SessionSettings;
+import dev.kvserver.spring.session.SessionStore;
+
+import org.springframework.session.SaveMode;
+import org.springframework.session.UuidSessionIdGenerator;
+
+import static java.util.Objects.requireNonNull;
+
+/** Sessions with text, without a Spring context. */
+public final class PlainSessions {
+
+	private PlainSessions() {
+	}
+
+	/** Creates a session that is not saved yet. */
+	public static Handle create(KvClient client) {
+		SessionStore store = new SessionStore(client,
+				new SessionSettings("sessions/", Duration.ofMinutes(30), SaveMode.ON_SET_ATTRIBUTE,
+						KvCodec.of((value) -> Keys.of(value.toString()), ByteString::toStringUtf8),
+						UuidSessionIdGenerator.getInstance(), (session) -> Map.of(), false));
+		return new Handle(store, KvSession.create(store, null));
+	}
+
+	/** A session of one thread. All methods block. */
+	public static final class Handle {
+
+		private final SessionStore store;
+
+		private final KvSession session;
+
+		private Handle(SessionStore store, KvSession session) {
+			this.store = store;
+			this.session = session;
+		}
+
+		/** Saves a value, and returns how often the key of the session was written. */
+		public long save(String value) {
+			this.session.setAttribute("value", value);
+			Futures.await(this.session.save());
+			return requireNonNull(
+					Futures.await(this.store.client().getAsync(this.store.keys().data(this.session.getId()))))
+				.version();
+		}
+
+		public void delete() {
+			Futures.await(this.store.delete(this.session.getId()));
+		}
+
+	}
+
+}
