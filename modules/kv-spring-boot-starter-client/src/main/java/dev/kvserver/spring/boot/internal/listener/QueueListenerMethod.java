@@ -30,12 +30,18 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ParameterizedTypeReference;
-import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.util.ClassUtils;
 
 /** A bean method that is annotated with {@link KvQueueListener}. */
 final class QueueListenerMethod {
+
+	/** The annotations whose advice returns normally without calling the method. */
+	private static final List<String> SKIPPING = List.of(KvLeaderOnly.class.getName(),
+			"net.javacrumbs.shedlock.spring.annotation.SchedulerLock");
 
 	private static final Pattern CONCURRENCY = Pattern.compile("(?:[0-9]+-)?([0-9]{1,4})");
 
@@ -62,10 +68,14 @@ final class QueueListenerMethod {
 			throw new IllegalStateException(this.invoker.name()
 					+ " cannot be called: it must not be static, and take an item, optionally followed by a KvClaim");
 		}
-		if (AnnotatedElementUtils.hasAnnotation(
-				AopUtils.getMostSpecificMethod(method, AopProxyUtils.ultimateTargetClass(bean)), KvLeaderOnly.class)) {
-			throw new IllegalStateException(this.invoker.name() + " must not be @KvLeaderOnly: the other instances "
-					+ "would skip their calls, and the items would be lost");
+		MergedAnnotations annotations = MergedAnnotations.from(
+				AopUtils.getMostSpecificMethod(method, AopProxyUtils.ultimateTargetClass(bean)),
+				SearchStrategy.TYPE_HIERARCHY);
+		for (String skipping : SKIPPING) {
+			if (annotations.isPresent(skipping)) {
+				throw new IllegalStateException(this.invoker.name() + " must not be @"
+						+ ClassUtils.getShortName(skipping) + ": the items of skipped calls would be lost");
+			}
 		}
 		this.type = GenericTypeResolver.resolveType(method.getGenericParameterTypes()[0],
 				AopProxyUtils.ultimateTargetClass(bean));

@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -91,6 +92,8 @@ class ListenerWorkTests {
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("is @Async"));
 		this.runner.withBean(OnLeader.class)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("must not be @KvLeaderOnly"));
+		this.runner.withBean(WithLock.class)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("must not be @SchedulerLock"));
 	}
 
 	@Test
@@ -150,6 +153,15 @@ class ListenerWorkTests {
 	static class OnLeader {
 
 		@KvLeaderOnly
+		@KvQueueListener("jobs")
+		void on(String item) {
+		}
+
+	}
+
+	static class WithLock {
+
+		@SchedulerLock(name = "jobs")
 		@KvQueueListener("jobs")
 		void on(String item) {
 		}
