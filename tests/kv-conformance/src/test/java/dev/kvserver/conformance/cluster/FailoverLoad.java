@@ -3,12 +3,16 @@ package dev.kvserver.conformance.cluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -46,6 +50,10 @@ final class FailoverLoad implements AutoCloseable {
 
 	private static final Duration PAUSE = Duration.ofMillis(40);
 
+	/** What a thread does. Each client has one thread for each of these. */
+	private static final List<String> KINDS = List.of("cache", "session", "session", "counter", "update", "shared lock",
+			"free lock", "queue");
+
 	private final List<KvClient> clients;
 
 	/** Whether the servers can tell which of two equal writes has succeeded. */
@@ -59,7 +67,7 @@ final class FailoverLoad implements AutoCloseable {
 
 	private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
-	private final AtomicLong longestNanos = new AtomicLong();
+	private final Map<String, Long> longestMillis = new ConcurrentSkipListMap<>();
 
 	private final Set<Long> counted = ConcurrentHashMap.newKeySet();
 
@@ -95,23 +103,28 @@ final class FailoverLoad implements AutoCloseable {
 			catch (RuntimeException | AssertionError ex) {
 				this.failures.add(ex);
 			}
-			this.longestNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
+			this.longestMillis.merge(kind(thread), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin), Math::max);
 			this.rounds.incrementAndGet(thread);
 			Waiting.pause(PAUSE);
 		}
+	}
+
+	private String kind(int thread) {
+		return KINDS.get(thread / this.clients.size() % KINDS.size());
 	}
 
 	private Runnable request(int thread) {
 		int instance = thread % this.clients.size();
 		KvClient client = this.clients.get(instance);
 		KvLocks locks = new KvLocks(client);
-		return switch (thread / this.clients.size() % 8) {
-			case 0 -> () -> changeCache(requireNonNull(this.caches.get(instance).getCache("a")), thread);
-			case 1, 2 -> () -> useSession(client);
-			case 3 -> () -> increment(this.counted, counter(client)::incrementAndGet);
-			case 4 -> () -> increment(this.updated, () -> update(client));
-			case 5 -> () -> holdAlone(locks);
-			case 6 -> () -> requireNonNull(locks.tryAcquire("free-" + UUID.randomUUID()), "a free lock").close();
+		return switch (kind(thread)) {
+			case "cache" -> () -> changeCache(requireNonNull(this.caches.get(instance).getCache("a")), thread);
+			case "session" -> () -> useSession(client);
+			case "counter" -> () -> increment(this.counted, counter(client)::incrementAndGet);
+			case "update" -> () -> increment(this.updated, () -> update(client));
+			case "shared lock" -> () -> holdAlone(locks);
+			case "free lock" ->
+				() -> requireNonNull(locks.tryAcquire("free-" + UUID.randomUUID()), "a free lock").close();
 			default -> () -> {
 				queue(client).add("item");
 				this.added.incrementAndGet();
@@ -169,14 +182,16 @@ final class FailoverLoad implements AutoCloseable {
 	}
 
 	/**
-	 * Waits until each thread has made several requests. Returns the longest since the
-	 * last call.
+	 * Waits until each thread has made several requests. Returns the milliseconds of the
+	 * longest of each kind since the last call.
 	 */
-	Duration awaitRequests() {
+	Map<String, Long> awaitRequests() {
 		long[] before = IntStream.range(0, THREADS).mapToLong(this.rounds::get).toArray();
 		await("requests of all threads")
 			.until(() -> IntStream.range(0, THREADS).allMatch((i) -> this.rounds.get(i) >= before[i] + 5));
-		return Duration.ofNanos(this.longestNanos.getAndSet(0));
+		Map<String, Long> longest = new TreeMap<>(this.longestMillis);
+		this.longestMillis.clear();
+		return longest;
 	}
 
 	/** Stops the threads, and compares the store with what they were told. */

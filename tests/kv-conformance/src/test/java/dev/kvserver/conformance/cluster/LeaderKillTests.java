@@ -144,8 +144,8 @@ class LeaderKillTests {
 		}
 		cluster.leader();
 		long electionMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-		LOGGER.info("The election took {} ms, and the longest request {} ms", electionMillis,
-				load.awaitRequests().toMillis());
+		LOGGER.info("The election took {} ms, and the longest requests in ms: {}", electionMillis,
+				load.awaitRequests());
 		cluster.start(leader);
 		cluster.awaitReads();
 	}
