@@ -1,5 +1,6 @@
 package dev.kvserver.conformance.cluster;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -166,7 +167,9 @@ class LeaderKillTests {
 		return KvServer.open(KvServerOptions.builder()
 			.name(host(3))
 			.dataDirectory(this.directory)
-			.port(PortOptions.builder().addresses(List.of(new InetSocketAddress("127.0.0.1", 0))).build())
+			.port(PortOptions.builder()
+				.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
+				.build())
 			.cluster(ClusterOptions.builder()
 				.peerUrls(List.of(peerUrl(3)))
 				.token("etcd-cluster")
