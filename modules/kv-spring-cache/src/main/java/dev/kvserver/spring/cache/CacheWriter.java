@@ -15,6 +15,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -153,9 +154,16 @@ final class CacheWriter {
 		}
 		return this.shared.put(miss, bytes, this.feed.announce(change))
 			.<@Nullable Written>thenApply((response) -> written(change, miss, response, null))
-			.exceptionallyCompose((failure) -> (failure.getCause() instanceof KvException ex
-					&& (ex instanceof OverBudgetException || mayBeTooLarge(ex))) ? sendLocalPut(change, miss, ex)
-							: CompletableFuture.<@Nullable Written>failedFuture(failure));
+			.exceptionallyCompose((failure) -> {
+				if (Failovers.isLoss(failure)) {
+					// A second put could overwrite a newer value, but an eviction is
+					// safe.
+					return sendLocalPut(change, miss, null).<@Nullable Written>thenApply((evicted) -> null);
+				}
+				return (failure.getCause() instanceof KvException ex
+						&& (ex instanceof OverBudgetException || mayBeTooLarge(ex))) ? sendLocalPut(change, miss, ex)
+								: CompletableFuture.<@Nullable Written>failedFuture(failure);
+			});
 	}
 
 	/** Both etcd and gRPC limit the size of a request, with different codes. */

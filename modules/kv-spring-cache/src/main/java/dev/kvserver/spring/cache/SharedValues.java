@@ -196,7 +196,7 @@ final class SharedValues {
 	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, RequestOp announcement) {
 		WriteCost cost = WriteCost.ofNewKey(valueKey(miss).size() + value.size());
 		Eviction eviction = new Eviction(0, this.client.timer().now().plus(this.timeToLive));
-		return this.budget.writeOnce(cost, eviction, WriteEvidence.PRESENT, (lease) -> TxnRequest.newBuilder()
+		return this.budget.writeOnce(cost, eviction, WriteEvidence.NONE, (lease) -> TxnRequest.newBuilder()
 			.addAllCompare(
 					(miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker())) : List.of())
 			.addSuccess(putOp(miss, value, lease))

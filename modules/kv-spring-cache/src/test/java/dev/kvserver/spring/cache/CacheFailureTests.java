@@ -4,21 +4,27 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.ReceiptFields;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
 import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -57,18 +63,47 @@ class CacheFailureTests {
 
 	@Test
 	void lostResponseFailsNoChange() {
-		AtomicBoolean loses = new AtomicBoolean();
+		AtomicReference<@Nullable Runnable> beforeLoss = new AtomicReference<>();
+		Cache lossy = losingResponses(beforeLoss, true);
+		beforeLoss.set(() -> {
+		});
+		lossy.put("a", "new");
+		assertThat(beforeLoss.getAndSet(() -> {
+		})).isNull();
+		assertThat(this.other.afterTheBound().get("a", String.class)).isEqualTo("new");
+		lossy.evict("a");
+		assertThat(beforeLoss).hasNullValue();
+		assertThat(this.other.afterTheBound().get("a")).isNull();
+	}
+
+	@Test
+	void putWithoutAReceiptOverwritesNoNewerValue() {
+		Cache lossy = losingResponses(new AtomicReference<>(() -> this.other.cache().put("a", "newer")), false);
+		lossy.put("a", "older");
+		assertThat(lossy.get("a")).isNull();
+		assertThat(this.other.afterTheBound().get("a")).isNull();
+	}
+
+	/** The response to a write is lost if there is an action, which then runs once. */
+	private Cache losingResponses(AtomicReference<@Nullable Runnable> beforeLoss, boolean receipts) {
 		KvStore store = this.one.client().store();
-		Cache lossy = this.instances.start(new ForwardingKvStore() {
+		return this.instances.start(new ForwardingKvStore() {
+
+			@Override
+			public CompletableFuture<RangeResponse> range(RangeRequest request) {
+				return store.range((receipts || ReceiptFields.id(request) == 0) ? request
+						: request.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build());
+			}
 
 			@Override
 			protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 					Function<KvStore, CompletableFuture<T>> send) {
-				boolean lost = request instanceof TxnRequest && !Requests.isRead(request) && loses.getAndSet(false);
-				return send.apply(store)
-					.thenCompose((response) -> lost
-							? CompletableFuture.failedFuture(new KvUnavailableException("lost", null))
-							: CompletableFuture.completedFuture(response));
+				boolean writes = request instanceof TxnRequest && !Requests.isRead(request);
+				Runnable action = writes ? beforeLoss.getAndSet(null) : null;
+				return (action == null) ? send.apply(store) : send.apply(store).thenApplyAsync((response) -> {
+					action.run();
+					throw new KvUnavailableException("lost", null);
+				}, DaemonThreads.ASYNC);
 			}
 
 			@Override
@@ -78,13 +113,6 @@ class CacheFailureTests {
 
 		}, Duration.ofMinutes(1), () -> {
 		}).cache();
-		loses.set(true);
-		lossy.put("a", "new");
-		assertThat(loses.getAndSet(true)).isFalse();
-		assertThat(this.other.afterTheBound().get("a", String.class)).isEqualTo("new");
-		lossy.evict("a");
-		assertThat(loses).isFalse();
-		assertThat(this.other.afterTheBound().get("a")).isNull();
 	}
 
 	@Test

@@ -11,6 +11,9 @@ package dev.kvserver.client.internal.context;
  */
 public record WriteEvidence(long since, boolean unique) {
 
+	/** For a write that only a receipt can confirm. */
+	public static final WriteEvidence NONE = new WriteEvidence(0, false);
+
 	/**
 	 * For a unique write of which only the present state of the key matters, such as one
 	 * of a key that nobody else knows yet.
