@@ -255,6 +255,11 @@ public final class Budget {
 		throw refusal(full);
 	}
 
+	/** Whether the last measurement has found more than half of the budget in use. */
+	public boolean isHalfFull() {
+		return this.usage.fill() > 0.5;
+	}
+
 	/** Whether {@link #admit} would find room now. */
 	public synchronized boolean wouldAdmit(WriteCost cost) {
 		return refusingAtOnce(cost) == null;

@@ -59,12 +59,16 @@ record BucketContent(RemoteBucketState state, boolean replaced) {
 		return this.replaced ? bytes.concat(REPLACED) : bytes;
 	}
 
-	/** The time to live unless the application has chosen one; negative for no limit. */
-	long defaultTimeToLiveMillis(long nanos) {
+	/**
+	 * The time to live unless the application has chosen one; negative for no limit.
+	 * @param crowded whether space is short, so that only plans and credits are kept. A
+	 * flood of visitors with initial tokens would otherwise fill the budget for good
+	 */
+	long defaultTimeToLiveMillis(long nanos, boolean crowded) {
 		boolean beginsFull = Stream.of(this.state.getConfiguration().getBandwidths())
 			.allMatch(
 					(limit) -> limit.getInitialTokens() == limit.getCapacity() && !limit.isUseAdaptiveInitialTokens());
-		return (beginsFull && !hasPlanOrCredit())
+		return ((beginsFull || crowded) && !hasPlanOrCredit())
 				? TimeUnit.NANOSECONDS.toMillis(this.state.calculateFullRefillingTime(nanos)) + 1 + Slot.IDLE_MILLIS
 				: -1;
 	}

@@ -151,10 +151,10 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 		return slot.toChange(now, result);
 	}
 
-	private static long timeToLiveMillis(Request<?> request, BucketContent content, long nanos) {
+	private long timeToLiveMillis(Request<?> request, BucketContent content, long nanos) {
 		ExpirationAfterWriteStrategy chosen = request.getExpirationStrategy();
 		long millis = (chosen != null) ? chosen.calculateTimeToLiveMillis(content.state(), nanos)
-				: content.defaultTimeToLiveMillis(nanos);
+				: content.defaultTimeToLiveMillis(nanos, this.budget.get().isHalfFull());
 		return (millis > 0) ? Math.min(millis, Slot.LIFE_MILLIS_MAX) : Slot.LIFE_MILLIS_MAX;
 	}
 

@@ -322,6 +322,31 @@ class BucketTests {
 		}
 	}
 
+	@Test
+	void aFloodOfBucketsWithInitialTokensLeavesRoomWhenItHasExpired() {
+		KvServerOptions small = KvServerOptions.builder()
+			.store(StoreOptions.builder().quotaBytes(100_000).build())
+			.earlyCompaction(true)
+			.clock(this.clock)
+			.build();
+		BucketConfiguration halfFull = BucketConfiguration.builder()
+			.addLimit((limit) -> limit.capacity(10).refillGreedy(10, Duration.ofSeconds(1)).initialTokens(5))
+			.build();
+		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
+			ProxyManager<String> manager = manager(own, 8192);
+			Budget budget = Budgets.of(KvClient.contextOf(own)).get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			await("a measurement").until(() -> budget.figures() != null);
+			int names = 0;
+			while (!isRefusedByTheBudget(manager.getProxy("stranger" + names, () -> halfFull))) {
+				names++;
+			}
+			int flooded = own.getAll("rate-limits/").size();
+			this.clock.advance(full, Duration.ofMinutes(1));
+			await("the expiry").until(() -> own.getAll("rate-limits/").size(), (left) -> left < flooded);
+			assertThat(manager.getProxyConfiguration("stranger0")).isPresent();
+		}
+	}
+
 	private static boolean isRefusedByTheBudget(Bucket bucket) {
 		try {
 			return !bucket.tryConsume(1);

@@ -53,7 +53,7 @@ class SlotFuzzTests extends DecoderFuzzing {
 				content.isSpare(later);
 				new TryConsumeAndReturnRemainingTokensCommand(5).execute(new MutableBucketEntry(content.state()),
 						later);
-				content.defaultTimeToLiveMillis(later);
+				content.defaultTimeToLiveMillis(later, false);
 			}
 		}
 		catch (UnsupportedFormatException | BackwardCompatibilityException ex) {
