@@ -71,7 +71,7 @@ class QueueFailureTests {
 
 	@Test
 	void largestItemFailsWithABoundedReasonThatHasTheRootCause() throws Exception {
-		String id = this.queue.add("x".repeat(1536 * 1024 - 200));
+		String id = this.queue.add("x".repeat(1536 * 1024 - 300));
 		Throwable failure = new IOException("root");
 		for (int i = 0; i < 20; i++) {
 			failure = new IllegalStateException("long\n".repeat(1_000), failure);

@@ -20,6 +20,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
@@ -95,8 +96,12 @@ class GrpcKvStoreTests {
 			assertThatExceptionOfType(KvUnavailableException.class)
 				.isThrownBy(() -> store.put("a", ByteString.EMPTY, TIMEOUT));
 			assertThat(refusing.puts).hasValue(1);
-			assertThat(store.txn(TxnRequest.getDefaultInstance())).failsWithin(TIMEOUT);
+			ByteString key = ByteString.copyFromUtf8("a");
+			assertThat(store.txn(TxnRequest.newBuilder().addFailure(Requests.deleteOp(key)).build()))
+				.failsWithin(TIMEOUT);
 			assertThat(refusing.txns).hasValue(1);
+			assertThat(store.txn(TxnRequest.newBuilder().addSuccess(Requests.getOp(key)).build())).failsWithin(TIMEOUT);
+			assertThat(refusing.txns).hasValue(4);
 		}
 	}
 

@@ -40,7 +40,8 @@ import static dev.kvserver.testing.Waiting.await;
 
 /**
  * The {@link FailoverLoad} notices nothing but a wait when the process of the leader is
- * killed. {@code -Dkv.failover.kills} sets how often that happens.
+ * killed. {@code -Dkv.failover.kills} sets how often that happens, and
+ * {@code -Dkv.failover.timeout} the timeout of the clients in seconds.
  */
 class LeaderKillTests {
 
@@ -48,8 +49,8 @@ class LeaderKillTests {
 
 	private static final int KILLS = Integer.getInteger("kv.failover.kills", 2);
 
-	/** A machine that starts a JVM under this load can stall for seconds. */
-	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+	/** A machine that runs other tests beside this load can stall for seconds. */
+	private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("kv.failover.timeout", 30));
 
 	private final String network = CommandProcess.randomNetwork();
 

@@ -15,6 +15,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 
@@ -333,8 +334,12 @@ final class Reservation {
 			LeaseGrantRequest request = Requests.leaseGrant(timeToLive).toBuilder().setID(id()).build();
 			CompletableFuture<State> found = send((store) -> store.leaseGrant(request))
 				.thenApply((lease) -> onLease(lease.getTTL(), State.FREE))
-				.exceptionally(
-						(failure) -> Futures.failedWith(failure, EtcdError.LEASE_EXISTS) ? State.TAKEN : State.UNKNOWN);
+				.exceptionally((failure) -> {
+					if (Failovers.isLoss(failure)) {
+						revoke(request.getID());
+					}
+					return Futures.failedWith(failure, EtcdError.LEASE_EXISTS) ? State.TAKEN : State.UNKNOWN;
+				});
 			return Step.after(found, (state) -> {
 				this.held = state == State.FREE;
 				this.grantedNanos = System.nanoTime();
@@ -343,14 +348,22 @@ final class Reservation {
 			});
 		}
 
+		/**
+		 * A lease that a failover leaves behind would delay all writers until it expires.
+		 * If this revokes that of another instance instead, only fairness suffers.
+		 */
 		@SuppressWarnings("FutureReturnValueIgnored") // the lease also expires by itself
+		private void revoke(long lease) {
+			Reservation.this.client.repeat(() -> send((store) -> store.leaseRevoke(Requests.leaseRevoke(lease))));
+		}
+
 		Runnable release() {
 			// After the expiry, the id may belong to another instance.
 			long granted = (this.held && !isExpired()) ? id() : 0;
 			this.held = false;
 			return () -> {
 				if (granted != 0) {
-					send((store) -> store.leaseRevoke(Requests.leaseRevoke(granted)));
+					revoke(granted);
 				}
 			};
 		}
