@@ -250,10 +250,6 @@ public class StoreProperties {
 					"'kv.server.store.restore-mark-compacted' must be true if it is above 0, and false otherwise");
 		}
 		RestoreOptions restore = options.build().restore();
-		if (restore == null && amount > 0) {
-			throw new IllegalArgumentException(
-					"it has no effect without 'kv.server.store.restore-from'. Remove it and 'restore-mark-compacted'");
-		}
 		return (restore != null) ? options.restore(restore.toBuilder().bumpRevision(amount).build()) : options;
 	}
 

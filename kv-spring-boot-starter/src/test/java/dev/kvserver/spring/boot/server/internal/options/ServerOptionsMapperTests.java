@@ -315,14 +315,6 @@ class ServerOptionsMapperTests {
 	}
 
 	@Test
-	void aRevisionIsOnlyBumpedByARestore() {
-		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
-			.isThrownBy(
-					() -> options(Map.of("store.restore-bump-revision", "8", "store.restore-mark-compacted", "true")))
-			.withMessageContaining("no effect without 'kv.server.store.restore-from'");
-	}
-
-	@Test
 	void failedDiscoveryIsReported() {
 		// There is no DNS server at this port.
 		System.setProperty("java.naming.provider.url", "dns://127.0.0.1:1");
