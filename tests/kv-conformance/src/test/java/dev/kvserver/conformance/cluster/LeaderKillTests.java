@@ -43,6 +43,7 @@ import static dev.kvserver.testing.Waiting.await;
  * killed. {@code -Dkv.failover.kills} sets how often that happens, and
  * {@code -Dkv.failover.timeout} the timeout of the clients in seconds.
  */
+@Tag("stress")
 class LeaderKillTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(LeaderKillTests.class);
@@ -58,7 +59,6 @@ class LeaderKillTests {
 	private Path directory;
 
 	@Test
-	@Tag("faults")
 	void clientsOfAClusterAndOfAForwardingReplica() {
 		String replicas = IntStream.range(0, 4)
 			.mapToObj((i) -> host(i) + "=" + peerUrl(i))
@@ -84,7 +84,6 @@ class LeaderKillTests {
 	}
 
 	@Test
-	@Tag("database")
 	void clientsOfInstancesThatShareADatabase() {
 		try (DatabaseCluster cluster = new DatabaseCluster(3, 0)) {
 			cluster.start(cluster.all());
@@ -94,7 +93,6 @@ class LeaderKillTests {
 	}
 
 	@Test
-	@Tag("real-etcd")
 	void clientsOfAnEtcd() {
 		String peers = IntStream.range(0, 3)
 			.mapToObj((i) -> "m" + i + "=" + peerUrl(i))
