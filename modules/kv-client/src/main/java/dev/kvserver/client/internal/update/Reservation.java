@@ -50,6 +50,9 @@ final class Reservation {
 
 	private static final long LEASE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
+	/** By how much a lease can outlive its time, since a new leader starts it anew. */
+	private static final long FAILOVER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
 	/** The first attempt of a turn loses to those who have not seen the lease yet. */
 	private static final int ATTEMPTS_PER_LEASE = 3;
 
@@ -343,7 +346,7 @@ final class Reservation {
 			return Step.after(found, (state) -> {
 				this.held = state == State.FREE;
 				this.grantedNanos = System.nanoTime();
-				this.expiryNanos = Reservation.this.client.timer().nanoTime() + this.leaseNanos;
+				this.expiryNanos = Reservation.this.client.timer().nanoTime() + this.leaseNanos + FAILOVER_NANOS;
 				return next.apply(state);
 			});
 		}

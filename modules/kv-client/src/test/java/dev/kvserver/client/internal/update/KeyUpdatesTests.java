@@ -464,6 +464,15 @@ class KeyUpdatesTests {
 	}
 
 	@Test
+	void turnIsRevokedAfterAFailoverThatHasOutlastedIt() {
+		Reservation delayed = loser();
+		assertThat(poll(delayed)).contains("LeaseGrant");
+		((VirtualTimer) KvClient.contextOf(this.client).timer()).advance(Duration.ofSeconds(3));
+		delayed.end().run();
+		assertThat(this.store.requests).contains("LeaseRevoke");
+	}
+
+	@Test
 	void failedReservationIsNotRepeatedByTheNextUpdate() {
 		this.store.rewriteGrant = (lease) -> {
 			throw new IllegalStateException();
