@@ -10,6 +10,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest.SortOrder;
 import dev.kvserver.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RangeStreamResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.ResponseOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -48,6 +49,10 @@ final class SortTies {
 		if (request instanceof RangeRequest range && response instanceof RangeResponse answer) {
 			return resolved(range, answer);
 		}
+		if (request instanceof RangeRequest range && response instanceof RangeStreamResponse part
+				&& part.hasRangeResponse()) {
+			return part.toBuilder().setRangeResponse(withoutLeases(range, part.getRangeResponse())).build();
+		}
 		if (request instanceof TxnRequest txn && response instanceof TxnResponse answer) {
 			return resolved(txn, answer);
 		}
@@ -76,11 +81,15 @@ final class SortTies {
 	}
 
 	private static RangeResponse resolved(RangeRequest request, RangeResponse response) {
+		return ordered(request, withoutLeases(request, response));
+	}
+
+	private static RangeResponse withoutLeases(RangeRequest request, RangeResponse response) {
 		RangeResponse.Builder defined = response.toBuilder();
 		if (request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE) {
 			defined.getKvsBuilderList().forEach(KeyValue.Builder::clearLease);
 		}
-		return ordered(request, defined.build());
+		return defined.build();
 	}
 
 	private static RangeResponse ordered(RangeRequest request, RangeResponse response) {
