@@ -81,8 +81,9 @@ final class BackendApplier implements Applier {
 			checkCopies(txn, request);
 			TxnResponse.Builder response = this.txns.apply(txn, request.getTxn(), reply);
 			txn.end();
-			if (request.getHeader().getReceiptId() != 0 && response.getSucceeded()) {
-				this.receipts.add(request.getHeader().getReceiptId(), response.getHeader().getRevision());
+			long receiptId = Receipts.id(request);
+			if (receiptId != 0 && response.getSucceeded()) {
+				this.receipts.add(receiptId, response.getHeader().getRevision());
 			}
 			return response;
 		}

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.replication.apply;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.ReceiptFields.Receipt;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 
 /**
  * The ids of the latest transactions that have succeeded, for clients that have lost a
@@ -41,6 +42,16 @@ public final class Receipts {
 	public static Receipts create() {
 		// Clients compare the time with their own, so it is not that of a test's clock.
 		return new Receipts(Clock.system());
+	}
+
+	/** Puts the id of a transaction into a field that only revocations use otherwise. */
+	public static void setId(InternalRaftRequest.Builder transaction, long id) {
+		transaction.getHeaderBuilder().setLeaseKeysHash(id);
+	}
+
+	/** Returns what {@link #setId} has set, or 0. */
+	static long id(InternalRaftRequest transaction) {
+		return transaction.getHeader().getLeaseKeysHash();
 	}
 
 	/** Notes a success, before its revision is published. The id is not 0. */

@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.apply.Effect;
+import dev.kvserver.server.internal.replication.apply.Receipts;
 import dev.kvserver.server.internal.replication.apply.RequestCost;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
@@ -122,7 +123,7 @@ final class KvWrites {
 	private static void moveReceiptId(InternalRaftRequest.Builder request) {
 		long id = ReceiptFields.id(request.getTxn());
 		if (id != 0) {
-			request.getHeaderBuilder().setReceiptId(id);
+			Receipts.setId(request, id);
 			request.setTxn(request.getTxn().toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()));
 		}
 	}
