@@ -19,9 +19,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvNoMajorityException;
 import dev.kvserver.api.KvStore;
@@ -36,8 +37,16 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
+import dev.kvserver.proto.authpb.Permission;
+import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -177,16 +186,56 @@ class LostResponseTests {
 		assertThat(this.store.refused).hasValueBetween(1, 2);
 	}
 
-	@Test
-	void userWithoutPermissionForFencesOnlyFailsIfAnAttemptMayStillArrive() {
-		this.store.deniesFences = true;
-		KvQueue<String> queue = queue(this.near);
-		queue.add("a");
-		this.store.loseWrite(true);
-		queue.add("b");
-		this.store.loseWrite(false);
-		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(() -> queue.add("c"));
-		assertThat(queue.size()).isEqualTo(2);
+	@ParameterizedTest
+	@NullSource
+	@EnumSource(names = { "READ", "WRITE", "READWRITE" })
+	void userWithoutPermissionForFencesOnlyFailsIfAnAttemptMayStillArrive(Permission.@Nullable Type fences) {
+		try (TestServer server = new TestServer(); GrpcKvStore user = workerOf(server, fences)) {
+			LossyStore lossy = new LossyStore(user);
+			KvQueue<String> queue = queue(this.instances.client(lossy, (builder) -> builder.namespace("")));
+			queue.add("a");
+			lossy.loseWrite(true);
+			queue.add("b");
+			lossy.loseWrite(false);
+			if (fences == Permission.Type.READWRITE) {
+				queue.add("c");
+			}
+			else {
+				assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(() -> queue.add("c"))
+					.matches(KvException::isOutcomeUnknown);
+				assertThat(queue.size()).isEqualTo(2);
+			}
+			lossy.deliverLostWrite();
+			assertThat(queue.size()).isEqualTo(3);
+		}
+	}
+
+	/** Turns on authentication, with a user who may use the queues. */
+	private static GrpcKvStore workerOf(TestServer server, Permission.@Nullable Type fences) {
+		try (GrpcKvStore store = server.grpc().build()) {
+			AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(store.channel());
+			for (String name : List.of("root", "worker")) {
+				auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+				auth.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword("secret").build());
+				auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
+			}
+			auth.roleGrantPermission(permission("queues", Permission.Type.READWRITE));
+			if (fences != null) {
+				auth.roleGrantPermission(permission("fences", fences));
+			}
+			auth.authEnable(AuthEnableRequest.getDefaultInstance());
+		}
+		return server.grpc().user("worker", "secret").build();
+	}
+
+	private static AuthRoleGrantPermissionRequest permission(String folder, Permission.Type type) {
+		return AuthRoleGrantPermissionRequest.newBuilder()
+			.setName("worker")
+			.setPerm(Permission.newBuilder()
+				.setPermType(type)
+				.setKey(Keys.of(folder + "/"))
+				.setRangeEnd(Keys.of(folder + "0")))
+			.build();
 	}
 
 	@Test
@@ -225,8 +274,6 @@ class LostResponseTests {
 		private volatile @Nullable KvException outage;
 
 		private volatile boolean receipts = true;
-
-		private volatile boolean deniesFences;
 
 		LossyStore(KvStore target) {
 			super(target);
@@ -279,9 +326,6 @@ class LostResponseTests {
 			if (away != null) {
 				this.refused.incrementAndGet();
 				return CompletableFuture.failedFuture(away);
-			}
-			if (this.deniesFences && request.toString().contains("fences/")) {
-				return CompletableFuture.failedFuture(EtcdError.PERMISSION_DENIED.exception());
 			}
 			if (request instanceof LeaseGrantRequest && this.losesGrant.getAndSet(false)) {
 				return lose(() -> send.apply(this.target).join());
