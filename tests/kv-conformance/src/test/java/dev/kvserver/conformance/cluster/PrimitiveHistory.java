@@ -31,9 +31,13 @@ record PrimitiveHistory(List<Count> counts, List<Count> sums, List<Permit> permi
 
 	static final int PERMITS = 2;
 
+	/** Where a client fences off a write whose response is lost. */
+	private static final String FENCES = "fences/";
+
 	/** Whether an event concerns the counter, the adder or the semaphore. */
 	static boolean includes(Event event) {
-		return event.getKv().getKey().startsWith(ByteString.copyFromUtf8(PREFIX));
+		String key = event.getKv().getKey().toStringUtf8();
+		return key.startsWith(PREFIX) || key.startsWith(FENCES);
 	}
 
 	/**

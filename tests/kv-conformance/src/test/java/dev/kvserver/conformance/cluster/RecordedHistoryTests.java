@@ -82,6 +82,12 @@ class RecordedHistoryTests {
 	}
 
 	@Test
+	void fenceOfALostWriteIsAccepted() {
+		this.events.add(event(kv("fences/74905c60e49cd985", "", 8, 8, 1)));
+		assertThatCode(() -> history().verify()).doesNotThrowAnyException();
+	}
+
+	@Test
 	void staleReadIsRejected() {
 		replace(READ_AFTER, found(2, kv("a", "1", 2, 2, 1)));
 		assertRejected("Revision 3 was seen before");
