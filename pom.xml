@@ -88,6 +88,7 @@
 
 		<archunit.version>1.4.1</archunit.version>
 		<bucket4j.version>8.21.0</bucket4j.version>
+		<bucket4j-lettuce.version>8.14.0</bucket4j-lettuce.version>
 		<aws-sdk.version>2.59.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
 		<blockhound.version>1.0.15.RELEASE</blockhound.version>
@@ -249,6 +250,11 @@
 				<groupId>com.bucket4j</groupId>
 				<artifactId>bucket4j_jdk17-core</artifactId>
 				<version>${bucket4j.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>com.bucket4j</groupId>
+				<artifactId>bucket4j_jdk17-lettuce</artifactId>
+				<version>${bucket4j-lettuce.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>net.javacrumbs.shedlock</groupId>

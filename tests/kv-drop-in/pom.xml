@@ -61,6 +61,36 @@
 			<artifactId>reactor-core</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>com.bucket4j</groupId>
+			<artifactId>bucket4j_jdk17-lettuce</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.integration</groupId>
+			<artifactId>spring-integration-redis</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-server-raft</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter-jdbc</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
 
 		<!-- The application is compiled without the providers. Each run of the tests excludes some of them. -->
 		<dependency>
@@ -100,6 +130,9 @@
 						<exclude>io.lettuce:*</exclude>
 						<exclude>*:*-redis</exclude>
 					</classpathDependencyExcludes>
+					<excludes>
+						<exclude>**/Redis*</exclude>
+					</excludes>
 				</configuration>
 				<executions>
 					<execution>
@@ -110,7 +143,10 @@
 								<exclude>dev.kvserver:*</exclude>
 								<exclude>*:*grpc*</exclude>
 							</classpathDependencyExcludes>
-							<test>LibraryTests,*ControlTests</test>
+							<additionalClasspathElements>
+								<element>${project.basedir}/../kv-test-support/target/classes</element>
+							</additionalClasspathElements>
+							<test>LibraryTests,*ControlTests,Redis*Tests</test>
 							<reportNameSuffix>reference</reportNameSuffix>
 							<systemPropertyVariables>
 								<spring.profiles.active>reference</spring.profiles.active>

@@ -94,7 +94,6 @@ class CachesControlTests {
 		repeatUntil((attempt) -> !method.apply("call " + attempt).equals("call " + attempt));
 	}
 
-	/** The control runs without this project's support for waiting. */
 	private static void repeatUntil(IntPredicate attempt) {
 		assertThat(IntStream.range(0, 10_000).anyMatch(attempt)).isTrue();
 	}

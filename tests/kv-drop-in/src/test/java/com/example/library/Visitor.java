@@ -11,7 +11,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A browser with cookies of its own, which follows redirects. */
-class Visitor {
+public class Visitor {
 
 	private final HttpClient client = HttpClient.newBuilder()
 		.version(HttpClient.Version.HTTP_1_1)
@@ -21,7 +21,7 @@ class Visitor {
 
 	private final URI site;
 
-	Visitor(int port) {
+	public Visitor(int port) {
 		this.site = URI.create("http://localhost:" + port);
 	}
 
@@ -29,7 +29,7 @@ class Visitor {
 		return post("/login", "username=" + name + "&password=secret");
 	}
 
-	String get(String path) throws Exception {
+	public String get(String path) throws Exception {
 		return send(HttpRequest.newBuilder(this.site.resolve(path)), 200);
 	}
 

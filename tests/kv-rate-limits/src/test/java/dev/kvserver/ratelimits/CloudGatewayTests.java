@@ -61,18 +61,26 @@ class CloudGatewayTests {
 				route + "filters[0].args.bucket4j-rate-limiter.refill-period=1h" };
 	}
 
-	@Test
-	void reactiveGatewayLimitsRequests(CapturedOutput output) {
-		assertLimits(application(ReactiveGateway.class).web(WebApplicationType.REACTIVE)
+	static SpringApplicationBuilder reactiveGateway() {
+		return application(ReactiveGateway.class).web(WebApplicationType.REACTIVE)
 			.properties("spring.cloud.gateway.server.webmvc.enabled=false")
 			.properties(route(0, "export", 3))
-			.properties(route(1, "search", 1_000)), 429, output);
+			.properties(route(1, "search", 1_000));
+	}
+
+	static SpringApplicationBuilder servletGateway() {
+		return application(ServletGateway.class).web(WebApplicationType.SERVLET)
+			.properties("spring.cloud.gateway.server.webflux.enabled=false");
+	}
+
+	@Test
+	void reactiveGatewayLimitsRequests(CapturedOutput output) {
+		assertLimits(reactiveGateway(), 429, output);
 	}
 
 	@Test
 	void servletGatewayLimitsRequests(CapturedOutput output) {
-		assertLimits(application(ServletGateway.class).web(WebApplicationType.SERVLET)
-			.properties("spring.cloud.gateway.server.webflux.enabled=false"), 503, output);
+		assertLimits(servletGateway(), 503, output);
 	}
 
 	@Test
@@ -88,21 +96,29 @@ class CloudGatewayTests {
 			.allSatisfy((recipe) -> assertThat(source).containsIgnoringWhitespaces(recipe));
 	}
 
+	/** Returns the status of a call of a route by a user. */
+	static BiFunction<String, Integer, Integer> statuses(ConfigurableApplicationContext context) {
+		HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+		String url = "http://localhost:" + context.getEnvironment().getProperty("local.server.port") + "/";
+		return (route, user) -> http
+			.sendAsync(HttpRequest.newBuilder(URI.create(url + route))
+				.header((user >= 0) ? "X-Api-Key" : "X-Other", "key-" + user)
+				.build(), HttpResponse.BodyHandlers.discarding())
+			.join()
+			.statusCode();
+	}
+
+	static void assertRoutesHaveTheirOwnLimits(BiFunction<String, Integer, Integer> status) {
+		assertThat(status.apply("search", -1)).isEqualTo(403);
+		// This bucket is not full again for a long time, so it keeps its place.
+		assertThat(IntStream.range(0, 50).map((call) -> status.apply("search", 0))).containsOnly(200);
+		assertThat(IntStream.range(0, 4).map((call) -> status.apply("export", 0))).containsExactly(200, 200, 200, 429);
+	}
+
 	private static void assertLimits(SpringApplicationBuilder application, int failed, CapturedOutput output) {
 		try (ConfigurableApplicationContext context = application.run()) {
-			HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-			String url = "http://localhost:" + context.getEnvironment().getProperty("local.server.port") + "/";
-			BiFunction<String, Integer, Integer> status = (route, user) -> http
-				.sendAsync(HttpRequest.newBuilder(URI.create(url + route))
-					.header((user >= 0) ? "X-Api-Key" : "X-Other", "key-" + user)
-					.build(), HttpResponse.BodyHandlers.discarding())
-				.join()
-				.statusCode();
-			assertThat(status.apply("search", -1)).isEqualTo(403);
-			// This bucket is not full again for a long time, so it keeps its place.
-			assertThat(IntStream.range(0, 50).map((call) -> status.apply("search", 0))).containsOnly(200);
-			assertThat(IntStream.range(0, 4).map((call) -> status.apply("export", 0))).containsExactly(200, 200, 200,
-					429);
+			BiFunction<String, Integer, Integer> status = statuses(context);
+			assertRoutesHaveTheirOwnLimits(status);
 			assertThat(IntStream.range(1, 15).map((user) -> status.apply("export", user))).containsOnly(200);
 			assertThat(status.apply("export", 15)).isEqualTo(failed);
 			assertThat(status.apply("search", 0)).isEqualTo(200);
