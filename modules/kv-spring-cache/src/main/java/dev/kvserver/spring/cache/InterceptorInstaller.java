@@ -2,13 +2,16 @@ package dev.kvserver.spring.cache;
 
 import java.util.Collection;
 
-import dev.kvserver.spring.cache.CoherentCache.Caller;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.spring.cache.CoherentCache.Caller;
+
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -25,12 +28,19 @@ import static java.util.Objects.requireNonNull;
  * cannot be replaced. They get {@linkplain CacheViews views} from their resolvers and
  * managers instead.
  */
-final class InterceptorInstaller implements BeanPostProcessor, PriorityOrdered, SmartInitializingSingleton {
+final class InterceptorInstaller
+		implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, SmartInitializingSingleton {
 
-	private final ConfigurableListableBeanFactory beans;
+	@SuppressWarnings("NullAway.Init") // set by Spring
+	private ListableBeanFactory beans;
 
-	InterceptorInstaller(ConfigurableListableBeanFactory beans) {
-		this.beans = beans;
+	/**
+	 * To inject a parameter instead, Spring would create the application's factory beans
+	 * before it can bind any properties.
+	 */
+	@Override
+	public void setBeanFactory(BeanFactory beans) {
+		this.beans = (ListableBeanFactory) beans;
 	}
 
 	/** The creation of later post-processors can already create the interceptors. */

@@ -6,8 +6,8 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import io.micrometer.core.instrument.binder.MeterBinder;
+
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -64,8 +64,8 @@ public final class KvCacheAutoConfiguration {
 
 	/** Also for a manager that the application creates itself. */
 	@Bean
-	static InterceptorInstaller kvCacheInterceptorInstaller(ConfigurableListableBeanFactory beans) {
-		return new InterceptorInstaller(beans);
+	static InterceptorInstaller kvCacheInterceptorInstaller() {
+		return new InterceptorInstaller();
 	}
 
 	@Configuration(proxyBeanMethods = false)

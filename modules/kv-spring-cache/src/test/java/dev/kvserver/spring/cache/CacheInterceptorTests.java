@@ -4,13 +4,16 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-import dev.kvserver.api.KvException;
-import dev.kvserver.spring.cache.FaultyConnection.State;
-import dev.kvserver.spring.cache.Instances.Instance;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+
+import dev.kvserver.api.KvException;
+import dev.kvserver.spring.cache.FaultyConnection.State;
+import dev.kvserver.spring.cache.Instances.Instance;
+
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.annotation.CacheEvict;
@@ -20,7 +23,6 @@ import org.springframework.cache.annotation.Caching;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.SimpleCacheResolver;
 import org.springframework.context.support.GenericApplicationContext;
-import reactor.core.publisher.Mono;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -98,8 +100,7 @@ class CacheInterceptorTests {
 		this.context.registerBean("manager", KvCacheManager.class, this.one::manager);
 		this.context.registerBean("resolver", SimpleCacheResolver.class,
 				() -> new SimpleCacheResolver(this.one.manager()));
-		this.context.registerBean(InterceptorInstaller.class,
-				() -> new InterceptorInstaller(this.context.getBeanFactory()));
+		this.context.registerBean(InterceptorInstaller.class, InterceptorInstaller::new);
 		this.context.refresh();
 		ProxyFactory proxy = new ProxyFactory(new Shop());
 		proxy.addAdvice(this.context.getBean(CacheInterceptor.class));

@@ -13,11 +13,15 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.properties.KvClientProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.support.BeanDefinitionBuilder;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
@@ -26,9 +30,11 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.interceptor.CacheProxyFactoryBean;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -56,6 +62,19 @@ class KvCacheAutoConfigurationTests {
 		this.runner.withPropertyValues("spring.cache.type=simple")
 			.run((context) -> assertThat(context.getBean(SharedFeature.class).declared())
 				.rejects(new DeclaredBeans(context.getBeanFactory())));
+	}
+
+	/** Applications with XML have such factories, whose type is not declared. */
+	@Test
+	void factoryBeanIsNotCreatedBeforePropertiesCanBeBound() {
+		BeanDefinition proxy = BeanDefinitionBuilder.genericBeanDefinition(CacheProxyFactoryBean.class)
+			.addPropertyValue("target", new ArrayList<>())
+			.addPropertyReference("cacheManager", "cacheManager")
+			.addPropertyValue("cacheOperationSources", new AnnotationCacheOperationSource())
+			.getBeanDefinition();
+		this.runner.withPropertyValues("kv.client.request-timeout=7s")
+			.withInitializer((context) -> ((BeanDefinitionRegistry) context).registerBeanDefinition("proxy", proxy))
+			.run((context) -> assertThat(context.getBean(KvClientProperties.class).getRequestTimeout()).hasSeconds(7));
 	}
 
 	@Test

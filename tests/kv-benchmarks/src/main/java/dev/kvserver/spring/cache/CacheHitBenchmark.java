@@ -7,6 +7,9 @@ import java.util.stream.IntStream;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.cache.InterceptorInstaller;
+import dev.kvserver.spring.cache.KvCacheManager;
+import dev.kvserver.spring.cache.KvCacheProperties;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -20,6 +23,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
+
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
@@ -67,8 +71,7 @@ public class CacheHitBenchmark {
 					() -> KvClient.builder(this.context.getBean(KvServer.class).store()).build());
 			this.context.registerBean(KvCacheManager.class,
 					() -> new KvCacheManager(this.context.getBean(KvClient.class), properties));
-			this.context.registerBean(InterceptorInstaller.class,
-					() -> new InterceptorInstaller(this.context.getBeanFactory()));
+			this.context.registerBean(InterceptorInstaller.class, InterceptorInstaller::new);
 		}
 		else {
 			CaffeineCacheManager caffeine = new CaffeineCacheManager();
