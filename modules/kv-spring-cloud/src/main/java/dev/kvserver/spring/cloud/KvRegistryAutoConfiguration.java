@@ -1,5 +1,8 @@
 package dev.kvserver.spring.cloud;
 
+import java.util.Set;
+import java.util.stream.Stream;
+
 import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
@@ -8,7 +11,7 @@ import dev.kvserver.spring.boot.internal.discovery.LocalInstances;
 import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
 import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 
-import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -21,6 +24,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.core.env.Environment;
@@ -66,9 +70,21 @@ public final class KvRegistryAutoConfiguration {
 	@ConditionalOnBean(KvServiceRegistry.class)
 	@ConditionalOnSingleCandidate(Registration.class)
 	CloudRegistrar kvCloudRegistrar(KvServices services, Registrations registrations,
-			@Qualifier("kvServiceRegistry") ServiceRegistry<Registration> registry, Registration kvApplicationInstance,
-			ApplicationContext context) {
-		return new CloudRegistrar(services, registrations, registry, kvApplicationInstance, context);
+			Registration kvApplicationInstance, ConfigurableApplicationContext context) {
+		return new CloudRegistrar(services, registrations, outermost("kvServiceRegistry", context.getBeanFactory()),
+				kvApplicationInstance, context);
+	}
+
+	/** Finds the application's wrapper of a registry, or else the registry itself. */
+	@SuppressWarnings("unchecked") // a wrapper accepts what it passes on
+	private static ServiceRegistry<Registration> outermost(String name, ConfigurableListableBeanFactory beans) {
+		// Dependencies are only known of the beans that exist.
+		Set<String> registries = beans.getBeansOfType(ServiceRegistry.class).keySet();
+		return Stream.of(beans.getDependentBeans(name))
+			.filter(registries::contains)
+			.findFirst()
+			.map((wrapper) -> outermost(wrapper, beans))
+			.orElseGet(() -> beans.getBean(name, ServiceRegistry.class));
 	}
 
 }

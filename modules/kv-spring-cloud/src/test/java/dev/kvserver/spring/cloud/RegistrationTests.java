@@ -128,8 +128,11 @@ class RegistrationTests {
 
 	@Test
 	void registryOfTheApplicationWrapsOrReplacesTheDefault() {
-		this.runner.withBean(WrappingRegistry.class)
-			.run((context) -> assertThat(registry(context)).isInstanceOf(WrappingRegistry.class));
+		this.runner.withBean(WrappingRegistry.class).run((context) -> {
+			assertThat(registry(context)).isInstanceOf(WrappingRegistry.class);
+			AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+			awaitMetadata(Map.of("wrapper", "1"));
+		});
 		this.runner
 			.withBean(ServiceRegistry.class,
 					() -> new KvServiceRegistry(new Registrations(new KvServices(this.client), "")))
@@ -140,6 +143,7 @@ class RegistrationTests {
 
 		@Override
 		public void register(@Nullable Registration registration) {
+			metadata(requireNonNull(registration)).put("wrapper", "1");
 			this.wrapped.register(registration);
 		}
 
