@@ -41,7 +41,7 @@ final class ListenerCall {
 
 	/** Done when no code of the listener runs any more, as far as that can be known. */
 	CompletableFuture<Void> ended() {
-		return CompletableFuture.allOf(this.work, this.left).exceptionally((failure) -> null);
+		return CompletableFuture.allOf(this.work.exceptionally((failure) -> null), this.left);
 	}
 
 	/** Whether the listener itself asks, for example since it closes its context. */

@@ -135,6 +135,12 @@ final class QueueWorker {
 						+ claim.id() + " returns to the queue");
 				claim.putBack();
 			}
+			else if (this.stopped) {
+				// Some beans, such as Spring's scheduler, refuse work before any phase.
+				logger.warn(this.invoker.name() + " has failed while the application stops. The item " + claim.id()
+						+ " returns to the queue", failure);
+				claim.putBack();
+			}
 			else {
 				logger.warn(this.invoker.name() + " has failed in attempt " + claim.attempt() + " of the item "
 						+ claim.id(), failure);

@@ -39,9 +39,11 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.web.context.request.async.DeferredResult;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -122,6 +124,60 @@ class ListenerWorkTests {
 					}
 				});
 		}
+	}
+
+	/** Spring's scheduler refuses tasks as soon as the context begins to close. */
+	@Test
+	void failureDuringAShutdownCostsNoAttempt() throws InterruptedException {
+		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
+				KvClient other = KvClient.builder(server.store()).build()) {
+			KvQueue<String> jobs = new KvQueues(other).queue("jobs", KvCodec.text(), 1);
+			jobs.add("item");
+			this.runner.withBean(KvClient.class, KvClient.builder(server.store())::build)
+				.withBean(ThreadPoolTaskScheduler.class)
+				.withBean(Scheduling.class)
+				.run((context) -> context.getBean(Scheduling.class).started().acquire());
+			assertThat(requireNonNull(jobs.poll(Duration.ZERO), "the item").attempt()).isOne();
+		}
+	}
+
+	@Test
+	void callEndsEvenIfItsExceptionHasNoUsableMessage() {
+		ListenerCall call = new ListenerCall();
+		call.begin().completeExceptionally(new IllegalStateException() {
+			@Override
+			public String getMessage() {
+				throw new UnsupportedOperationException();
+			}
+		});
+		call.leave();
+		assertThat(call.ended()).isCompleted();
+	}
+
+	static class Scheduling {
+
+		private final Semaphore started = new Semaphore(0);
+
+		private final ApplicationContext context;
+
+		Scheduling(ApplicationContext context) {
+			this.context = context;
+		}
+
+		Semaphore started() {
+			return this.started;
+		}
+
+		@KvQueueListener(value = "jobs", maxAttempts = "1")
+		void on(String item) {
+			QueueListenerLifecycle listeners = this.context.getBean(QueueListenerLifecycle.class);
+			ThreadPoolTaskScheduler scheduler = this.context.getBean(ThreadPoolTaskScheduler.class);
+			this.started.release();
+			// The lock is held until all workers know of the stop.
+			await().until(() -> !listeners.isRunning() && listeners.currentCalls().isDone());
+			scheduler.execute(Thread::yield);
+		}
+
 	}
 
 	@Configuration(proxyBeanMethods = false)
