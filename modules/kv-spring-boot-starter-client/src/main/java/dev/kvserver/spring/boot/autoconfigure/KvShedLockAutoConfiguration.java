@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.lock.KvLockProvider;
 import dev.kvserver.spring.boot.properties.KvLockProperties;
@@ -19,6 +20,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
@@ -31,7 +33,8 @@ import org.springframework.scheduling.TaskScheduler;
 public final class KvShedLockAutoConfiguration {
 
 	@Bean
-	@ConditionalOnMissingBean(LockProvider.class)
+	@Fallback
+	@ConditionalOnMissingOrWrappingBean(LockProvider.class)
 	KvLockProvider kvShedLockProvider(KvClient client, KvLockProperties properties) {
 		return new KvLockProvider(client, properties.getPrefix());
 	}

@@ -13,8 +13,8 @@ import dev.kvserver.client.KvClient;
 
 /**
  * ShedLock's provider of locks. The starter defines one as a bean, unless the application
- * has its own provider, which can wrap this one. It is closed with its client at the
- * latest. Thread-safe.
+ * has its own provider that does not take this one as a parameter. It is closed with its
+ * client at the latest. Thread-safe.
  */
 public class KvLockProvider implements ExtensibleLockProvider, AutoCloseable {
 

@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.internal.sharing;
 
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
-import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -54,10 +53,11 @@ public final class DeclaredBeans {
 					.anyMatch(type::isAssignableFrom);
 	}
 
-	/** Whether each bean of a type, if there is any, takes that type as a parameter. */
+	/** Whether each bean of a type, if there is any, takes another as a parameter. */
 	boolean hasOnlyWrappers(Class<?> type) {
-		return names(type).allMatch(
-				(name) -> creators(name).anyMatch((creator) -> List.of(creator.getParameterTypes()).contains(type)));
+		return names(type)
+			.allMatch((name) -> creators(name).flatMap((creator) -> Stream.of(creator.getParameterTypes()))
+				.anyMatch(type::isAssignableFrom));
 	}
 
 	/** Whether this context has beans of a type, and the starters define all of them. */
