@@ -175,7 +175,7 @@ class ListenerWorkTests {
 			this.started.release();
 			// The lock is held until all workers know of the stop.
 			await().until(() -> !listeners.isRunning() && listeners.currentCalls().isDone());
-			scheduler.execute(Thread::yield);
+			scheduler.execute(this.started::release);
 		}
 
 	}
