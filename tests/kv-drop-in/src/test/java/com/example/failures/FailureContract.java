@@ -24,7 +24,6 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -89,20 +88,17 @@ abstract class FailureContract {
 	}
 
 	@Test
-	void missesInAnOutageParkNoEventLoop() {
+	void missInAnOutageParksNoEventLoop() {
 		Kiosk kiosk = first().getBean(Kiosk.class);
 		assertThat(kiosk.findLater(this.id).block()).isEqualTo(this.id);
 		freeze();
-		CompletableFuture<Long> misses = Flux.range(0, 100)
-			.flatMap((key) -> kiosk.findLater(this.id + key))
-			.count()
-			.subscribeOn(Schedulers.single())
-			.toFuture();
-		// This is less than the timeout of one request.
-		assertThat(Mono.just("unrelated").subscribeOn(Schedulers.single()).toFuture())
-			.succeedsWithin(Duration.ofSeconds(8));
+		CompletableFuture<String> miss = Mono.fromSupplier(() -> {
+			CompletableFuture<String> call = kiosk.findLater(this.id + "-cold").toFuture();
+			assertThat(call).as("the call when its thread is free again").isNotDone();
+			return call;
+		}).subscribeOn(Schedulers.parallel()).block();
 		heal();
-		assertThat(misses).succeedsWithin(Duration.ofMinutes(2)).isEqualTo(100L);
+		assertThat(miss).succeedsWithin(Duration.ofMinutes(2)).isEqualTo(this.id + "-cold");
 	}
 
 	@Test

@@ -1,5 +1,6 @@
 package com.example.failures;
 
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 import jakarta.servlet.http.HttpSession;
@@ -23,9 +24,13 @@ import reactor.core.publisher.Mono;
 @RestController
 class Kiosk {
 
+	/** Spring Boot cannot set up the logging for two applications at the same time. */
+	private static final Semaphore logging = new Semaphore(1);
+
 	/** Starts an instance. Its timeout allows for an election on a busy machine. */
 	static ConfigurableApplicationContext start(String... properties) {
-		return new SpringApplicationBuilder(Kiosk.class)
+		logging.acquireUninterruptibly();
+		return new SpringApplicationBuilder(Kiosk.class).initializers((context) -> logging.release())
 			.properties("server.port=0", "kv.server.listen.enabled=false", "kv.cache.shared=true",
 					"kv.client.request-timeout=10s", "kv.encryption.secret=a secret that all of the instances share")
 			.run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
