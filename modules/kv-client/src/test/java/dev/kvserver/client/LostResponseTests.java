@@ -1,5 +1,6 @@
 package dev.kvserver.client;
 
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +85,14 @@ class LostResponseTests {
 		assertThat(other).hasValue(start + (applied ? 2 : 1));
 		this.store.deliverLostWrite();
 		assertThat(counter(this.far).get()).isEqualTo(start + 2);
+	}
+
+	@Test
+	void resultOfACounterHasTheOtherCellsAsTheyWereAtItsWrite() {
+		this.far.put("counters/a/cell-00", "10");
+		this.store.loseWrite(true, () -> this.far.put("counters/a/cell-00", "20"));
+		assertThat(counter(this.near).incrementAndGet()).isEqualTo(11);
+		assertThat(counter(this.near).get()).isEqualTo(21);
 	}
 
 	@ParameterizedTest

@@ -63,12 +63,12 @@ class KvBackend implements Backend {
 
 	@Override
 	public void add(String adder) {
-		this.counters.adder(adder).increment();
+		this.counters.counter(adder).incrementAndGet();
 	}
 
 	@Override
 	public long sum(String adder) {
-		return this.counters.adder(adder).sum();
+		return this.counters.counter(adder).get();
 	}
 
 	@Override

@@ -4,22 +4,22 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvConflictException;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.update.Change;
-import dev.kvserver.client.internal.update.KeyUpdates;
+import dev.kvserver.client.internal.update.Batches;
 import dev.kvserver.client.value.KvDecodeException;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A number that all instances change atomically. It is one key with decimal text, and 0
- * while that key does not exist. Get it from {@link KvCounters}.
+ * A number that all instances change atomically, like an {@code AtomicLong}. Get it from
+ * {@link KvCounters}.
+ * <p>
+ * It begins as one key with decimal text, and is 0 while that key does not exist. An
+ * instance that competes with another one for the key moves to a further key, one of up
+ * to 64 cells. The value of the counter is the sum of all these keys. Reads and additions
+ * are linearizable either way.
  * <p>
  * Thread-safe. Additions that arrive during a write are combined into the next one, and
  * each receives its own result.
@@ -38,10 +38,10 @@ public final class KvCounter {
 	/**
 	 * Reads the value from the server.
 	 * @return the value
-	 * @throws KvDecodeException if the key has something else than a {@code long}
+	 * @throws KvDecodeException if one of its keys has something else than a {@code long}
 	 */
 	public long get() {
-		return parse(this.client.liveEntry(this.client.range(Requests.range(this.key))));
+		return BlockingCall.run(() -> Cells.read(this.client, this.key, 0)).sum(this.client);
 	}
 
 	/**
@@ -55,9 +55,13 @@ public final class KvCounter {
 	/**
 	 * Adds a number, and blocks until that is durable. A write is only repeated if it
 	 * certainly had no effect.
+	 * <p>
+	 * An addition that would overflow is refused. That is checked against the value that
+	 * this instance has seen last, so additions in other cells can still make the value
+	 * wrap around.
 	 * @param delta the number, which may be negative
 	 * @return the new value
-	 * @throws KvDecodeException if the key has something else than a {@code long}
+	 * @throws KvDecodeException if one of its keys has something else than a {@code long}
 	 * @throws KvConflictException if other writers have won for the whole request timeout
 	 * @throws KvException if the sum is not a {@code long}, or the request fails. If the
 	 * outcome is unknown, the number is added once or not at all
@@ -73,13 +77,10 @@ public final class KvCounter {
 	 * @return the new value; fails like {@link #addAndGet}
 	 */
 	public CompletableFuture<Long> addAndGetAsync(long delta) {
-		return KeyUpdates.of(this.client).submit(this.key, this.client.requestTimeout(), (entry) -> {
-			long value = parse(entry);
-			if ((delta > 0) ? value > Long.MAX_VALUE - delta : value < Long.MIN_VALUE - delta) {
-				throw overflow(value, delta);
-			}
-			return changeTo(this.client, this.key, value + delta);
-		});
+		CellWriter.Addition addition = new CellWriter.Addition(delta);
+		this.client.shared(Shared.class, Shared::new).batches.submit(this.client, this.key, addition,
+				() -> new CellWriter(this.key));
+		return addition.future;
 	}
 
 	/**
@@ -91,27 +92,11 @@ public final class KvCounter {
 		return new KvIdGenerator(this, blockSize);
 	}
 
-	private KvException overflow(long value, long delta) {
-		return new KvException(Status.Code.OUT_OF_RANGE, "The counter '%s' is %d, and would overflow by adding %d"
-			.formatted(this.key.toStringUtf8(), value, delta), null);
-	}
+	/** The waiting additions of all counters of a client. */
+	private static final class Shared {
 
-	static Change<Long> changeTo(ClientContext client, ByteString key, long value) {
-		ByteString stored = Keys.of(client.settings().namespace()).concat(key);
-		return Change.replace(RestoreRule.counterValue(stored, value), value);
-	}
+		private final Batches<CellWriter.Addition> batches = new Batches<>();
 
-	static long parse(@Nullable KvEntry entry) {
-		if (entry == null) {
-			return 0;
-		}
-		try {
-			return Long.parseLong(entry.text());
-		}
-		catch (NumberFormatException ex) {
-			throw new KvDecodeException(entry,
-					new IllegalArgumentException("A counter must be a decimal number of 64 bits"));
-		}
 	}
 
 }

@@ -6,6 +6,7 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -229,12 +230,58 @@ public final class KvValues<T> {
 		return updateInOrder(key, ExpiringLeases.check(timeToLive), function);
 	}
 
+	/**
+	 * Changes a value atomically, without blocking. The updates of a key that arrive
+	 * during a write are combined into the next one, which makes this much faster than
+	 * {@link #update(String, UnaryOperator)} at a contended key. Their functions are
+	 * called in the order of arrival, and each gets the result of the previous one.
+	 * Watches and the history only see the last value of each write, and the functions of
+	 * a write fail independently. The value expires when it would have before.
+	 * @param key the key
+	 * @param function gets the value or {@code null}, and returns the new one, or
+	 * {@code null} to delete it. It runs on any thread, and must not block. It can get a
+	 * value that is out of date; it is then called again, and its first result is
+	 * discarded. If it throws, it changes nothing
+	 * @return the result of the function, when the write is durable. Fails with what the
+	 * function throws, with a {@link KvDecodeException} if the value cannot be decoded,
+	 * or with a {@link KvConflictException} after 30 seconds of conflicts. Cancelling it
+	 * withdraws an update that has not been sent. A dependent stage that blocks delays
+	 * the results of the updates in the same write
+	 */
+	public CompletableFuture<@Nullable T> updateAsync(String key, UnaryOperator<@Nullable T> function) {
+		return updateCombined(key, null, function);
+	}
+
+	/**
+	 * Changes a value like {@link #updateAsync(String, UnaryOperator)}, and lets a new
+	 * one expire.
+	 * @param key the key
+	 * @param timeToLive of a value that is created; above 0, up to 100 years
+	 * @param function returns the new value
+	 * @return the result of the function
+	 */
+	public CompletableFuture<@Nullable T> updateAsync(String key, Duration timeToLive,
+			UnaryOperator<@Nullable T> function) {
+		return updateCombined(key, ExpiringLeases.check(timeToLive), function);
+	}
+
 	private @Nullable T updateInOrder(String key, @Nullable Duration timeToLive, UnaryOperator<@Nullable T> function) {
 		ByteString name = name(key);
-		return KeyUpdates.of(this.client).<@Nullable T>run(name, KvStm.DEFAULT_TIMEOUT, (stored) -> {
-			T after = function.apply((stored != null) ? typed(stored).value() : null);
-			return change(name, stored != null, stored, after, timeToLive);
-		});
+		return KeyUpdates.of(this.client)
+			.<@Nullable T>run(name, KvStm.DEFAULT_TIMEOUT, (stored) -> apply(function, name, stored, timeToLive));
+	}
+
+	private CompletableFuture<@Nullable T> updateCombined(String key, @Nullable Duration timeToLive,
+			UnaryOperator<@Nullable T> function) {
+		ByteString name = name(key);
+		return KeyUpdates.of(this.client)
+			.<@Nullable T>submit(name, KvStm.DEFAULT_TIMEOUT, (stored) -> apply(function, name, stored, timeToLive));
+	}
+
+	private Change<@Nullable T> apply(UnaryOperator<@Nullable T> function, ByteString name, @Nullable KvEntry stored,
+			@Nullable Duration timeToLive) {
+		T after = function.apply((stored != null) ? typed(stored).value() : null);
+		return change(name, stored != null, stored, after, timeToLive);
 	}
 
 	/**

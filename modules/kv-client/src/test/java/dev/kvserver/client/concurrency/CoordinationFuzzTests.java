@@ -10,7 +10,7 @@ import dev.kvserver.testing.DecoderFuzzing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The values of counters, adders and semaphores, and the keys of an adder's cells. */
+/** The values of counters and semaphores, and the keys of a counter's cells. */
 class CoordinationFuzzTests extends DecoderFuzzing {
 
 	@Override
@@ -21,11 +21,11 @@ class CoordinationFuzzTests extends DecoderFuzzing {
 	@Override
 	protected void decode(ByteString value) {
 		assertThat(LockSpec.permitsOf(value).length()).isLessThan(100);
-		if (KvAdder.isCell(value.toStringUtf8())) {
+		if (Cells.isCell(value.toStringUtf8())) {
 			assertThat(value.toStringUtf8()).contains("/cell-");
 		}
 		try {
-			KvCounter.parse(KvEntry.of(text("key"), value, 1, 1, 1, 0));
+			Cells.parse(KvEntry.of(text("key"), value, 1, 1, 1, 0));
 		}
 		catch (KvDecodeException ex) {
 			assertThat(ex.getMessage()).contains("'key'").hasSizeLessThan(200);

@@ -1,9 +1,11 @@
 package dev.kvserver.client.concurrency;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -100,32 +102,88 @@ class KvCounterTests {
 	}
 
 	@Test
-	void addersThatMeetInACellMoveApart() {
-		KvAdder adder = new KvCounters(this.instances.near).adder("a");
-		assertThat(adder.sum()).isZero();
-		adder.increment();
-		adder.add(2);
-		assertThat(this.client.getAll("counters/")).extracting(KvEntry::text).containsExactly("3");
-		this.client.put(this.client.getAll("counters/a/cell-").get(0).keyText(), "10");
-		LongStream.of(1, 100, -300).forEach(adder::add);
-		assertThat(this.client.getAll("counters/")).extracting(KvEntry::text).containsExactlyInAnyOrder("11", "-200");
-		assertThat(adder.sum()).isEqualTo(-189);
+	void counterStaysOneKeyWhileConflictsAreRare() {
+		VirtualTimer timer = new VirtualTimer();
+		List<KvCounter> counters = Stream.generate(() -> counter(timer)).limit(2).toList();
+		for (int i = 0; i < 6; i++) {
+			assertThat(counters.get(i % 2).incrementAndGet()).isEqualTo(i + 1);
+			timer.advance(Duration.ofSeconds(1));
+		}
+		assertThat(this.client.getAll("counters/")).extracting(KvEntry::text).containsExactly("6");
 	}
 
 	@Test
-	void adderHasALimitedNumberOfCellsThatNoOtherNameShares() {
-		for (int restarts = 0; restarts < 200; restarts++) {
-			new KvCounters(this.instances.near).adder("a").increment();
+	void competingInstancesMoveApartAndThenNeedOneRequestEach() {
+		AtomicInteger requests = new AtomicInteger();
+		List<KvCounter> counters = Stream.generate(() -> before(requests::incrementAndGet, new VirtualTimer()))
+			.map((instance) -> new KvCounters(instance).counter("a"))
+			.limit(3)
+			.toList();
+		for (int i = 0; i < 60; i++) {
+			if (i == 30) {
+				requests.set(0);
+			}
+			assertThat(counters.get(i % 3).addAndGet(2)).isEqualTo(2 * i + 2);
 		}
-		assertThat(this.client.getAll("counters/")).hasSizeBetween(2, 64);
+		assertThat(requests).hasValue(30);
+		assertThat(this.client.getAll("counters/")).extracting(KvEntry::keyText)
+			.containsExactly("counters/a", "counters/a/cell-00", "counters/a/cell-01");
+		assertThat(this.far.get()).isEqualTo(120);
+	}
+
+	@Test
+	void newInstancesReuseTheCellsOfEarlierOnes() {
+		KvCounter lasting = counter(new VirtualTimer());
+		for (int restarts = 0; restarts < 10; restarts++) {
+			compete(lasting, counter(new VirtualTimer()));
+		}
+		assertThat(this.client.getAll("counters/")).hasSize(2);
+		assertThat(this.far.get()).isEqualTo(100);
+	}
+
+	/** These are the commands of the manual. */
+	@Test
+	void counterWithCellsCanBeReset() {
+		List<KvCounter> counters = Stream.generate(() -> counter(new VirtualTimer())).limit(2).toList();
+		compete(counters.get(0), counters.get(1));
+		assertThat(this.client.deleteAll("counters/a/cell-")).isOne();
+		this.client.put("counters/a", "100");
+		assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(101L, 102L);
+	}
+
+	@Test
+	void additionBesideADamagedCellSaysWhetherItWasApplied() {
+		this.near.incrementAndGet();
+		this.client.put("counters/a/cell-07", "many");
+		assertThatExceptionOfType(KvException.class).isThrownBy(this.near::incrementAndGet)
+			.withMessageContainingAll("was added", "counters/a/cell-07")
+			.matches(KvException::isOutcomeUnknown);
+		assertThatExceptionOfType(KvDecodeException.class).isThrownBy(this.near::incrementAndGet);
+		assertThat(stored().text()).isEqualTo("2");
+	}
+
+	@Test
+	void noOtherNameSharesTheCells() {
 		KvCounters counters = new KvCounters(this.client);
-		List.of("ab", "a/b", "a/cell-01").forEach((name) -> counters.adder(name).increment());
-		assertThat(this.far.incrementAndGet()).isOne();
+		List.of("ab", "a/b", "a/cell-1x", "a/cell-1", "a/cell-01/b")
+			.forEach((name) -> assertThat(counters.counter(name).incrementAndGet()).isOne());
 		assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> counters.counter("a/cell-01"));
-		assertThat(counters.counter("a/cell-1x").incrementAndGet()).isOne();
-		assertThat(counters.adder("a").sum()).isEqualTo(200);
-		counters.adder("a").add(Long.MAX_VALUE);
-		assertThat(counters.adder("a").sum()).isEqualTo(Long.MIN_VALUE + 199);
+		this.client.put("counters/a/cell-63", "5");
+		assertThat(this.near.incrementAndGet()).isEqualTo(6);
+	}
+
+	/** The counter of a further instance. */
+	private KvCounter counter(KvTimer timer) {
+		return new KvCounters(this.instances.client(this.instances.store, (builder) -> builder.timer(timer)))
+			.counter("a");
+	}
+
+	/** Adds 10 in turns. */
+	private static void compete(KvCounter first, KvCounter second) {
+		for (int i = 0; i < 5; i++) {
+			first.incrementAndGet();
+			second.incrementAndGet();
+		}
 	}
 
 	@Test
@@ -136,7 +194,7 @@ class KvCounterTests {
 			timer.advance(TwoInstances.LONG);
 		}, timer), "counters/").counter("a");
 		assertThatExceptionOfType(KvConflictException.class).isThrownBy(() -> loser.addAndGet(100));
-		assertThat(this.far.get()).isEqualTo(2);
+		assertThat(this.far.get()).as("after a read and two writes").isEqualTo(3);
 	}
 
 	/** A client that runs an action before each transaction. */

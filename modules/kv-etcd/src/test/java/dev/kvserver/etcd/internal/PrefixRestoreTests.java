@@ -16,6 +16,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
@@ -149,7 +150,8 @@ class PrefixRestoreTests {
 		long revision = archive();
 		long id = counters.counter("order").idGenerator(1).next();
 		counters.counter("newer").addAndGet(-5);
-		counters.adder("views").increment();
+		this.client.put(counterPrefix + "views/cell-03",
+				RestoreRule.counterValue(ByteString.copyFromUtf8(counterPrefix), 1).toStringUtf8());
 		queue.take().acknowledge();
 		this.client.delete(queuePrefix + "other/queued/order-17");
 		queue.add("waiting");
@@ -166,7 +168,7 @@ class PrefixRestoreTests {
 				queuePrefix + "mail/queued/", "--counters-and-queues");
 		assertThat(counters.counter("order").idGenerator(1).next()).isGreaterThan(id);
 		assertThat(counters.counter("newer").get()).isEqualTo(-5);
-		assertThat(counters.adder("views").sum()).isOne();
+		assertThat(counters.counter("views").get()).isOne();
 		assertThat(this.client.getAll("/")).extracting(KvEntry::text)
 			.contains("waiting", "delayed", "10")
 			.doesNotContain("done", "20");

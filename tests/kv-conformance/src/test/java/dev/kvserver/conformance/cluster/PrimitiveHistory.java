@@ -12,20 +12,17 @@ import dev.kvserver.proto.mvccpb.Event.EventType;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * What the users of a counter, an adder and a semaphore have seen. The counter is only
- * incremented, so its values give the order of its operations.
+ * What the users of a counter and a semaphore have seen. The counter is only incremented,
+ * so its values give the order of its operations.
  *
  * @param counts the operations of the counter, without those that were refused
- * @param sums those of the adder, whose increments have no value
  * @param permits the permits that were held
  */
-record PrimitiveHistory(List<Count> counts, List<Count> sums, List<Permit> permits) {
+record PrimitiveHistory(List<Count> counts, List<Permit> permits) {
 
 	static final String PREFIX = "shared/";
 
 	static final String COUNTER = "counter";
-
-	static final String ADDER = "adder";
 
 	static final String SEMAPHORE = "semaphore";
 
@@ -34,22 +31,20 @@ record PrimitiveHistory(List<Count> counts, List<Count> sums, List<Permit> permi
 	/** Where a client fences off a write whose response is lost. */
 	private static final String FENCES = "fences/";
 
-	/** Whether an event concerns the counter, the adder or the semaphore. */
+	/** Whether an event concerns the counter or the semaphore. */
 	static boolean includes(Event event) {
 		String key = event.getKv().getKey().toStringUtf8();
 		return key.startsWith(PREFIX) || key.startsWith(FENCES);
 	}
 
 	/**
-	 * Checks that counter and adder are linearizable, and that the semaphore was fair and
-	 * never had too many holders.
+	 * Checks that the counter is linearizable, and that the semaphore was fair and never
+	 * had too many holders.
 	 * @param events all events of the store, in order
 	 * @throws AssertionError if that is not so
 	 */
 	void verify(List<Event> events) {
-		ByteString counter = ByteString.copyFromUtf8(PREFIX + COUNTER);
-		verifyCounter(events.stream().filter((event) -> event.getKv().getKey().equals(counter)).toList());
-		verifyAdder(eventsOf(ADDER, events));
+		verifyCounter(eventsOf(COUNTER, events));
 		verifySemaphore(eventsOf(SEMAPHORE, events));
 	}
 
@@ -59,21 +54,21 @@ record PrimitiveHistory(List<Count> counts, List<Count> sums, List<Permit> permi
 	}
 
 	private void verifyCounter(List<Event> events) {
-		long stored = 0;
+		Map<ByteString, Long> cells = new HashMap<>();
 		for (Event event : events) {
 			long next = Long.parseLong(event.getKv().getValue().toStringUtf8());
-			require(next >= stored, "The counter has gone back", event);
-			stored = next;
+			Long previous = cells.put(event.getKv().getKey(), next);
+			require(previous == null || next >= previous, "The counter has gone back", event);
 		}
-		require(stored <= incrementsBefore(this.counts, Long.MAX_VALUE), "An increment was applied twice", stored);
+		long stored = cells.values().stream().mapToLong(Long::longValue).sum();
+		require(stored <= incrementsBefore(Long.MAX_VALUE), "An increment was applied twice", stored);
 		Set<Long> results = new HashSet<>();
 		List<Count> answered = this.counts.stream().filter((count) -> count.kind() != Kind.UNKNOWN).toList();
 		for (Count count : answered) {
 			boolean increment = count.kind() == Kind.INCREMENT;
 			require(count.value() <= stored, "An increment is lost", count);
 			require(!increment || results.add(count.value()), "Two increments have the same result", count);
-			require(count.value() <= incrementsBefore(this.counts, count.returnedNanos()),
-					"An increment was applied twice", count);
+			require(count.value() <= incrementsBefore(count.returnedNanos()), "An increment was applied twice", count);
 			long seen = answered.stream()
 				.filter((earlier) -> earlier.returnedNanos() < count.calledNanos())
 				.mapToLong(Count::value)
@@ -83,26 +78,10 @@ record PrimitiveHistory(List<Count> counts, List<Count> sums, List<Permit> permi
 		}
 	}
 
-	private void verifyAdder(List<Event> events) {
-		Map<ByteString, Long> cells = new HashMap<>();
-		events.forEach(
-				(event) -> cells.put(event.getKv().getKey(), Long.valueOf(event.getKv().getValue().toStringUtf8())));
-		long stored = cells.values().stream().mapToLong(Long::longValue).sum();
-		verifySum(new Count(Kind.READ, Long.MAX_VALUE, Long.MAX_VALUE, stored));
-		this.sums.stream().filter((sum) -> sum.kind() == Kind.READ).forEach(this::verifySum);
-	}
-
-	private void verifySum(Count read) {
-		List<Count> earlier = this.sums.stream().filter((sum) -> sum.returnedNanos() < read.calledNanos()).toList();
-		require(read.value() >= earlier.stream().filter((sum) -> sum.kind() == Kind.INCREMENT).count(),
-				"An addition is lost", read);
-		require(read.value() <= incrementsBefore(this.sums, read.returnedNanos()), "An addition was applied twice",
-				read);
-		require(earlier.stream().allMatch((sum) -> sum.value() <= read.value()), "A higher sum was seen before", read);
-	}
-
-	private static long incrementsBefore(List<Count> counts, long nanos) {
-		return counts.stream().filter((count) -> count.kind() != Kind.READ && count.calledNanos() <= nanos).count();
+	private long incrementsBefore(long nanos) {
+		return this.counts.stream()
+			.filter((count) -> count.kind() != Kind.READ && count.calledNanos() <= nanos)
+			.count();
 	}
 
 	private void verifySemaphore(List<Event> events) {

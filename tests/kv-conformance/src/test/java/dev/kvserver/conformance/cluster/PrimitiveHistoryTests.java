@@ -34,12 +34,12 @@ class PrimitiveHistoryTests {
 	}
 
 	private static void verifyCounter(int stored, Count... counts) {
-		new PrimitiveHistory(List.of(counts), List.of(), List.of())
+		new PrimitiveHistory(List.of(counts), List.of())
 			.verify(List.of(event(EventType.PUT, "counter", Integer.toString(stored), 2)));
 	}
 
 	private static void verifyThird(Permit third) {
-		new PrimitiveHistory(List.of(), List.of(), List.of(new Permit(2, 0, 10, 2), new Permit(3, 1, 20, 3), third))
+		new PrimitiveHistory(List.of(), List.of(new Permit(2, 0, 10, 2), new Permit(3, 1, 20, 3), third))
 			.verify(REQUESTS);
 	}
 
@@ -52,21 +52,13 @@ class PrimitiveHistoryTests {
 		assertThatThrownBy(() -> verifyCounter(1, FIRST, new Count(Kind.READ, 2, 3, 0))).hasMessageContaining("seen");
 	}
 
-	private static void verifyAdder(Count... sums) {
-		new PrimitiveHistory(List.of(), List.of(sums), List.of()).verify(
-				List.of(event(EventType.PUT, "adder/cell-00", "1", 2), event(EventType.PUT, "adder/cell-01", "1", 3)));
-	}
-
 	@Test
-	void adderMustBeLinearizable() {
-		Count added = new Count(Kind.INCREMENT, 0, 1, 0);
-		Count unknown = new Count(Kind.UNKNOWN, 0, 1, 0);
-		Count one = new Count(Kind.READ, 4, 5, 1);
-		verifyAdder(added, unknown, one);
-		assertThatThrownBy(() -> verifyAdder(added)).hasMessageContaining("twice");
-		assertThatThrownBy(() -> verifyAdder(added, added, one)).hasMessageContaining("lost");
-		assertThatThrownBy(() -> verifyAdder(added, unknown, new Count(Kind.READ, 2, 3, 2), one))
-			.hasMessageContaining("seen");
+	void counterIsTheSumOfItsCells() {
+		List<Event> cells = List.of(event(EventType.PUT, "counter", "1", 2),
+				event(EventType.PUT, "counter/cell-00", "1", 3));
+		new PrimitiveHistory(List.of(FIRST, new Count(Kind.INCREMENT, 2, 3, 2)), List.of()).verify(cells);
+		assertThatThrownBy(() -> new PrimitiveHistory(List.of(FIRST), List.of()).verify(cells))
+			.hasMessageContaining("twice");
 	}
 
 	@Test

@@ -9,13 +9,11 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.concurrency.KvAdder;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLocks;
@@ -34,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Instances of an application that share a counter, an adder and a semaphore of
- * {@code kv-client}, and record what they see. Each request goes to a random member.
+ * Instances of an application that share a counter and a semaphore of {@code kv-client},
+ * and record what they see. Each request goes to a random member.
  */
 final class PrimitiveLoad implements AutoCloseable {
 
@@ -66,8 +64,6 @@ final class PrimitiveLoad implements AutoCloseable {
 
 	private final Queue<Count> counts = new ConcurrentLinkedQueue<>();
 
-	private final Queue<Count> sums = new ConcurrentLinkedQueue<>();
-
 	private final Queue<Permit> permits = new ConcurrentLinkedQueue<>();
 
 	private volatile boolean closed;
@@ -87,16 +83,10 @@ final class PrimitiveLoad implements AutoCloseable {
 			KvClient client = KvClient.builder(anyMember).requestTimeout(TIMEOUT).build();
 			this.clients.add(client);
 			KvCounter counter = new KvCounters(client, PrimitiveHistory.PREFIX).counter(PrimitiveHistory.COUNTER);
-			KvAdder adder = new KvCounters(client, PrimitiveHistory.PREFIX).adder(PrimitiveHistory.ADDER);
-			threads.add(() -> repeat(this.sums, () -> count(this.sums, () -> {
-				adder.increment();
-				return 0;
-			}, adder::sum)));
 			KvSemaphore semaphore = new KvLocks(client, PrimitiveHistory.PREFIX, TIMEOUT)
 				.semaphore(PrimitiveHistory.SEMAPHORE, PrimitiveHistory.PERMITS);
 			for (int thread = 0; thread < THREADS; thread++) {
-				threads
-					.add(() -> repeat(this.counts, () -> count(this.counts, counter::incrementAndGet, counter::get)));
+				threads.add(() -> repeat(this.counts, () -> count(counter)));
 				threads.add(() -> repeat(this.permits, () -> hold(client, semaphore)));
 			}
 		}
@@ -132,20 +122,20 @@ final class PrimitiveLoad implements AutoCloseable {
 		}
 	}
 
-	private static void count(Queue<Count> counts, LongSupplier increment, LongSupplier read) {
+	private void count(KvCounter counter) {
 		long called = System.nanoTime();
 		try {
-			long value = increment.getAsLong();
-			counts.add(new Count(Kind.INCREMENT, called, System.nanoTime(), value));
+			long value = counter.incrementAndGet();
+			this.counts.add(new Count(Kind.INCREMENT, called, System.nanoTime(), value));
 		}
 		catch (KvException ex) {
 			if (ex.isOutcomeUnknown()) {
-				counts.add(new Count(Kind.UNKNOWN, called, System.nanoTime(), 0));
+				this.counts.add(new Count(Kind.UNKNOWN, called, System.nanoTime(), 0));
 			}
 		}
 		called = System.nanoTime();
-		long value = read.getAsLong();
-		counts.add(new Count(Kind.READ, called, System.nanoTime(), value));
+		long value = counter.get();
+		this.counts.add(new Count(Kind.READ, called, System.nanoTime(), value));
 	}
 
 	private void hold(KvClient client, KvSemaphore semaphore) {
@@ -179,7 +169,7 @@ final class PrimitiveLoad implements AutoCloseable {
 	}
 
 	PrimitiveHistory history() {
-		return new PrimitiveHistory(List.copyOf(this.counts), List.copyOf(this.sums), List.copyOf(this.permits));
+		return new PrimitiveHistory(List.copyOf(this.counts), List.copyOf(this.permits));
 	}
 
 	@Override

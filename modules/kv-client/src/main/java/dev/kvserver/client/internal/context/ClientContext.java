@@ -358,7 +358,8 @@ public final class ClientContext {
 			.toList();
 	}
 
-	private void checkOpen() {
+	/** Throws an {@link IllegalStateException} if the client is closed. */
+	public void checkOpen() {
 		if (isClosed()) {
 			throw new IllegalStateException("The client is closed");
 		}

@@ -1,18 +1,8 @@
 package dev.kvserver.client.internal.update;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
@@ -44,11 +34,11 @@ public final class KeyUpdates {
 
 	private final ClientContext client;
 
-	private final Queues queues;
+	private final Shared shared;
 
 	private KeyUpdates(ClientContext client) {
 		this.client = client;
-		this.queues = client.shared(Queues.class, Queues::new);
+		this.shared = client.shared(Shared.class, Shared::new);
 	}
 
 	/** Returns the updates of a client. All its views share their queues. */
@@ -67,7 +57,7 @@ public final class KeyUpdates {
 				(entry) -> requireNonNull(turn.get()).call(() -> BlockingCall.outside(() -> function.apply(entry))),
 				timeout, System::nanoTime);
 		boolean nested = RUNNING.get() != null;
-		KeyQueue queue = this.queues.enter(this.client, new Name(key, false));
+		Turns turns = this.shared.single.enter(key, () -> new Turns(() -> new KeyWriter(this.client, key, false)));
 		try {
 			RUNNING.set(true);
 			long patienceNanos = Math.min(update.timeoutNanos,
@@ -75,9 +65,9 @@ public final class KeyUpdates {
 			while (!update.hasOutcome()) {
 				long arrivalNanos = System.nanoTime();
 				// The holder might be waiting for the outer update of this thread.
-				Turns.Turn taken = nested ? queue.turns.takeAtOnce() : queue.turns.take(patienceNanos);
+				Turns.Turn taken = nested ? turns.takeAtOnce() : turns.take(patienceNanos);
 				turn.set(taken);
-				update.extendTimeout(System.nanoTime() - arrivalNanos);
+				update.conflicts.skip(System.nanoTime() - arrivalNanos);
 				write(taken, update);
 			}
 			return update.outcome();
@@ -89,14 +79,14 @@ public final class KeyUpdates {
 			if (!nested) {
 				RUNNING.remove();
 			}
-			this.queues.leave(queue);
+			this.shared.single.leave(key);
 		}
 	}
 
 	private void write(Turns.Turn turn, Update<?> update) {
 		KvException failure = null;
 		try {
-			Step.run(() -> turn.writer().write(this.client, new ArrayList<>(List.of(update)), List::of, turn));
+			Step.run(() -> turn.writer().write(this.client, update, turn));
 		}
 		catch (KvException ex) {
 			failure = ex;
@@ -115,113 +105,16 @@ public final class KeyUpdates {
 	public <R extends @Nullable Object> CompletableFuture<R> submit(ByteString key, Duration timeout,
 			Function<@Nullable KvEntry, Change<R>> function) {
 		Update<R> update = new Update<>(function, timeout, this.client.timer()::nanoTime);
-		KeyQueue queue = this.queues.enter(this.client, new Name(key, true));
-		queue.waiting.add(update);
-		if (queue.writing.tryAcquire()) {
-			writeWaiting(queue);
-		}
-		else {
-			this.queues.leave(queue);
-		}
+		this.shared.combined.submit(this.client, key, update, () -> new KeyWriter(this.client, key, true));
 		return update.future;
 	}
 
-	private void writeWaiting(KeyQueue queue) {
-		List<Update<?>> batch = queue.takeWaiting();
-		Thread starter = Thread.currentThread();
-		AtomicBoolean started = new AtomicBoolean();
-		Step.runAsync(() -> queue.turns.writer().write(this.client.background(), batch, queue::takeWaiting, null),
-				(failure) -> {
-					// The next write starts first, since dependent stages may wait for
-					// it.
-					queue.writing.release();
-					if (queue.waiting.isEmpty() || !queue.writing.tryAcquire()) {
-						this.queues.leave(queue);
-					}
-					else if (started.get() || !starter.equals(Thread.currentThread())) {
-						writeWaiting(queue);
-					}
-					else {
-						// A store that responds at once could keep this thread forever.
-						Step.EXECUTOR.execute(() -> writeWaiting(queue));
-					}
-					batch.forEach((update) -> update.complete(failure));
-				});
-		started.set(true);
-	}
+	/** Combined updates have their own queues, so they never wait for a slow function. */
+	private static final class Shared {
 
-	/** Combined updates have their own queue, so they never wait for a slow function. */
-	private record Name(ByteString key, boolean combined) {
-	}
+		private final KeyStates<Turns> single = new KeyStates<>((turns) -> turns.writer().suspend());
 
-	/** The updates of one key. */
-	private static final class KeyQueue {
-
-		private final Name name;
-
-		private final Turns turns;
-
-		/**
-		 * The right of combined updates to use the writer. They wait without a thread.
-		 */
-		private final Semaphore writing = new Semaphore(1);
-
-		/** The combined updates that are not in a write yet. */
-		private final Queue<Update<?>> waiting = new ConcurrentLinkedQueue<>();
-
-		/** How many have entered and not left. Guarded by the {@link Queues}. */
-		private int users;
-
-		KeyQueue(ClientContext client, Name name) {
-			this.name = name;
-			this.turns = new Turns(() -> new KeyWriter(client, name.key(), name.combined()));
-		}
-
-		List<Update<?>> takeWaiting() {
-			List<Update<?>> taken = new ArrayList<>();
-			for (int left = this.waiting.size(); left > 0; left--) {
-				taken.add(this.waiting.remove());
-			}
-			return taken;
-		}
-
-	}
-
-	/** The queues of a client that are in use, and those that were used last. */
-	private static final class Queues {
-
-		private static final int IDLE_MAX = 4_096;
-
-		private static final int IDLE_KEY_BYTES_MAX = 1_024;
-
-		private final Map<Name, KeyQueue> active = new HashMap<>();
-
-		private final Map<Name, KeyQueue> idle = new LinkedHashMap<>();
-
-		synchronized KeyQueue enter(ClientContext client, Name name) {
-			KeyQueue queue = this.active.computeIfAbsent(name,
-					(any) -> Objects.requireNonNullElseGet(this.idle.remove(name), () -> new KeyQueue(client, name)));
-			queue.users++;
-			return queue;
-		}
-
-		void leave(KeyQueue queue) {
-			Runnable release;
-			synchronized (this) {
-				if (--queue.users > 0) {
-					return;
-				}
-				release = queue.turns.writer().suspend();
-				this.active.remove(queue.name);
-				if (queue.name.key().size() <= IDLE_KEY_BYTES_MAX) {
-					this.idle.put(queue.name, queue);
-				}
-				if (this.idle.size() > IDLE_MAX) {
-					this.idle.remove(this.idle.keySet().iterator().next());
-				}
-			}
-			release.run();
-		}
+		private final Batches<Update<?>> combined = new Batches<>();
 
 	}
 

@@ -1,6 +1,7 @@
 package dev.kvserver.client.internal.update;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
  * is correct whether or not its predecessor succeeds. The last one keeps the writer until
  * its response, which stands for the whole pipeline.
  */
-final class KeyWriter {
+final class KeyWriter implements Batches.Writer<Update<?>> {
 
 	/**
 	 * A restored store uses revisions again. So a value is only remembered without
@@ -45,6 +46,9 @@ final class KeyWriter {
 	/** The revision of a value whose write has no response yet. */
 	private static final long UNCONFIRMED = -1;
 
+	/** How many reads in a row must find no change before memory is trusted again. */
+	private static final int DOUBTS_MAX = 8;
+
 	private final ByteString key;
 
 	private final boolean combined;
@@ -57,6 +61,15 @@ final class KeyWriter {
 	/** The revision of the store in the last response. */
 	private long seenRevision;
 
+	/** The revision of the key in the last response; negative before the first one. */
+	private long seenModRevision = -1;
+
+	/**
+	 * Above 0 if others have changed the key lately. A write after a pause then begins
+	 * with a read, which costs far less than a comparison that fails.
+	 */
+	private int doubts;
+
 	/** The first write of the current pipeline, which only grows until its response. */
 	private @Nullable CompletableFuture<?> firstPipelined;
 
@@ -66,24 +79,25 @@ final class KeyWriter {
 		this.reservation = new Reservation(client, key, combined);
 	}
 
-	/**
-	 * Applies updates in one write. At the end, each one in the batch has its outcome,
-	 * unless it has lost after a hand-over.
-	 * @param client sends the requests
-	 * @param batch the updates; those that are cancelled or time out are removed
-	 * @param arrivals further updates, which are added before each attempt
-	 * @param handOver passes the writer to a waiting update; {@code null} to keep it
-	 * @return the first step
-	 */
-	Step write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals,
-			Turns.@Nullable Turn handOver) {
-		return new Write(client, batch, arrivals, handOver).begin();
+	@Override
+	public Step write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals) {
+		return new Write(client, batch, arrivals, null).begin();
 	}
 
-	/** Called when no update waits. The result must be run, outside of any lock. */
-	Runnable suspend() {
-		// The function of an application should not get a value from long ago.
-		if (!this.combined || (this.known != null && this.known.value().size() > COMPARED_BYTES_MAX)) {
+	/**
+	 * Applies an update in a write of its own. At the end, it has its outcome, unless it
+	 * has lost after a hand-over.
+	 * @param handOver passes the writer to a waiting update
+	 */
+	Step write(ClientContext client, Update<?> update, Turns.Turn handOver) {
+		return new Write(client, new ArrayList<>(List.of(update)), List::of, handOver).begin();
+	}
+
+	@Override
+	public Runnable suspend() {
+		// A blocking function should not get a value from long ago.
+		if (!this.combined || this.doubts > 0
+				|| (this.known != null && this.known.value().size() > COMPARED_BYTES_MAX)) {
 			this.known = null;
 		}
 		return this.reservation.end();
@@ -121,11 +135,8 @@ final class KeyWriter {
 		}
 
 		Step begin() {
-			if (this.batch.isEmpty()) {
-				return Step.END;
-			}
-			if (KeyWriter.this.combined && this.client.isClosed()) {
-				throw new IllegalStateException("The client is closed");
+			if (KeyWriter.this.combined) {
+				this.client.checkOpen();
 			}
 			// If a step fails, the next write reads the key.
 			KvEntry remembered = KeyWriter.this.known;
@@ -138,22 +149,35 @@ final class KeyWriter {
 				if (this.batch.addAll(this.arrivals.get())) {
 					this.current = false;
 				}
-				return (remembered == null || waited) ? read(this::attempt) : attempt(remembered);
+				if (remembered != null && !waited) {
+					return attempt(remembered);
+				}
+				return read(KeyWriter.this.combined && !waited, this::attempt);
 			});
 		}
 
-		private Step read(Function<KvEntry, Step> next) {
-			RangeRequest request = Requests.range(this.key);
+		/**
+		 * Reads the key.
+		 * @param local whether an old value will do, for which the server asks no other
+		 * member
+		 */
+		private Step read(boolean local, Function<KvEntry, Step> next) {
+			RangeRequest request = RangeRequest.newBuilder().setKey(this.key).setSerializable(local).build();
 			return Step.after(
 					KeyWriter.this.combined ? this.client.withTimeout(this.client.store().range(request))
 							: CompletableFuture.completedFuture(this.client.range(request)),
-					(response) -> next.apply(onRead(response)));
+					(response) -> next.apply(onRead(response, !local)));
 		}
 
-		private KvEntry onRead(RangeResponse response) {
-			this.current = true;
+		private KvEntry onRead(RangeResponse response, boolean linearizable) {
+			KvEntry found = (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : absent();
+			boolean changed = KeyWriter.this.seenModRevision >= 0
+					&& KeyWriter.this.seenModRevision != found.modRevision();
+			KeyWriter.this.doubts = changed ? DOUBTS_MAX : Math.max(0, KeyWriter.this.doubts - 1);
+			KeyWriter.this.seenModRevision = found.modRevision();
 			KeyWriter.this.seenRevision = response.getHeader().getRevision();
-			return (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : absent();
+			this.current = linearizable;
+			return found;
 		}
 
 		private Step attempt(KvEntry stored) {
@@ -162,7 +186,8 @@ final class KeyWriter {
 			BufferedWrite write = apply(stored);
 			if (write == null) {
 				// Without a comparison, only a read shows that the outcomes are right.
-				return this.current ? end(stored) : read((found) -> found.equals(stored) ? end(found) : attempt(found));
+				return this.current ? end(stored)
+						: read(false, (found) -> found.equals(stored) ? end(found) : attempt(found));
 			}
 			long sent = System.nanoTime();
 			if (this.handOver != null && this.handOver.isAwaited() && canPipeline(write, sent - begun)) {
@@ -184,7 +209,7 @@ final class KeyWriter {
 			CompletableFuture<?> first = KeyWriter.this.firstPipelined;
 			return write.keepsLease() && value != null && value.size() <= PIPELINED_BYTES_MAX
 					&& (first == null || !first.isDone())
-					&& KeyWriter.this.reservation.allowsPipelining(this.batch.get(0).conflicts(), functionNanos);
+					&& KeyWriter.this.reservation.allowsPipelining(this.batch.get(0).conflicts.count(), functionNanos);
 		}
 
 		/** Another thread has the writer when this returns. */
@@ -266,7 +291,7 @@ final class KeyWriter {
 		}
 
 		private Step onConflict(TxnResponse response) {
-			KeyWriter.this.known = onRead(response.getResponses(0).getResponseRange());
+			KeyWriter.this.known = onRead(response.getResponses(0).getResponseRange(), true);
 			List<Update<?>> failed = this.batch.stream()
 				.filter((update) -> update.failsAfterConflict(this.key))
 				.toList();
@@ -284,6 +309,7 @@ final class KeyWriter {
 		private Step end(KvEntry stored) {
 			KeyWriter.this.reservation.forgetConflicts();
 			KeyWriter.this.known = stored;
+			KeyWriter.this.seenModRevision = stored.modRevision();
 			return Step.END;
 		}
 

@@ -23,15 +23,15 @@ import static java.util.Objects.requireNonNull;
  * @param awaited the future
  * @param next continues the work
  */
-record Step(CompletableFuture<?> awaited, Supplier<Step> next) {
+public record Step(CompletableFuture<?> awaited, Supplier<Step> next) {
 
 	/** The end of the work. */
-	static final Step END = new Step(CompletableFuture.completedFuture(true), () -> Step.END);
+	public static final Step END = new Step(CompletableFuture.completedFuture(true), () -> Step.END);
 
 	/** Its threads end when they are idle, so it needs no closing. */
 	static final Executor EXECUTOR = DaemonThreads.cachedPool("kv-client-update");
 
-	static <T> Step after(CompletableFuture<T> future, Function<T, Step> next) {
+	public static <T> Step after(CompletableFuture<T> future, Function<T, Step> next) {
 		return new Step(future, () -> next.apply(future.join()));
 	}
 

@@ -19,19 +19,15 @@ import dev.kvserver.api.internal.Futures;
  *
  * @param <R> the type of the result
  */
-final class Update<R extends @Nullable Object> {
+final class Update<R extends @Nullable Object> implements Batches.Member {
 
 	final CompletableFuture<R> future = new CompletableFuture<>();
 
 	final long timeoutNanos;
 
+	final Conflicts conflicts;
+
 	private final Function<@Nullable KvEntry, Change<R>> function;
-
-	private final LongSupplier clock;
-
-	private long beginNanos;
-
-	private int conflicts;
 
 	private @Nullable Change<R> change;
 
@@ -40,13 +36,7 @@ final class Update<R extends @Nullable Object> {
 	Update(Function<@Nullable KvEntry, Change<R>> function, Duration timeout, LongSupplier clock) {
 		this.function = function;
 		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
-		this.clock = clock;
-		this.beginNanos = clock.getAsLong();
-	}
-
-	/** Keeps a time in which it could make no attempt from counting. */
-	void extendTimeout(long nanos) {
-		this.beginNanos += nanos;
+		this.conflicts = new Conflicts(timeout, clock);
 	}
 
 	/** Calls the function. If it throws, it changes nothing. */
@@ -62,18 +52,13 @@ final class Update<R extends @Nullable Object> {
 		}
 	}
 
-	/**
-	 * Counts a conflict, and returns whether the update has failed with it. The first one
-	 * may only mean that the remembered value was old.
-	 */
+	/** Counts a conflict, and returns whether the update has failed with it. */
 	boolean failsAfterConflict(ByteString key) {
-		if (++this.conflicts == 1 || this.clock.getAsLong() - this.beginNanos < this.timeoutNanos) {
-			return false;
+		KvConflictException tooMany = this.conflicts.add(key);
+		if (tooMany != null) {
+			this.failure = tooMany;
 		}
-		this.failure = new KvConflictException(
-				"Nothing was written, since others have changed '%s' in each of %d attempts"
-					.formatted(key.toStringUtf8(), this.conflicts));
-		return true;
+		return tooMany != null;
 	}
 
 	/** Counts a conflict, after which the update has no outcome unless it has failed. */
@@ -87,10 +72,6 @@ final class Update<R extends @Nullable Object> {
 		return this.change != null || this.failure != null;
 	}
 
-	int conflicts() {
-		return this.conflicts;
-	}
-
 	/** Returns the result, or throws what the function has thrown. */
 	@SuppressWarnings("unchecked") // a function in Kotlin can throw checked exceptions
 	<E extends Throwable> R outcome() throws E {
@@ -100,8 +81,8 @@ final class Update<R extends @Nullable Object> {
 		return Objects.requireNonNull(this.change).result();
 	}
 
-	/** Completes the future with the outcome, unless a request has failed. */
-	void complete(@Nullable Throwable requestFailure) {
+	@Override
+	public void complete(@Nullable Throwable requestFailure) {
 		Throwable cause = (requestFailure != null) ? Futures.unwrap(requestFailure) : this.failure;
 		if (cause != null) {
 			this.future.completeExceptionally(cause);

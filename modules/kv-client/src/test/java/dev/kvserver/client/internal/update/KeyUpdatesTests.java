@@ -34,14 +34,14 @@ import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
-import dev.kvserver.client.concurrency.KvCounter;
-import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvStm;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.testing.Waiting;
@@ -333,6 +333,54 @@ class KeyUpdatesTests {
 	}
 
 	@Test
+	void keyThatOthersChangeIsReadLocallyInsteadOfLosingAComparison() throws Exception {
+		get(append("1"));
+		this.other.put("a", "2");
+		get(append("3"));
+		assertThat(this.store.requests).containsExactly("Range", "Txn", "Txn", "Txn");
+		this.store.requests.clear();
+		this.other.put("a", "4");
+		assertThat(get(append("5"))).isEqualTo("45");
+		assertThat(this.store.requests).containsExactly("Range", "Txn");
+		assertThat(this.store.linearizableReads).hasValue(0);
+		// Once the others have stopped, a write is one request again.
+		for (int i = 0; i < 9; i++) {
+			this.store.requests.clear();
+			get(append("6"));
+		}
+		assertThat(this.store.requests).containsOnlyOnce("Txn").doesNotContain("Range");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "+" })
+	void oldValueOfALocalReadIsNeitherStoredNorReturned(String appended) throws Exception {
+		this.store.localRevision = this.other.put("a", "old");
+		this.other.put("a", "new");
+		assertThat(get(this.values.updateAsync("a", (value) -> value + appended))).isEqualTo("new" + appended);
+		assertThat(this.values.get("a")).isEqualTo("new" + appended);
+	}
+
+	@Test
+	void asynchronousUpdatesShareAWriteAndFailOneByOne() throws Exception {
+		CompletableFuture<Void> open = new CompletableFuture<>();
+		this.store.nextTxns.add((send) -> open.thenCompose((nothing) -> send.get()));
+		CompletableFuture<@Nullable String> first = this.values.updateAsync("a", Duration.ofHours(1), (none) -> "1");
+		await().until(this.store.nextTxns::isEmpty);
+		List<CompletableFuture<@Nullable String>> waiting = Stream.of("2", "failing", "cancelled", "3")
+			.map((text) -> this.values.updateAsync("a", (value) -> value + Integer.parseInt(text)))
+			.toList();
+		waiting.get(2).cancel(false);
+		open.complete(null);
+		assertThat(List.of(get(first), get(waiting.get(0)), get(waiting.get(3)))).containsExactly("1", "12", "123");
+		assertThatThrownBy(() -> get(waiting.get(1))).hasCauseInstanceOf(NumberFormatException.class);
+		KvEntry stored = requireNonNull(this.other.get("a"));
+		assertThat(stored.version()).isEqualTo(2);
+		assertThat(stored.lease()).isNotZero();
+		assertThat(get(this.values.updateAsync("a", (value) -> null))).isNull();
+		assertThat(this.other.get("a")).isNull();
+	}
+
+	@Test
 	void rememberedValueExpires() throws Exception {
 		get(this.updates.submit(KEY, LONG, (none) -> Change.put(Keys.of("1"), Duration.ofHours(1), true)));
 		assertThat(get(append("2"))).isEqualTo("12");
@@ -357,10 +405,12 @@ class KeyUpdatesTests {
 			.toList();
 		List<Future<?>> writers = new ArrayList<>();
 		for (RecordingStore fast : stores) {
-			KvCounter counter = new KvCounters(this.instances.client(fast), "").counter("a");
+			KvValues<String> numbers = KvValues.of(this.instances.client(fast), "", KvCodec.text());
 			writers.add(this.instances.start(() -> {
 				while (!done.get()) {
-					written.accumulateAndGet(counter.incrementAndGet(), Math::max);
+					String sum = get(numbers.updateAsync("a",
+							(value) -> Long.toString((value != null) ? Long.parseLong(value) + 1 : 1)));
+					written.accumulateAndGet(Long.parseLong(sum), Math::max);
 				}
 				return true;
 			}));
@@ -414,6 +464,18 @@ class KeyUpdatesTests {
 			this.updates.run(KEY, Duration.ofMillis(100), (any) -> Change.replace(KEY, true));
 		}
 		assertThat(requireNonNull(this.other.get("a")).version()).isEqualTo(20);
+	}
+
+	@Test
+	void waitForAnElectionDoesNotCountAsConflicts() throws Exception {
+		VirtualTimer timer = (VirtualTimer) KvClient.contextOf(this.client).timer();
+		for (Duration wait : List.of(Duration.ZERO, LONG.multipliedBy(2), Duration.ZERO)) {
+			this.store.nextTxns.add((send) -> {
+				timer.advance(wait);
+				return this.other.putAsync("a", Keys.of("other")).thenCompose((revision) -> send.get());
+			});
+		}
+		assertThat(get(append("1"))).isEqualTo("other1");
 	}
 
 	@Test
@@ -506,8 +568,22 @@ class KeyUpdatesTests {
 
 		private volatile long requestedSeconds;
 
+		private final AtomicInteger linearizableReads = new AtomicInteger();
+
+		/** What a serializable read sees; 0 for the current revision. */
+		private volatile long localRevision;
+
 		RecordingStore(KvStore store) {
 			super(store);
+		}
+
+		@Override
+		public CompletableFuture<RangeResponse> range(RangeRequest request) {
+			if (request.getSerializable()) {
+				return super.range(request.toBuilder().setRevision(this.localRevision).build());
+			}
+			this.linearizableReads.incrementAndGet();
+			return super.range(request);
 		}
 
 		@Override

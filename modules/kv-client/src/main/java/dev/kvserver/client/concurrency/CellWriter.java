@@ -1,0 +1,215 @@
+package dev.kvserver.client.concurrency;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.KvConflictException;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.RestoreRule;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.update.Batches;
+import dev.kvserver.client.internal.update.BufferedWrite;
+import dev.kvserver.client.internal.update.Conflicts;
+import dev.kvserver.client.internal.update.Step;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+
+/**
+ * Adds to a counter. Each transaction compares and sets one of its {@link Cells}, and
+ * then reads all of them. The sum is the value of the counter right after that write, so
+ * each addition gets a result of its own, although instances with different cells never
+ * conflict. A writer stays in its cell until it competes with another one there. Not
+ * thread-safe: one write follows the other.
+ */
+final class CellWriter implements Batches.Writer<CellWriter.Addition> {
+
+	/** Conflicts that are further apart are not worth a further key. */
+	private static final long COMPETITION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	private final ByteString key;
+
+	private ByteString cell;
+
+	/** What the last response has shown; {@code null} if the cells must be read. */
+	private @Nullable Known known;
+
+	private @Nullable Long lastConflictNanos;
+
+	CellWriter(ByteString key) {
+		this.key = key;
+		this.cell = key;
+	}
+
+	@Override
+	public Step write(ClientContext client, List<Addition> batch, Supplier<List<Addition>> arrivals) {
+		client.checkOpen();
+		// If a step fails, the next write reads the cells.
+		Known remembered = this.known;
+		this.known = null;
+		Write write = new Write(client, batch);
+		return (remembered != null) ? write.attempt(remembered, false) : write.read();
+	}
+
+	/** One call that adds a number. */
+	static final class Addition implements Batches.Member {
+
+		final CompletableFuture<Long> future = new CompletableFuture<>();
+
+		private final long delta;
+
+		private long result;
+
+		private @Nullable KvException overflow;
+
+		Addition(long delta) {
+			this.delta = delta;
+		}
+
+		@Override
+		public void complete(@Nullable Throwable requestFailure) {
+			Futures.complete(this.future, this.result,
+					(requestFailure != null) ? Futures.unwrap(requestFailure) : this.overflow);
+		}
+
+	}
+
+	/**
+	 * What a writer needs of the cells.
+	 *
+	 * @param sum the value of the counter
+	 * @param own the cell of this writer; {@code null} if it does not exist
+	 * @param revision the revision of the store
+	 */
+	private record Known(long sum, @Nullable KvEntry own, long revision) {
+	}
+
+	/** The attempts for one batch. */
+	private final class Write {
+
+		private final ByteString key = CellWriter.this.key;
+
+		private final ClientContext client;
+
+		private final List<Addition> batch;
+
+		private final Conflicts conflicts;
+
+		Write(ClientContext client, List<Addition> batch) {
+			this.client = client;
+			this.batch = batch;
+			this.conflicts = new Conflicts(client.requestTimeout(), client.timer()::nanoTime);
+		}
+
+		Step read() {
+			return Step.after(Cells.read(this.client, this.key, 0), (cells) -> attempt(toKnown(cells), true));
+		}
+
+		private Known toKnown(Cells cells) {
+			return new Known(cells.sum(this.client), cells.find(CellWriter.this.cell), cells.revision());
+		}
+
+		/**
+		 * Sends the additions that are still wanted.
+		 * @param current whether the cells were read after all additions had begun
+		 */
+		Step attempt(Known before, boolean current) {
+			this.batch.removeIf((addition) -> addition.future.isDone());
+			long expected = apply(before.sum());
+			if (!current && this.batch.stream().anyMatch((addition) -> addition.overflow != null)) {
+				return read();
+			}
+			if (this.batch.stream().allMatch((addition) -> addition.overflow != null)) {
+				return Step.END;
+			}
+			// Another instance in this cell may compute the same value.
+			WriteEvidence evidence = new WriteEvidence(before.revision(), false);
+			return Step.after(this.client.txnOnceAsync(request(before.own(), expected - before.sum()), evidence),
+					(response) -> response.getSucceeded()
+							? Step.after(cellsAfter(response), (after) -> end(after, after.sum() - expected))
+							: onConflict(Cells.of(this.key, response), before.revision()));
+		}
+
+		/** Computes the results as if no other cell changed, and returns the last one. */
+		private long apply(long sum) {
+			long value = sum;
+			for (Addition addition : this.batch) {
+				long delta = addition.delta;
+				boolean fits = (delta > 0) ? value <= Long.MAX_VALUE - delta : value >= Long.MIN_VALUE - delta;
+				addition.overflow = fits ? null
+						: new KvException(Status.Code.OUT_OF_RANGE,
+								"The counter '%s' is %d, and would overflow by adding %d"
+									.formatted(this.key.toStringUtf8(), value, delta),
+								null);
+				value += fits ? delta : 0;
+				addition.result = value;
+			}
+			return value;
+		}
+
+		private TxnRequest request(@Nullable KvEntry own, long delta) {
+			ByteString cell = CellWriter.this.cell;
+			TxnRequest.Builder txn = TxnRequest.newBuilder()
+				.addCompare(Requests.modifiedAt(cell, (own != null) ? own.modRevision() : 0));
+			if (own != null) {
+				// A restored store uses revisions again.
+				txn.addCompare(Requests.hasValue(cell, own.value()));
+			}
+			KvEntry live = (own != null && !this.client.expiring().isExpired(own)) ? own : null;
+			ByteString value = RestoreRule.counterValue(Keys.of(this.client.settings().namespace()).concat(cell),
+					((live != null) ? Cells.parse(live) : 0) + delta);
+			List<RequestOp> reads = Cells.reads(this.key, 0);
+			return txn.addSuccess(new BufferedWrite(cell, value, null, live != null).toOp((timeToLive) -> 0))
+				.addAllSuccess(reads)
+				.addAllFailure(reads)
+				.build();
+		}
+
+		/** Of a write whose response was lost, only the revision is known. */
+		private CompletableFuture<Known> cellsAfter(TxnResponse success) {
+			CompletableFuture<Cells> cells = (success.getResponsesCount() > 0)
+					? CompletableFuture.completedFuture(Cells.of(this.key, success))
+					: this.client.repeat(() -> Cells.read(this.client, this.key, success.getHeader().getRevision()));
+			return cells.thenApply(this::toKnown).exceptionally((failure) -> {
+				RuntimeException cause = Futures.unwrap(failure);
+				throw new KvException(Status.Code.UNKNOWN,
+						"The number was added to '%s', but the result cannot be read: %s"
+							.formatted(this.key.toStringUtf8(), cause.getMessage()),
+						cause);
+			});
+		}
+
+		private Step end(Known after, long addedByOthers) {
+			this.batch.forEach((addition) -> addition.result += addedByOthers);
+			CellWriter.this.known = after;
+			return Step.END;
+		}
+
+		private Step onConflict(Cells cells, long comparedRevision) {
+			KvConflictException tooMany = this.conflicts.add(this.key);
+			if (tooMany != null) {
+				throw tooMany;
+			}
+			long now = this.client.timer().nanoTime();
+			Long last = CellWriter.this.lastConflictNanos;
+			if (this.conflicts.count() > 1 || (last != null && now - last < COMPETITION_NANOS)) {
+				CellWriter.this.cell = cells.unusedSince(comparedRevision);
+			}
+			CellWriter.this.lastConflictNanos = now;
+			return attempt(toKnown(cells), true);
+		}
+
+	}
+
+}

@@ -1,0 +1,120 @@
+package dev.kvserver.client.concurrency;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.value.KvDecodeException;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+
+/**
+ * The keys of a counter at one revision. Its value is the sum of these cells. The first
+ * one is the key of the counter itself. The others, {@code <key>/cell-00} to
+ * {@code <key>/cell-63}, only exist if instances have competed for it.
+ *
+ * @param key the key of the counter
+ * @param entries the cells that exist
+ * @param revision the revision of the store
+ */
+record Cells(ByteString key, List<KvEntry> entries, long revision) {
+
+	private static final int COUNT = 64;
+
+	private static final String INFIX = "/cell-";
+
+	private static final int SUFFIX_BYTES = INFIX.length() + 2;
+
+	/** Whether a name ends like the key of a further cell. */
+	static boolean isCell(String name) {
+		int number = name.length() - 2;
+		return name.startsWith(INFIX, number - INFIX.length()) && Character.isDigit(name.charAt(number))
+				&& Character.isDigit(name.charAt(number + 1));
+	}
+
+	/**
+	 * Reads all cells in one request.
+	 * @param revision the revision at which to read; 0 for the current one
+	 */
+	static CompletableFuture<Cells> read(ClientContext client, ByteString key, long revision) {
+		return client.txnAsync(TxnRequest.newBuilder().addAllSuccess(reads(key, revision)).build())
+			.thenApply((response) -> of(key, response));
+	}
+
+	/** The operations that read all cells. */
+	static List<RequestOp> reads(ByteString key, long revision) {
+		RangeRequest.Builder read = RangeRequest.newBuilder().setRevision(revision);
+		return List.of(Requests.op(read.setKey(key).build()),
+				Requests.op(read.setKey(cell(key, 0)).setRangeEnd(cell(key, COUNT)).build()));
+	}
+
+	/** Takes the cells from the response to {@link #reads}. */
+	static Cells of(ByteString key, TxnResponse response) {
+		List<KvEntry> entries = response.getResponsesList()
+			.stream()
+			.flatMap((result) -> result.getResponseRange().getKvsList().stream())
+			// The range can also have the keys of counters with a longer name.
+			.filter((pair) -> pair.getKey().size() == key.size()
+					|| (pair.getKey().size() == key.size() + SUFFIX_BYTES && isCell(pair.getKey().toStringUtf8())))
+			.map(KvEntry::of)
+			.toList();
+		return new Cells(key, entries, response.getHeader().getRevision());
+	}
+
+	private static ByteString cell(ByteString key, int index) {
+		return key.concat(Keys.of(INFIX + ((index < 10) ? "0" : "") + index));
+	}
+
+	/**
+	 * Returns the value of the counter.
+	 * @throws KvDecodeException if a cell has something else than a {@code long}
+	 */
+	long sum(ClientContext client) {
+		return this.entries.stream().filter((cell) -> !client.expiring().isExpired(cell)).mapToLong(Cells::parse).sum();
+	}
+
+	/** Returns the number in a cell. */
+	static long parse(KvEntry cell) {
+		try {
+			return Long.parseLong(cell.text());
+		}
+		catch (NumberFormatException ex) {
+			throw new KvDecodeException(cell,
+					new IllegalArgumentException("A counter must be a decimal number of 64 bits"));
+		}
+	}
+
+	/** Returns a cell, or {@code null} if it does not exist. */
+	@Nullable KvEntry find(ByteString cell) {
+		return this.entries.stream().filter((entry) -> entry.key().equals(cell)).findAny().orElse(null);
+	}
+
+	/**
+	 * Chooses a cell that nobody else seems to use. One that exists is preferred, so a
+	 * counter has about as many cells as it ever had competing instances.
+	 * @param since a cell counts as used if it was changed after this revision
+	 */
+	ByteString unusedSince(long since) {
+		List<KvEntry> unused = this.entries.stream().filter((entry) -> entry.modRevision() <= since).toList();
+		ThreadLocalRandom random = ThreadLocalRandom.current();
+		if (!unused.isEmpty()) {
+			return unused.get(random.nextInt(unused.size())).key();
+		}
+		return IntStream.range(0, COUNT)
+			.mapToObj((index) -> cell(this.key, index))
+			.filter((cell) -> find(cell) == null)
+			.findFirst()
+			.orElseGet(() -> cell(this.key, random.nextInt(COUNT)));
+	}
+
+}

@@ -1,0 +1,65 @@
+package dev.kvserver.client.internal.update;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.KvConflictException;
+
+/**
+ * Limits the time for which a write is repeated after conflicts. Its longest attempt does
+ * not count, since that may have waited for an election, and says nothing about the other
+ * writers. So a single conflict never ends a write. Not thread-safe.
+ */
+public final class Conflicts {
+
+	private final long timeoutNanos;
+
+	private final LongSupplier clock;
+
+	private long attemptBeginNanos;
+
+	private long countedNanos;
+
+	private long longestNanos;
+
+	private int count;
+
+	/** Begins the first attempt. The clock returns nanoseconds. */
+	public Conflicts(Duration timeout, LongSupplier clock) {
+		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
+		this.clock = clock;
+		this.attemptBeginNanos = clock.getAsLong();
+	}
+
+	/** Keeps a time in which no attempt could be made from counting. */
+	void skip(long nanos) {
+		this.attemptBeginNanos += nanos;
+	}
+
+	/**
+	 * Ends an attempt that has lost, and begins the next one.
+	 * @return the failure of the write if its time is over, otherwise {@code null}
+	 */
+	public @Nullable KvConflictException add(ByteString key) {
+		long now = this.clock.getAsLong();
+		long nanos = now - this.attemptBeginNanos;
+		this.attemptBeginNanos = now;
+		this.countedNanos += Math.min(nanos, this.longestNanos);
+		this.longestNanos = Math.max(nanos, this.longestNanos);
+		if (++this.count == 1 || this.countedNanos < this.timeoutNanos) {
+			return null;
+		}
+		return new KvConflictException("Nothing was written, since others have changed '%s' in each of %d attempts"
+			.formatted(key.toStringUtf8(), this.count));
+	}
+
+	/** The number of attempts that have lost. */
+	public int count() {
+		return this.count;
+	}
+
+}
