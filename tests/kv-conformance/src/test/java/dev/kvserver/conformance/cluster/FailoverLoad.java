@@ -19,6 +19,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.BucketConfiguration;
+
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounter;
@@ -29,6 +32,8 @@ import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
+import dev.kvserver.spring.boot.internal.ratelimit.KvProxyManager;
+import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 import dev.kvserver.spring.cache.KvCacheManager;
 import dev.kvserver.spring.cache.KvCacheProperties;
 import dev.kvserver.spring.session.PlainSessions;
@@ -51,8 +56,15 @@ final class FailoverLoad implements AutoCloseable {
 	private static final Duration PAUSE = Duration.ofMillis(40);
 
 	/** What a thread does. Each client has one thread for each of these. */
-	private static final List<String> KINDS = List.of("cache", "session", "session", "counter", "update", "shared lock",
-			"free lock", "queue");
+	private static final List<String> KINDS = List.of("cache", "session", "rate limit", "counter", "update",
+			"shared lock", "free lock", "queue");
+
+	private static final long TOKENS = 1_000_000;
+
+	/** No token is added during a test, so those that were taken can be counted. */
+	private static final BucketConfiguration LIMIT = BucketConfiguration.builder()
+		.addLimit((limit) -> limit.capacity(TOKENS).refillIntervally(TOKENS, Duration.ofDays(1)))
+		.build();
 
 	private final List<KvClient> clients;
 
@@ -72,6 +84,8 @@ final class FailoverLoad implements AutoCloseable {
 	private final Set<Long> counted = ConcurrentHashMap.newKeySet();
 
 	private final Set<Long> updated = ConcurrentHashMap.newKeySet();
+
+	private final Set<Long> remainingTokens = ConcurrentHashMap.newKeySet();
 
 	private final AtomicLong unknown = new AtomicLong();
 
@@ -120,6 +134,8 @@ final class FailoverLoad implements AutoCloseable {
 		return switch (kind(thread)) {
 			case "cache" -> () -> changeCache(requireNonNull(this.caches.get(instance).getCache("a")), thread);
 			case "session" -> () -> useSession(client);
+			case "rate limit" -> () -> increment(this.remainingTokens,
+					() -> bucket(client).tryConsumeAndReturnRemaining(1).getRemainingTokens());
 			case "counter" -> () -> increment(this.counted, counter(client)::incrementAndGet);
 			case "update" -> () -> increment(this.updated, () -> update(client));
 			case "shared lock" -> () -> holdAlone(locks);
@@ -173,6 +189,10 @@ final class FailoverLoad implements AutoCloseable {
 		}
 	}
 
+	private static Bucket bucket(KvClient client) {
+		return new KvProxyManager(client, new KvRateLimitProperties()).getProxy("a", () -> LIMIT);
+	}
+
 	private static KvCounter counter(KvClient client) {
 		return new KvCounters(client).counter("a");
 	}
@@ -199,8 +219,8 @@ final class FailoverLoad implements AutoCloseable {
 		stop();
 		assertThat(this.failures).isEmpty();
 		KvClient client = this.clients.get(0);
-		long increments = counter(client).get() + update(client) - 1;
-		long confirmed = (long) this.counted.size() + this.updated.size();
+		long increments = counter(client).get() + update(client) - 1 + TOKENS - bucket(client).getAvailableTokens();
+		long confirmed = (long) this.counted.size() + this.updated.size() + this.remainingTokens.size();
 		assertThat(increments).isBetween(confirmed, confirmed + this.unknown.get());
 		assertThat(queue(client).size()).isEqualTo(this.added.get());
 		await("the end of all locks").until(() -> client.getAll("locks/").isEmpty());
