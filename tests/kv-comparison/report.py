@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Writes the tables and the plot of docs/reference/comparison.md from a CSV file of "run". Needs matplotlib."""
+"""Writes the tables and the plot of docs/reference/comparison.md from its CSV file. Needs matplotlib.
+
+The arguments are CSV files of "run", whose rows first replace those in that file."""
 import csv
 import re
 import sys
@@ -10,9 +12,10 @@ from statistics import median
 from matplotlib import pyplot
 
 DOCS = Path(__file__).resolve().parents[2] / 'docs'
-ROWS = {'create': 'New session', 'read': 'Session request that reads', 'change': 'Session request that changes',
-        'visitor': 'Requests of one visitor', 'lock': 'Lock and unlock',
-        'update': 'Contended update', 'count': 'Hot counter', 'add': 'Hot adder', 'limit': 'Rate limit, one bucket',
+ROWS = {'create': 'New session', 'read': 'Session request right after another',
+        'click': 'Session request after a minute', 'change': 'Session request that changes',
+        'visitor': 'Requests of one visitor', 'lock': 'Lock and unlock', 'update': 'Contended update',
+        'combined': 'Combined update', 'count': 'Hot counter', 'limit': 'Rate limit, one bucket',
         'limits': 'Rate limit, 1,000 buckets', 'plain': 'Hit in the default cache', 'near': 'Near cache hit',
         'caffeine': 'Caffeine hit', 'invalidation': 'Delay of invalidation', 'kill': 'Kill'}
 PAIRS = {'Three nodes': ('three_kv', 'three_redis_synced'), 'One node': ('kv', 'redis_synced'),
@@ -27,10 +30,20 @@ TABLES = {'Three nodes': {'three_kv': 'KV Server', 'three_redis_synced': 'Redis,
 COLORS = {'ahead': '#1f6feb', 'unclear': '#888888', 'behind': '#d1600a'}
 
 
-def read(file):
+def merge(old, new):
+    """Only the cells of a row that ran in turn can be compared, so all of them are replaced in its table."""
+    def place(line):
+        set_up, row = line.split(',')[:2]
+        return next(table for table, set_ups in TABLES.items() if set_up.removesuffix('_base') in set_ups), row
+
+    measured = {place(line) for line in new}
+    return [line for line in old if place(line) not in measured] + new
+
+
+def read(records):
     """Returns the runs by set-up, row and metric. Later lines replace earlier ones."""
     results = defaultdict(lambda: defaultdict(dict))
-    for set_up, row, metric, *runs in csv.reader(file.read_text().splitlines()[1:]):
+    for set_up, row, metric, *runs in csv.reader(records):
         results[set_up][row][metric] = [int(run) for run in runs if run]
     return results
 
@@ -85,6 +98,13 @@ def losses(results):
                   if verdict(ours, redis) == 'behind' or min(ours['p99_nanos']) > max(redis['p99_nanos'])])
 
 
+def written(cell):
+    """What an operation adds to the store and its log, as far as that was measured."""
+    units = {'revisions_per_1000': 'writes', 'entries_per_1000': 'entries', 'bytes_per_1000': 'bytes'}
+    return ', '.join(f'{digits(median(cell[metric]) / 1000, 2)} {unit}'
+                     for metric, unit in units.items() if metric in cell)
+
+
 def lines(cell):
     if 'error' in cell:
         yield '**failed**'
@@ -92,6 +112,8 @@ def lines(cell):
         yield f'**{rate(cell)}**'
         yield f'{digits(min(cell["rate"]), 3)} to {digits(max(cell["rate"]), 3)}'
         yield f'p99 {time(cell["p99_nanos"])}, CPU {time(cell["cpu_nanos"])}'
+        if written(cell):
+            yield written(cell)
         if 'slowest_percent' in cell:
             yield f'slowest instance {min(cell["slowest_percent"])} %'
         if cell['failures'][0]:
@@ -141,7 +163,13 @@ def draw(results, file):
 
 
 def main():
-    results = read(Path(sys.argv[1]))
+    stored = DOCS / 'reference/comparison.csv'
+    header, *records = stored.read_text().splitlines()
+    for file in sys.argv[1:]:
+        records = merge(records, Path(file).read_text().splitlines()[1:])
+    records = [line for line in records if line.split(',')[1] in ROWS]
+    stored.write_text('\n'.join([header, *records, '']))
+    results = read(records)
     page = DOCS / 'reference/comparison.md'
     text = page.read_text(encoding='utf-8')
     for part in summary, losses, details:

@@ -1,6 +1,7 @@
 package dev.kvserver.comparison;
 
 import java.io.Serializable;
+import java.util.List;
 import java.util.function.UnaryOperator;
 
 import io.github.bucket4j.Bucket;
@@ -23,25 +24,29 @@ interface Backend {
 	/** Changes an existing value atomically. */
 	void update(String key, Update update);
 
+	/** The same, but the updates of a key that wait in an instance share a write. */
+	default void updateCombined(String key, Update update) {
+		throw new UnsupportedOperationException("Combined updates are only compared with Redis");
+	}
+
 	/** Increments a counter, and learns the result. */
 	void increment(String counter);
 
 	long count(String counter);
-
-	/** Increments without learning the result, if the product has a way to do that. */
-	default void add(String adder) {
-		increment(adder);
-	}
-
-	default long sum(String adder) {
-		return count(adder);
-	}
 
 	/** Returns a rate limit that all instances share. */
 	Bucket bucket(String key, BucketConfiguration configuration);
 
 	/** Whether the leader of the store is in this process. */
 	boolean isLeader();
+
+	/**
+	 * Returns a number that changes when the log is counted anew, and then its bytes, its
+	 * entries and the revisions of the store, as far as the product tells them.
+	 */
+	default List<Long> log() {
+		return List.of(0L);
+	}
 
 	/** Serializable, so that Hazelcast can run it where the value is. */
 	interface Update extends UnaryOperator<String>, Serializable {

@@ -6,11 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /** The warm-up and the runs of one row in one column. */
 final class Cell {
 
 	static final int RUNS = 3;
+
+	private static final int COMPILER_PERCENT_MAX = 10;
 
 	private final Column column;
 
@@ -20,6 +23,7 @@ final class Cell {
 
 	private final List<Run> warmUps = new ArrayList<>();
 
+	/** The last runs, which count. */
 	private final List<Run> runs = new ArrayList<>();
 
 	private long compilerNanosBeforeRun;
@@ -28,7 +32,7 @@ final class Cell {
 
 	private long failures;
 
-	private boolean warm;
+	private boolean warmedUp;
 
 	Cell(Column column, Row row, Duration time) {
 		this.column = column;
@@ -36,12 +40,10 @@ final class Cell {
 		this.time = time;
 	}
 
-	Row row() {
-		return this.row;
-	}
-
-	boolean needsWarmUp() {
-		return !this.warm && !this.column.hasFailed();
+	/** Whether the warm-up has not ended, or compilers were busy in the runs after it. */
+	boolean isCold() {
+		double compilerPercent = this.runs.stream().mapToLong(Run::compilerPercent).average().orElse(0);
+		return !this.column.hasFailed() && (!this.warmedUp || compilerPercent > COMPILER_PERCENT_MAX);
 	}
 
 	void warmUp() throws IOException {
@@ -49,7 +51,7 @@ final class Cell {
 	}
 
 	/**
-	 * The cell is warm if its last rate is at most a tenth above the best one before, and
+	 * The warm-up ends if the last rate is at most a tenth above the best one before, and
 	 * the compilers of a JVM have worked for a tenth of a run at most. That includes the
 	 * pause since, because compilers that get no processor only seem idle.
 	 */
@@ -57,17 +59,25 @@ final class Cell {
 		attempt(() -> {
 			int last = this.warmUps.size() - 1;
 			long best = this.warmUps.stream().limit(last).mapToLong(Run::rate).max().orElse(-1);
-			this.warm = this.warmUps.get(last).rate() <= 1.1 * best && compilerPercent() <= 10;
+			long rate = this.warmUps.get(last).rate();
+			long compilerPercent = compilerPercent();
+			this.warmedUp = rate <= 1.1 * best && compilerPercent <= COMPILER_PERCENT_MAX;
+			System.err.printf("%s/%s, warm-up %d: %d/s, compilers %d %%%n", this.column.name(),
+					Options.nameOf(this.row), last + 1, rate, compilerPercent);
 		});
 	}
 
 	void measure() throws IOException {
+		if (this.runs.size() == RUNS) {
+			this.warmUps.add(this.runs.remove(0));
+		}
 		attempt(() -> this.runs.add(run()));
 	}
 
 	private Run run() throws Exception {
 		Processes processes = this.column.processes();
 		this.column.run("prepare " + this.row, Duration.ZERO);
+		long[] logBefore = processes.firstApplication().ask("log");
 		this.compilerNanosBeforeRun = processes.compilerNanos();
 		long cpuBefore = processes.cpuNanos() - this.compilerNanosBeforeRun;
 		List<long[]> results = (this.row == Row.VISITOR)
@@ -78,11 +88,21 @@ final class Cell {
 		long divisor = Math.max(1, operations.getSum());
 		Run run = new Run(Math.round(operations.getSum() * 1e9 / field(results, 1).getMax()),
 				field(results, 2).getMax(), cpuNanos / divisor, Math.round(100.0 * operations.getMin() / divisor),
-				compilerPercent());
+				compilerPercent(), growth(logBefore, processes.firstApplication().ask("log"), divisor));
 		this.acknowledged += operations.getSum();
 		this.failures += field(results, 3).getSum();
 		this.column.run("clean", Duration.ZERO);
 		return run;
+	}
+
+	/**
+	 * How the numbers of {@link Backend#log} have grown in 1,000 operations, if known.
+	 */
+	private static List<Long> growth(long[] before, long[] after, long operations) {
+		return (before[0] != after[0]) ? List.of()
+				: IntStream.range(1, after.length)
+					.mapToObj((i) -> Math.round(1_000.0 * (after[i] - before[i]) / operations))
+					.toList();
 	}
 
 	/** A field of {@link Load.Result} in all instances. */
@@ -109,9 +129,12 @@ final class Cell {
 			if (this.column.instances().size() > 1 && this.row != Row.VISITOR) {
 				writeRuns("slowest_percent", Run::slowestPercent);
 			}
+			writeGrowth("bytes_per_1000", 0);
+			writeGrowth("entries_per_1000", 1);
+			writeGrowth("revisions_per_1000", 2);
 			write("failures", this.failures);
 			write("warm_ups", this.warmUps.size());
-			write("warm", this.warm ? 1 : 0);
+			write("warm", isCold() ? 0 : 1);
 		});
 	}
 
@@ -129,6 +152,16 @@ final class Cell {
 		write(metric, this.runs.stream().mapToLong(value).toArray());
 	}
 
+	private void writeGrowth(String metric, int index) throws IOException {
+		long[] values = this.runs.stream()
+			.flatMap((run) -> run.growth().stream().skip(index).limit(1))
+			.mapToLong(Long::longValue)
+			.toArray();
+		if (values.length > 0) {
+			write(metric, values);
+		}
+	}
+
 	private void write(String metric, long... values) throws IOException {
 		this.column.write(Options.nameOf(this.row), metric, values);
 	}
@@ -137,7 +170,8 @@ final class Cell {
 		this.column.attempt(Options.nameOf(this.row), step);
 	}
 
-	private record Run(long rate, long p99Nanos, long cpuNanos, long slowestPercent, long compilerPercent) {
+	private record Run(long rate, long p99Nanos, long cpuNanos, long slowestPercent, long compilerPercent,
+			List<Long> growth) {
 	}
 
 }

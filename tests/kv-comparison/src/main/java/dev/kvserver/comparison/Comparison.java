@@ -26,12 +26,7 @@ public final class Comparison {
 
 	private final Duration runTime;
 
-	private final long end;
-
 	private final List<Column> columns = new ArrayList<>();
-
-	/** The cells that have no results yet, in the order of the rows. */
-	private final List<Cell> remaining = new ArrayList<>();
 
 	private final List<Column> invalidating = new ArrayList<>();
 
@@ -40,7 +35,6 @@ public final class Comparison {
 	private Comparison(Options options) {
 		this.options = options;
 		this.runTime = options.time("run-seconds");
-		this.end = System.nanoTime() + options.time("table-seconds").toNanos();
 	}
 
 	public static void main(String[] args) throws IOException {
@@ -54,7 +48,6 @@ public final class Comparison {
 			Comparison comparison = new Comparison(options);
 			try {
 				comparison.start(table);
-				comparison.plan();
 				comparison.measure();
 			}
 			finally {
@@ -95,35 +88,15 @@ public final class Comparison {
 		}
 	}
 
-	private void plan() throws IOException {
-		for (Row row : Row.values()) {
-			String name = Options.nameOf(row);
-			for (Column column : this.columns) {
-				column.attempt(name, () -> {
-					if (this.options.selects(column.name(), name) && column.setUp().measures(row)
-							&& column.instances().get(0).ask("supports " + row)[0] == 1) {
-						this.remaining.add(new Cell(column, row, this.runTime));
-					}
-				});
-			}
-		}
-	}
-
 	private void measure() throws IOException {
-		for (boolean first = true; !this.remaining.isEmpty(); first = false) {
-			Row row = this.remaining.get(0).row();
-			List<Cell> cells = this.remaining.stream().filter((cell) -> cell.row() == row).toList();
-			warmUp(cells, System.nanoTime() + warmUpNanos(cells, row.weight(first)));
-			for (int run = 0; run < Cell.RUNS; run++) {
-				for (int i = 0; i < cells.size(); i++) {
-					awaitIdle(System.nanoTime() + this.runTime.toNanos());
-					cells.get((run + i) % cells.size()).measure();
-				}
-			}
+		for (Row row : Row.values()) {
+			List<Cell> cells = cells(row);
+			long deadline = System.nanoTime() + this.options.time("warm-up-seconds").toNanos();
+			warmUp(cells, deadline);
+			takeTurns(cells, deadline);
 			for (Cell cell : cells) {
 				cell.finish();
 			}
-			this.remaining.removeAll(cells);
 		}
 		for (Column column : this.invalidating) {
 			column.attempt("invalidation", () -> invalidation(column));
@@ -134,30 +107,44 @@ public final class Comparison {
 		}
 	}
 
-	/** A row's share of the time that the remaining runs and their pauses leave. */
-	private long warmUpNanos(List<Cell> cells, int weight) {
-		long reserved = (this.runTime.toNanos() + 2 * IDLE_NANOS) * Cell.RUNS * this.remaining.size()
-				+ 3 * INVALIDATION.toNanos() * this.invalidating.size()
-				+ KILL.plusSeconds(4).toNanos() * this.killed.size();
-		int own = weight * cells.size();
-		int later = this.remaining.stream().skip(cells.size()).mapToInt((cell) -> cell.row().weight(false)).sum();
-		return (this.end - System.nanoTime() - reserved) * own / (own + later);
+	private List<Cell> cells(Row row) throws IOException {
+		String name = Options.nameOf(row);
+		List<Cell> cells = new ArrayList<>();
+		for (Column column : this.columns) {
+			column.attempt(name, () -> {
+				if (this.options.selects(column.name(), name) && column.setUp().measures(row)
+						&& column.instances().get(0).ask("supports " + row)[0] == 1) {
+					cells.add(new Cell(column, row, this.runTime));
+				}
+			});
+		}
+		return cells;
 	}
 
 	/** Each round ends with a pause, in which the compilers of all JVMs catch up. */
 	private void warmUp(List<Cell> cells, long deadline) throws IOException {
 		List<Cell> cold = cells;
-		do {
+		while (!cold.isEmpty() && System.nanoTime() - deadline < 0) {
 			for (Cell cell : cold) {
 				cell.warmUp();
 			}
-			awaitIdle(Math.min(deadline, System.nanoTime() + 5 * this.runTime.toNanos()));
+			awaitIdle(System.nanoTime() + 5 * this.runTime.toNanos());
 			for (Cell cell : cold) {
 				cell.checkWarmUp();
 			}
-			cold = cold.stream().filter(Cell::needsWarmUp).toList();
+			cold = cold.stream().filter(Cell::isCold).toList();
 		}
-		while (!cold.isEmpty() && deadline - System.nanoTime() > this.runTime.toNanos() * cold.size());
+	}
+
+	/** Only the last rounds count, and more follow if compilers have disturbed them. */
+	private void takeTurns(List<Cell> cells, long deadline) throws IOException {
+		for (int round = 0; round < Cell.RUNS
+				|| (cells.stream().anyMatch(Cell::isCold) && System.nanoTime() - deadline < 0); round++) {
+			for (int i = 0; i < cells.size(); i++) {
+				awaitIdle(System.nanoTime() + this.runTime.toNanos());
+				cells.get((round + i) % cells.size()).measure();
+			}
+		}
 	}
 
 	/** Waits until all set-ups together use less than a quarter of a core. */

@@ -51,6 +51,7 @@ public final class ComparisonApplication {
 		String[] words = command.split(" ", 2);
 		return switch (words[0]) {
 			case "leads" -> List.of(context.getBean(Backend.class).isLeader() ? 1L : 0L);
+			case "log" -> context.getBean(Backend.class).log();
 			case "start" -> workloads.start();
 			case "supports" -> List.of(workloads.supports(Row.valueOf(words[1])) ? 1L : 0L);
 			case "prepare" -> List.of(workloads.prepare(Row.valueOf(words[1])));

@@ -1,11 +1,14 @@
 package dev.kvserver.comparison;
 
+import java.util.List;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.report.MetricFamily;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
@@ -52,6 +55,11 @@ class KvBackend implements Backend {
 	}
 
 	@Override
+	public void updateCombined(String key, Update update) {
+		this.values.updateAsync(key, (value) -> update.apply(requireNonNull(value))).join();
+	}
+
+	@Override
 	public void increment(String counter) {
 		this.counters.counter(counter).incrementAndGet();
 	}
@@ -59,16 +67,6 @@ class KvBackend implements Backend {
 	@Override
 	public long count(String counter) {
 		return this.counters.counter(counter).get();
-	}
-
-	@Override
-	public void add(String adder) {
-		this.counters.counter(adder).incrementAndGet();
-	}
-
-	@Override
-	public long sum(String adder) {
-		return this.counters.counter(adder).get();
 	}
 
 	@Override
@@ -80,6 +78,22 @@ class KvBackend implements Backend {
 	public boolean isLeader() {
 		KvServerStatus status = this.server.getObject().status();
 		return status.leaderId() == status.memberId();
+	}
+
+	@Override
+	public List<Long> log() {
+		MetricFamily bytes = metric("etcd_disk_wal_write_bytes_total");
+		return List.of(bytes.since().toEpochMilli(), value(bytes),
+				value(metric("etcd_server_proposals_committed_total")),
+				value(metric("etcd_debugging_mvcc_current_revision")));
+	}
+
+	private MetricFamily metric(String name) {
+		return requireNonNull(this.server.getObject().metric(name), name);
+	}
+
+	private static long value(MetricFamily metric) {
+		return (long) metric.samples().get(0).value();
 	}
 
 }

@@ -15,8 +15,9 @@ import static java.util.Objects.requireNonNull;
 /** The arguments of the driver, which docs/reference/comparison.md explains. */
 final class Options {
 
-	private final Map<String, String> values = new HashMap<>(Map.of("set-ups", ".*", "rows", ".*", "skip", "", "base",
-			"", "jvm", "", "run-seconds", "3", "table-seconds", "1200", "csv", "target/results.csv"));
+	private final Map<String, String> values = new HashMap<>(
+			Map.of("set-ups", ".*", "rows", "create|change|click|read|count|limits|limit|combined|update", "skip", "",
+					"base", "", "jvm", "", "run-seconds", "3", "warm-up-seconds", "600", "csv", "target/results.csv"));
 
 	Options(String[] arguments) {
 		for (String argument : arguments) {

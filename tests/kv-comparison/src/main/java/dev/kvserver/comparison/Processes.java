@@ -26,11 +26,12 @@ final class Processes implements AutoCloseable {
 
 	/**
 	 * The heap is resident from the start. Compiler threads never end, so that their time
-	 * is known, and keep their queues during a pause. Hazelcast asks for the packages.
+	 * is known, and keep their queues during a pause, in which two of C2 can use two
+	 * cores. Hazelcast asks for the packages.
 	 */
 	private static final String JVM_OPTIONS = """
 			-Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:+UseG1GC -XX:-UseDynamicNumberOfCompilerThreads
-			-XX:TieredCompileTaskTimeout=600000 -XX:+UseTransparentHugePages
+			-XX:CICompilerCount=3 -XX:TieredCompileTaskTimeout=600000 -XX:+UseTransparentHugePages
 			--add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED
 			--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED
 			--add-opens java.management/sun.management=ALL-UNNAMED
@@ -155,6 +156,13 @@ final class Processes implements AutoCloseable {
 		catch (IOException ex) {
 			return false;
 		}
+	}
+
+	/**
+	 * The application that was started first, which is the server if that is external.
+	 */
+	Instance firstApplication() {
+		return new Instance(this.jvms.get(0));
 	}
 
 	/** The number of JVMs, including an external KV Server. */

@@ -4,10 +4,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
@@ -43,6 +46,7 @@ import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.cache.RedisCacheWriter;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConverters;
 import org.springframework.data.redis.core.RedisTemplate;
 import org.springframework.data.redis.serializer.RedisSerializer;
 import org.springframework.session.data.redis.RedisSessionRepository;
@@ -80,6 +84,9 @@ class RedisBackend implements Backend {
 	private final RedisClient withoutReconnects;
 
 	private final Map<String, Object> locks = new ConcurrentHashMap<>();
+
+	/** The updates of each key that wait for their turn. */
+	private final Map<String, Batch> batches = new ConcurrentHashMap<>();
 
 	private final ProxyManager<Object> buckets = new LettuceBasedProxyManagerBuilder<>(new BucketCommands())
 		.expirationAfterWrite(ExpirationAfterWriteStrategy.basedOnTimeForRefillingBucketUpToMax(Duration.ofMinutes(1)))
@@ -141,11 +148,31 @@ class RedisBackend implements Backend {
 	/** As with KV Server, the threads of an instance take turns and do not conflict. */
 	@Override
 	public void update(String key, Update update) {
-		synchronized (this.locks.computeIfAbsent(key, (any) -> new Object())) {
+		synchronized (lock(key)) {
 			while (!write((redis) -> tryUpdate(redis.sync(), key, update))) {
 				// Another instance was faster.
 			}
 		}
+	}
+
+	/** The first thread of a batch waits for its turn, and writes for all of them. */
+	@Override
+	public void updateCombined(String key, Update update) {
+		Batch batch = this.batches.merge(key, new Batch(update, Thread.currentThread(), new CompletableFuture<>()),
+				Batch::and);
+		if (batch.writer().equals(Thread.currentThread())) {
+			var unused = batch.written().completeAsync(() -> {
+				synchronized (lock(key)) {
+					update(key, requireNonNull(this.batches.remove(key)).update());
+				}
+				return true;
+			}, Runnable::run);
+		}
+		batch.written().join();
+	}
+
+	private Object lock(String key) {
+		return this.locks.computeIfAbsent(key, (any) -> new Object());
 	}
 
 	private static boolean tryUpdate(RedisCommands<String, byte[]> redis, String key, Update update) {
@@ -196,6 +223,24 @@ class RedisBackend implements Backend {
 	@Override
 	public boolean isLeader() {
 		return false;
+	}
+
+	/** A rewrite of the append-only file changes its size when it ends. */
+	@Override
+	public List<Long> log() {
+		Properties info = requireNonNull(LettuceConverters.toProperties(this.shared.sync().info("persistence")));
+		ToLongFunction<String> field = (name) -> Long.parseLong(info.getProperty(name));
+		return (field.applyAsLong("aof_enabled") == 0) ? Backend.super.log()
+				: List.of(field.applyAsLong("aof_rewrites") - field.applyAsLong("aof_rewrite_in_progress"),
+						field.applyAsLong("aof_current_size"));
+	}
+
+	private record Batch(Update update, Thread writer, CompletableFuture<Boolean> written) {
+
+		Batch and(Batch later) {
+			return new Batch((value) -> later.update.apply(this.update.apply(value)), this.writer, this.written);
+		}
+
 	}
 
 	/**

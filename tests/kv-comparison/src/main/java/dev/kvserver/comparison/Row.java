@@ -4,32 +4,24 @@ package dev.kvserver.comparison;
 enum Row {
 
 	/** Sessions. */
-	CREATE(8), READ(3), CHANGE(2), VISITOR(1),
+	CREATE, CHANGE, CLICK, READ, VISITOR,
 
 	/** ShedLock. */
-	LOCK(2),
+	LOCK,
 
-	/** Operations whose sum can be read afterwards. */
-	UPDATE(2), COUNT(1), ADD(1), LIMITS(2), LIMIT(1),
+	/**
+	 * Operations whose sum can be read afterwards. The fast ones come first, since they
+	 * need less time to get the common code compiled.
+	 */
+	COUNT, LIMITS, LIMIT, COMBINED, UPDATE,
 
 	/** Cache hits. */
-	PLAIN(1), NEAR(1), CAFFEINE(1);
-
-	private final int weight;
-
-	Row(int weight) {
-		this.weight = weight;
-	}
-
-	/** Its part of the time for warm-ups. The first row compiles most of the code. */
-	int weight(boolean first) {
-		return first ? CREATE.weight : this.weight;
-	}
+	PLAIN, NEAR, CAFFEINE;
 
 	/** Whether its sum is checked. */
 	boolean hasTotal() {
 		return switch (this) {
-			case UPDATE, COUNT, ADD, LIMITS, LIMIT -> true;
+			case COUNT, LIMITS, LIMIT, COMBINED, UPDATE -> true;
 			default -> false;
 		};
 	}

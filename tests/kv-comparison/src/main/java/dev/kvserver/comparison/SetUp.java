@@ -53,7 +53,7 @@ enum SetUp {
 	boolean measures(Row row) {
 		return switch (this) {
 			case DATABASE_KV, DATABASE_JDBC, DISTANT_KV, DISTANT_JDBC ->
-				EnumSet.of(Row.READ, Row.CHANGE, Row.VISITOR, Row.LOCK, Row.UPDATE, Row.COUNT).contains(row);
+				EnumSet.of(Row.READ, Row.CLICK, Row.CHANGE, Row.VISITOR, Row.LOCK, Row.UPDATE, Row.COUNT).contains(row);
 			default -> row.hasTotal() || (!isCluster() && row != Row.VISITOR && row != Row.LOCK);
 		};
 	}

@@ -3,9 +3,11 @@ package dev.kvserver.comparison;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -13,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
@@ -26,6 +29,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.caffeine.CaffeineCache;
+import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
 import org.springframework.stereotype.Component;
@@ -43,6 +47,11 @@ class Workloads {
 	static final String VALUE = "v".repeat(1_000);
 
 	private static final int SESSIONS = 10_000;
+
+	private static final String LARGE_VALUE = VALUE.repeat(4);
+
+	/** The time from the click of one user to that of the next. */
+	private static final Duration CLICK_INTERVAL = Duration.ofMinutes(1).dividedBy(SESSIONS);
 
 	static final int THREADS = 32;
 
@@ -69,7 +78,15 @@ class Workloads {
 
 	private final ObjectProvider<LockProvider> locks;
 
+	/** The sessions of the current row. */
 	private final AtomicReferenceArray<String> ids = new AtomicReferenceArray<>(SESSIONS);
+
+	private final Set<Row> rowsWithSessions = EnumSet.noneOf(Row.class);
+
+	/** The logins are the first clicks. */
+	private final AtomicLong clicks = new AtomicLong(SESSIONS);
+
+	private volatile Instant firstClick = Instant.EPOCH;
 
 	private final Queue<String> created = new ConcurrentLinkedQueue<>();
 
@@ -89,7 +106,7 @@ class Workloads {
 	/** Writes the values that are updated, as soon as a cluster has formed. */
 	List<Long> start() throws Exception {
 		return Load.run(1, 1, PREPARATION_NANOS, (random) -> {
-			for (int i = 0; i < CONTENDED_KEYS; i++) {
+			for (int i = 0; i < 2 * CONTENDED_KEYS; i++) {
 				this.backend.put(KEYS[i], "0 " + VALUE);
 			}
 			return false;
@@ -100,7 +117,10 @@ class Workloads {
 	boolean supports(Row row) {
 		try {
 			return switch (row) {
-				case ADD -> this.backend.sum("adder") == 0;
+				case COMBINED -> {
+					this.backend.updateCombined(contended(row, 0), (value) -> value);
+					yield true;
+				}
 				case LIMIT, LIMITS -> taken("limit") == 0;
 				default -> true;
 			};
@@ -114,10 +134,20 @@ class Workloads {
 	long prepare(Row row) throws Exception {
 		return switch (row) {
 			case CAFFEINE, NEAR, PLAIN -> forEach(KEYS.length, (i) -> cache(row).get(KEYS[i], () -> VALUE));
-			case READ, CHANGE, VISITOR ->
-				(this.ids.get(0) != null) ? SESSIONS : forEach(SESSIONS, (i) -> this.ids.set(i, newSession()));
+			case READ, CLICK, CHANGE, VISITOR -> this.rowsWithSessions.add(row) ? createSessions(row) : SESSIONS;
 			default -> 0;
 		};
+	}
+
+	/** A session's second request can differ from the later ones, so it is made here. */
+	private long createSessions(Row row) throws Exception {
+		this.firstClick = Instant.now();
+		return forEach(SESSIONS, (i) -> {
+			this.ids.set(i, (row == Row.CLICK) ? logIn(i) : newSession());
+			if (row == Row.READ) {
+				read(this.ids.get(i));
+			}
+		});
 	}
 
 	Load.Result run(Row row, long nanos) throws Exception {
@@ -125,17 +155,19 @@ class Workloads {
 			case CAFFEINE, NEAR -> hits(cache(row), 1, 64, nanos);
 			case PLAIN -> hits(cache(row), THREADS, 8, nanos);
 			case CREATE -> repeat(nanos, (random) -> this.created.add(newSession()));
-			case READ -> repeat(nanos, (random) -> request(anyId(random), false));
-			case CHANGE -> repeat(nanos, (random) -> request(anyId(random), true));
+			case READ -> repeat(nanos, (random) -> read(anyId(random)));
+			case CLICK -> repeat(nanos, (random) -> click(this.clicks.getAndIncrement()));
+			case CHANGE -> repeat(nanos, (random) -> change(anyId(random)));
 			case VISITOR -> Load.run(1, 1, nanos, (random) -> {
-				request(this.ids.get(0), true);
+				change(this.ids.get(0));
 				return true;
 			});
 			case LOCK -> repeat(nanos, (random) -> lockAndUnlock());
-			case UPDATE ->
-				repeat(nanos, (random) -> this.backend.update(KEYS[random.nextInt(CONTENDED_KEYS)], Workloads::addOne));
+			case UPDATE -> repeat(nanos,
+					(random) -> this.backend.update(contended(row, random.nextInt(CONTENDED_KEYS)), Workloads::addOne));
+			case COMBINED -> repeat(nanos, (random) -> this.backend
+				.updateCombined(contended(row, random.nextInt(CONTENDED_KEYS)), Workloads::addOne));
 			case COUNT -> repeat(nanos, (random) -> this.backend.increment("counter"));
-			case ADD -> repeat(nanos, (random) -> this.backend.add("adder"));
 			case LIMIT -> repeat(nanos, (random) -> take("limit"));
 			case LIMITS -> repeat(nanos, (random) -> take(CLIENTS[random.nextInt(CLIENTS.length)]));
 		};
@@ -152,10 +184,9 @@ class Workloads {
 	long total(Row row) throws Exception {
 		AtomicLong total = new AtomicLong();
 		switch (row) {
-			case UPDATE ->
-				forEach(CONTENDED_KEYS, (i) -> total.addAndGet(number(requireNonNull(this.backend.get(KEYS[i])))));
+			case UPDATE, COMBINED -> forEach(CONTENDED_KEYS,
+					(i) -> total.addAndGet(number(requireNonNull(this.backend.get(contended(row, i))))));
 			case COUNT -> total.set(this.backend.count("counter"));
-			case ADD -> total.set(this.backend.sum("adder"));
 			case LIMIT -> total.set(taken("limit"));
 			case LIMITS -> forEach(CLIENTS.length, (i) -> total.addAndGet(taken(CLIENTS[i])));
 			default -> throw new IllegalArgumentException(row + " has no total");
@@ -234,15 +265,52 @@ class Workloads {
 		return this.ids.get(skewed(random, SESSIONS));
 	}
 
+	/**
+	 * Returns the id of a large session with a login. Sessions have different ages, or
+	 * what a product does every few minutes would fall into one run for all of them.
+	 */
+	private String logIn(int user) {
+		Session session = this.sessions.createSession();
+		session.setLastAccessedTime(timeOfClick(user).minus(Duration.ofMinutes(user % 15)));
+		session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "user" + user);
+		session.setAttribute("profile", LARGE_VALUE);
+		this.sessions.save(session);
+		return session.getId();
+	}
+
+	/** No time has passed since the previous request of the session. */
+	private void read(String id) {
+		request(id, Session::getLastAccessedTime, false);
+	}
+
+	/** The users take turns, so a minute has passed since the previous request. */
+	private void click(long number) {
+		request(this.ids.get((int) (number % SESSIONS)), (session) -> timeOfClick(number), false);
+	}
+
+	/** This clock advances with the requests, however fast they are. */
+	private Instant timeOfClick(long number) {
+		return this.firstClick.plusNanos(number * CLICK_INTERVAL.toNanos());
+	}
+
+	private void change(String id) {
+		request(id, (session) -> Instant.now(), true);
+	}
+
 	/** Makes the calls that Spring Session's filter makes for a request. */
-	private void request(String id, boolean changing) {
+	private void request(String id, Function<Session, Instant> time, boolean changing) {
 		Session session = requireNonNull(this.sessions.findById(id));
-		session.setLastAccessedTime(Instant.now());
+		session.setLastAccessedTime(time.apply(session));
 		String profile = session.getRequiredAttribute("profile");
 		if (changing) {
 			session.setAttribute("visits", profile.length() + session.<Integer>getRequiredAttribute("visits"));
 		}
 		this.sessions.save(session);
+	}
+
+	/** Both rows of updates have their own keys, and so their own totals. */
+	private static String contended(Row row, int index) {
+		return KEYS[(row == Row.UPDATE) ? index : CONTENDED_KEYS + index];
 	}
 
 	private static String addOne(String value) {
