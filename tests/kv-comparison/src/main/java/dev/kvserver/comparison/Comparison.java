@@ -147,14 +147,18 @@ public final class Comparison {
 		}
 	}
 
-	/** Waits until all set-ups together use less than a quarter of a core. */
+	/**
+	 * Waits until all set-ups together use less than a quarter of a core, and have no
+	 * work left.
+	 */
 	private void awaitIdle(long deadline) {
 		boolean busy;
 		do {
 			long before = cpuNanos();
 			Load.pause(IDLE_NANOS);
-			busy = cpuNanos() - before > IDLE_NANOS / 4
-					|| this.columns.stream().anyMatch((column) -> column.processes().isRedisSaving());
+			busy = cpuNanos() - before > IDLE_NANOS / 4 || this.columns.stream()
+				.map(Column::processes)
+				.anyMatch((processes) -> processes.isCompiling() || processes.isRedisSaving());
 		}
 		while (busy && System.nanoTime() - deadline < 0);
 	}

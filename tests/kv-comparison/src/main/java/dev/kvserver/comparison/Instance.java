@@ -28,7 +28,7 @@ record Instance(Process process) {
 	}
 
 	static long[] await(Future<long[]> response) throws Exception {
-		return response.get(2, TimeUnit.MINUTES);
+		return response.get(10, TimeUnit.MINUTES);
 	}
 
 	private long[] receive() throws IOException {

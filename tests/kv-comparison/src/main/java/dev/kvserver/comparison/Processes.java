@@ -26,12 +26,11 @@ final class Processes implements AutoCloseable {
 
 	/**
 	 * The heap is resident from the start. Compiler threads never end, so that their time
-	 * is known, and keep their queues during a pause, in which two of C2 can use two
-	 * cores. Hazelcast asks for the packages.
+	 * is known, and keep their queues during a pause. Hazelcast asks for the packages.
 	 */
 	private static final String JVM_OPTIONS = """
 			-Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:+UseG1GC -XX:-UseDynamicNumberOfCompilerThreads
-			-XX:CICompilerCount=3 -XX:TieredCompileTaskTimeout=600000 -XX:+UseTransparentHugePages
+			-XX:TieredCompileTaskTimeout=600000 -XX:+UseTransparentHugePages
 			--add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED
 			--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED
 			--add-opens java.management/sun.management=ALL-UNNAMED
@@ -193,7 +192,8 @@ final class Processes implements AutoCloseable {
 		if (this.compilers.isEmpty()) {
 			for (Process jvm : this.jvms) {
 				try (Stream<Path> threads = Files.list(Path.of("/proc/" + jvm.pid() + "/task"))) {
-					threads.filter(Processes::isCompiler).forEach(this.compilers::add);
+					threads.filter((thread) -> contains(thread.resolve("comm"), " CompilerThre"))
+						.forEach(this.compilers::add);
 				}
 			}
 		}
@@ -205,9 +205,14 @@ final class Processes implements AutoCloseable {
 		return nanos;
 	}
 
-	private static boolean isCompiler(Path thread) {
+	/** Whether a compiler has work, even if it waits for a processor. */
+	boolean isCompiling() {
+		return this.compilers.stream().anyMatch((thread) -> contains(thread.resolve("stat"), ") R "));
+	}
+
+	private static boolean contains(Path fileOfThread, String text) {
 		try {
-			return Files.readString(thread.resolve("comm")).contains(" CompilerThre");
+			return Files.readString(fileOfThread).contains(text);
 		}
 		catch (IOException ex) {
 			return false; // the thread has ended

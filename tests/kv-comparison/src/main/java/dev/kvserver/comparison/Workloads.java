@@ -68,7 +68,7 @@ class Workloads {
 		.addLimit((limit) -> limit.capacity(TOKENS).refillIntervally(TOKENS, Duration.ofDays(1)))
 		.build();
 
-	private static final long PREPARATION_NANOS = Duration.ofMinutes(2).toNanos();
+	private static final long PREPARATION_NANOS = Duration.ofMinutes(5).toNanos();
 
 	private final Backend backend;
 
