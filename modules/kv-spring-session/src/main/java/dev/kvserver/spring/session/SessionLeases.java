@@ -2,9 +2,13 @@ package dev.kvserver.spring.session;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -37,17 +41,32 @@ final class SessionLeases {
 
 	private final SessionKeys keys;
 
+	/** The leases whose key this instance has written. Their ids sort by their ends. */
+	private final NavigableSet<Long> registered = new ConcurrentSkipListSet<>();
+
 	SessionLeases(ClientContext client, SessionKeys keys) {
 		this.client = client.background();
 		this.keys = keys;
 	}
 
 	/** The operation that creates the key of a lease, unless it exists. */
-	RequestOp register(long endSeconds, long lease) {
+	RequestOp register(long lease) {
+		long endSeconds = Objects.requireNonNull(DeadlineLeases.deadline(lease)).getEpochSecond();
 		// Without "id-", the key would have the same format as the key of a lock.
 		String key = this.keys.leases(endSeconds) + "id-" + Long.toHexString(lease);
 		return Requests.op(Requests.txnIf(Requests.modifiedAt(Keys.of(key), 0),
 				Requests.putOp(Keys.of(key), ByteString.EMPTY, lease)));
+	}
+
+	/** Notes that a transaction with {@link #register} has succeeded. */
+	void setRegistered(long lease) {
+		if (this.registered.add(lease)) {
+			this.registered.headSet(DeadlineLeases.id(this.client.timer().now(), 0)).clear();
+		}
+	}
+
+	boolean isRegistered(long lease) {
+		return this.registered.contains(lease);
 	}
 
 	/** Revokes overdue leases, and returns the time until the next call. Never fails. */

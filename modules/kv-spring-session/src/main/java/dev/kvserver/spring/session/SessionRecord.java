@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -15,6 +17,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.format.KeyFormats;
 
 import static java.util.function.Predicate.not;
@@ -25,6 +28,10 @@ import static java.util.function.Predicate.not;
  * A session ends at the first multiple of a step after its timeout. The step is about a
  * fiftieth of the timeout. So most accesses do not move the end and need no write, and
  * sessions that end together can share a lease.
+ * <p>
+ * An access that moves the end only moves the key to a later lease, whose id tells the
+ * end. Since leases are not authenticated, that only counts for a while after the access
+ * in the value. Then the value is written again.
  *
  * @param id the id of the session
  * @param created when it was created, in whole milliseconds
@@ -45,8 +52,12 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 
 	private static final int STEPS_MIN = 50;
 
-	/** Keeps the stored access time meaningful if the step is long. */
-	private static final Duration UNSTORED_ACCESS_MAX = Duration.ofMinutes(1);
+	/**
+	 * How far the access time in the value may lag behind. A writer without the secret
+	 * can prolong a session by that much. With a click each minute, one in 15 writes the
+	 * value.
+	 */
+	private static final Duration ACCESS_LAG_MAX = Duration.ofMinutes(15);
 
 	/** The format level that introduced this encoding. */
 	private static final int LEVEL = 1;
@@ -63,9 +74,37 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		if (deadline.equals(Instant.MAX)) {
 			return NEVER;
 		}
-		// With powers of two, sessions with different timeouts share their ends, too.
-		long step = Math.max(1, Long.highestOneBit(this.timeout.toSeconds() / STEPS_MIN));
+		long step = stepSeconds();
 		return (Math.floorDiv(deadline.minusMillis(1).getEpochSecond(), step) + 1) * step;
+	}
+
+	/** With powers of two, sessions with different timeouts share their ends, too. */
+	private long stepSeconds() {
+		return Math.max(1, Long.highestOneBit(this.timeout.toSeconds() / STEPS_MIN));
+	}
+
+	/**
+	 * Returns this value with the earliest access that can have moved it to its lease. A
+	 * lease that no access can explain is ignored.
+	 */
+	SessionRecord onLease(long lease) {
+		Instant end = DeadlineLeases.deadline(lease);
+		if (end == null || endSeconds() == NEVER) {
+			return this;
+		}
+		long step = stepSeconds();
+		Instant earliest = lastAccessUntil((end.getEpochSecond() / step - 1) * step).plusMillis(1);
+		return (earliest.isAfter(this.accessed) && mayLag(this.accessed, earliest)) ? withAccess(earliest) : this;
+	}
+
+	/** Returns the last access with which the session ends in that second. */
+	private Instant lastAccessUntil(long endSeconds) {
+		return Instant.ofEpochSecond(endSeconds).minusMillis(this.timeout.toMillis());
+	}
+
+	/** Whether a value with an access time may remain after a later access. */
+	static boolean mayLag(Instant written, Instant later) {
+		return later.isBefore(written.plus(ACCESS_LAG_MAX));
 	}
 
 	boolean hasEnded(Instant now) {
@@ -89,8 +128,7 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	boolean differsFrom(SessionRecord other) {
 		return !this.id.equals(other.id) || !this.attributes.equals(other.attributes) || this.standing != other.standing
 				|| !this.timeout.equals(other.timeout) || endSeconds() != other.endSeconds()
-				|| this.accessed.isBefore(other.accessed.minusSeconds(1))
-				|| !this.accessed.isBefore(other.accessed.plus(UNSTORED_ACCESS_MAX));
+				|| this.accessed.isBefore(other.accessed.minusSeconds(1)) || !mayLag(other.accessed, this.accessed);
 	}
 
 	/** Whether this only differs from another version by a later access. */
@@ -121,9 +159,10 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 
 	/**
 	 * Returns this session with the changes of a request. What the request has not
-	 * changed keeps the value that concurrent requests have given it.
+	 * changed keeps the value that concurrent requests have given it. A new timeout also
+	 * has to cover the accesses that the old one did not need to store.
 	 */
-	SessionRecord merge(SessionRecord before, SessionRecord after) {
+	SessionRecord merge(SessionRecord before, SessionRecord after, Instant now) {
 		Map<String, ByteString> merged = new HashMap<>(this.attributes);
 		before.attributes.keySet().stream().filter(not(after.attributes::containsKey)).forEach(merged::remove);
 		after.attributes.forEach((name, value) -> {
@@ -132,9 +171,25 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 			}
 		});
 		boolean laterAccess = !this.accessed.equals(before.accessed) && this.accessed.isAfter(after.accessed);
-		return new SessionRecord(after.id, this.created, laterAccess ? this.accessed : after.accessed,
-				after.timeout.equals(before.timeout) ? this.timeout : after.timeout, merged, this.indexes,
+		Instant access = laterAccess ? this.accessed : after.accessed;
+		Duration interval = after.timeout.equals(before.timeout) ? this.timeout : after.timeout;
+		if (!interval.equals(this.timeout) && !after.accessed.isBefore(before.accessed)) {
+			access = Collections.max(List.of(access, lastPossibleAccess(now)));
+		}
+		return new SessionRecord(after.id, this.created, access, interval, merged, this.indexes,
 				(after.standing != before.standing) ? this.standing.afterAnotherRequest() : this.standing);
+	}
+
+	/** Any later access would have been stored. */
+	private Instant lastPossibleAccess(Instant now) {
+		long end = endSeconds();
+		return Collections.min(List.of(now.truncatedTo(ChronoUnit.MILLIS), this.accessed.plus(ACCESS_LAG_MAX),
+				(end != NEVER) ? lastAccessUntil(end) : Instant.MAX));
+	}
+
+	private SessionRecord withAccess(Instant access) {
+		return new SessionRecord(this.id, this.created, access, this.timeout, this.attributes, this.indexes,
+				this.standing);
 	}
 
 	SessionRecord withIndexes(Set<String> hashes, boolean login) {

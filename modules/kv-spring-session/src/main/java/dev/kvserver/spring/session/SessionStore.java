@@ -64,7 +64,7 @@ final class SessionStore {
 	private static final int ANNOUNCED_BYTES_MAX = 750 * 1024;
 
 	/** An evictable session needs a lease, even if it has no timeout. */
-	private static final long DISTANT_END_SECONDS = Instant.parse("2200-01-01T00:00:00Z").getEpochSecond();
+	private static final Instant DISTANT_END = Instant.parse("2200-01-01T00:00:00Z");
 
 	/**
 	 * The previous write ends on the thread of another request, with its trace and user.
@@ -142,8 +142,8 @@ final class SessionStore {
 		}
 		ByteString plaintext = this.client.encryption().decrypt(entry.key(), entry.value());
 		SessionRecord content = (plaintext != null) ? SessionRecord.decode(entry.key(), plaintext) : null;
-		return (content != null) ? new StoredSession(content, entry.createRevision(), entry.modRevision(),
-				entry.lease(), entry.value().size()) : null;
+		return (content != null) ? new StoredSession(content.onLease(entry.lease()), content.accessed(),
+				entry.createRevision(), entry.modRevision(), entry.lease(), entry.value().size()) : null;
 	}
 
 	/** Encrypts the whole session, so that merges compare the plaintext of attributes. */
@@ -251,7 +251,7 @@ final class SessionStore {
 			return find(content.id()).thenCompose(retry::with);
 		}
 		checkDeadline(change.deadlineNanos());
-		SessionRecord merged = content.merge(change.before(), change.after());
+		SessionRecord merged = content.merge(change.before(), change.after(), now());
 		if (merged.isExpired(content, now())) {
 			return remove(current, retry);
 		}
@@ -386,10 +386,18 @@ final class SessionStore {
 
 		private final String currentKey;
 
-		private final ByteString value;
+		/** {@code null} if the key keeps its value, and only moves to a later lease. */
+		private final @Nullable ByteString value;
+
+		private final Instant writtenAccess;
+
+		private final int bytes;
 
 		/** The lease in the request that was sent last, 0 for none. */
 		private volatile long leaseId;
+
+		/** Whether that request also creates the key of the lease. */
+		private volatile boolean registers;
 
 		Write(@Nullable StoredSession current, SessionRecord next) {
 			this.current = current;
@@ -397,7 +405,16 @@ final class SessionStore {
 			this.key = this.keys.data(next.id());
 			this.currentKey = (current != null && !current.content().id().equals(next.id()))
 					? this.keys.data(current.content().id()) : this.key;
-			this.value = encode(this.key, next);
+			if (current != null && current.hasValueFor(next)) {
+				this.value = null;
+				this.writtenAccess = current.writtenAccess();
+				this.bytes = current.bytes();
+			}
+			else {
+				this.value = encode(this.key, next);
+				this.writtenAccess = next.accessed();
+				this.bytes = this.value.size();
+			}
 		}
 
 		CompletableFuture<@Nullable StoredSession> commit(Retry retry) {
@@ -411,31 +428,36 @@ final class SessionStore {
 			WriteCost cost = cost();
 			long end = this.next.endSeconds();
 			StoredSession before = this.current;
-			// Each encryption differs, and nobody else knows a new id yet.
-			WriteEvidence evidence = (before == null || createsKey()) ? WriteEvidence.PRESENT
-					: new WriteEvidence(before.modRevision(), true);
 			if (before != null && fitsLeaseOf(before)) {
-				return budget.write(cost, () -> client.txnOnceAsync(request(before.lease()).build(), evidence));
+				return budget.write(cost, () -> send(request(before.lease()).build()));
 			}
 			if (this.next.standing() != SessionStanding.LOGGED_IN) {
-				long evictedAt = (end != SessionRecord.NEVER) ? end : DISTANT_END_SECONDS;
-				return budget.writeOnce(cost,
-						new Eviction(this.next.standing().rank(cost), Instant.ofEpochSecond(evictedAt)), evidence,
-						(lease) -> request(lease, evictedAt));
+				Instant evictedAt = (end != SessionRecord.NEVER) ? Instant.ofEpochSecond(end) : DISTANT_END;
+				return budget.write(cost, new Eviction(this.next.standing().rank(cost), evictedAt),
+						this::requestWithNewLease, this::send);
 			}
-			return budget.write(cost,
-					() -> (end == SessionRecord.NEVER) ? client.txnOnceAsync(request(0).build(), evidence)
-							: client.withLease(Instant.ofEpochSecond(end),
-									(lease) -> client.txnOnceAsync(request(lease, end).build(), evidence)));
+			return budget.write(cost, () -> (end == SessionRecord.NEVER) ? send(request(0).build()) : client
+				.withLease(Instant.ofEpochSecond(end), (lease) -> send(requestWithNewLease(lease).build())));
+		}
+
+		private CompletableFuture<TxnResponse> send(TxnRequest request) {
+			ClientContext client = SessionStore.this.client;
+			if (this.value == null) {
+				// If a lost attempt has moved the key, the next one finds nothing to do.
+				return client.repeat(() -> client.txnAsync(request));
+			}
+			// Each encryption differs, and nobody else knows a new id yet.
+			return client.txnOnceAsync(request, (this.current == null || createsKey()) ? WriteEvidence.PRESENT
+					: new WriteEvidence(this.current.modRevision(), true));
 		}
 
 		private WriteCost cost() {
 			StoredSession before = this.current;
 			if (before == null) {
-				return new WriteCost(1 + this.next.indexes().size(), this.value.size(), 0);
+				return new WriteCost(1 + this.next.indexes().size(), this.bytes, 0);
 			}
 			return new WriteCost(Math.max(0, this.next.indexes().size() - before.content().indexes().size()),
-					this.value.size(), before.bytes());
+					this.bytes, before.bytes());
 		}
 
 		/**
@@ -445,11 +467,14 @@ final class SessionStore {
 			SessionStanding standing = this.next.standing();
 			return before.content().endSeconds() == this.next.endSeconds() && before.content().standing() == standing
 					&& (standing == SessionStanding.LOGGED_IN
-							|| Integer.highestOneBit(before.bytes()) == Integer.highestOneBit(this.value.size()));
+							|| Integer.highestOneBit(before.bytes()) == Integer.highestOneBit(this.bytes));
 		}
 
-		private TxnRequest.Builder request(long lease, long endSeconds) {
-			return request(lease).addSuccess(SessionStore.this.leases.register(endSeconds, lease));
+		/** Without the key of the lease, a move fits into one sector of the log. */
+		private TxnRequest.Builder requestWithNewLease(long lease) {
+			SessionLeases leases = SessionStore.this.leases;
+			this.registers = this.value != null || !leases.isRegistered(lease);
+			return this.registers ? request(lease).addSuccess(leases.register(lease)) : request(lease);
 		}
 
 		private TxnRequest.Builder request(long lease) {
@@ -475,9 +500,14 @@ final class SessionStore {
 		}
 
 		private void addWrites(TxnRequest.Builder txn) {
-			txn.addSuccess(Requests.putOp(Keys.of(this.key), this.value, this.leaseId));
+			txn.addSuccessBuilder()
+				.getRequestPutBuilder()
+				.setKey(Keys.of(this.key))
+				.setValue((this.value != null) ? this.value : ByteString.EMPTY)
+				.setIgnoreValue(this.value == null)
+				.setLease(this.leaseId);
 			if (hasTemporaryKey()) {
-				SessionRecord announced = (this.value.size() <= ANNOUNCED_BYTES_MAX) ? this.next
+				SessionRecord announced = (this.bytes <= ANNOUNCED_BYTES_MAX) ? this.next
 						: this.next.withoutAttributes();
 				txn.addSuccess(Requests.putOp(Keys.of(temporaryKey()),
 						(this.current == null) ? encode(temporaryKey(), announced) : ByteString.EMPTY, this.leaseId));
@@ -511,8 +541,12 @@ final class SessionStore {
 		}
 
 		private CompletableFuture<@Nullable StoredSession> written(long revision) {
+			if (this.registers) {
+				SessionStore.this.leases.setRegistered(this.leaseId);
+			}
 			long created = (this.current == null || createsKey()) ? revision : this.current.createRevision();
-			StoredSession stored = new StoredSession(this.next, created, revision, this.leaseId, this.value.size());
+			StoredSession stored = new StoredSession(this.next, this.writtenAccess, created, revision, this.leaseId,
+					this.bytes);
 			return hasTemporaryKey()
 					? SessionStore.this.temporaryKeys.delete(temporaryKeys()).thenApply((ended) -> stored)
 					: CompletableFuture.completedFuture(stored);

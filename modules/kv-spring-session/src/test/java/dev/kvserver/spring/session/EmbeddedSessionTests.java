@@ -24,6 +24,7 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
@@ -133,11 +134,11 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
-	void accessOfASessionWithoutTimeoutIsStoredOncePerMinute() {
+	void accessOfASessionWithoutTimeoutIsStoredEachQuarterOfAnHour() {
 		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
 		session.setMaxInactiveInterval(Duration.ofSeconds(-1));
 		this.sessions.save(session);
-		advance(Duration.ofSeconds(59));
+		advance(Duration.ofMinutes(15).minusSeconds(1));
 		request(session);
 		assertThat(find(session).getLastAccessedTime()).isEqualTo(session.getCreationTime());
 		advance(Duration.ofDays(1000));
@@ -158,6 +159,54 @@ class EmbeddedSessionTests extends KvSessionContract {
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
 		advance(Duration.ofSeconds(2 + seconds / 50));
 		assertThat(keys()).allMatch((key) -> key.startsWith("leases/"));
+	}
+
+	@Test
+	void timeoutThatIsShortenedOutsideOfARequestCoversTheLastAccess() {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		session.setMaxInactiveInterval(Duration.ofHours(8));
+		this.sessions.save(session);
+		for (int minute = 0; minute < 10; minute++) {
+			advance(Duration.ofMinutes(1));
+			request(session);
+			KvSession found = find(session);
+			found.setMaxInactiveInterval(Duration.ofSeconds(30));
+			this.other.save(found);
+			advance(Duration.ofSeconds(29));
+			found = find(session);
+			found.setMaxInactiveInterval(Duration.ofHours(8));
+			this.other.save(found);
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 16, 600 })
+	void forgedLeaseProlongsASessionByAtMostAQuarterOfAnHour(int minutes) {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		KvEntry entry = entry(session);
+		ClientContext writer = KvClient.contextOf(client());
+		writer
+			.withLease(writer.timer().now().plus(LATEST).plus(Duration.ofMinutes(minutes)),
+					(lease) -> writer.putAsync(Requests.put(entry.key(), entry.value(), lease)))
+			.join();
+		advance(LATEST.plus(Duration.ofMinutes(15)));
+		assertThat(this.other.findById(session.getId())).isNull();
+	}
+
+	@Test
+	void prolongedSessionOutlivesItsValueAndThenExpires() throws Exception {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		next(SessionCreatedEvent.class, session);
+		advance(Duration.ofMinutes(10));
+		request(session);
+		Instant access = find(session).getLastAccessedTime();
+		advance(TIMEOUT.minusSeconds(1));
+		renewLease(session);
+		store().leases().sweep().join();
+		assertThat(find(session).isExpired()).isFalse();
+		advance(Duration.ofMinutes(1));
+		store().leases().sweep().join();
+		assertThat(next(SessionExpiredEvent.class, session).getLastAccessedTime()).isEqualTo(access);
 	}
 
 	@Test

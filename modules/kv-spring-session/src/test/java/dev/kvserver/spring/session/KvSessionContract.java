@@ -122,6 +122,54 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 	}
 
 	@Test
+	void accessMovesAllKeysToALaterLeaseAndKeepsTheValue() {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		String prefix = "sessions/" + this.application + "/";
+		KvEntry before = client().getAll(prefix + "data/").get(0);
+		KvSession later = accessedLater(session);
+		this.other.save(later);
+		KvEntry after = client().getAll(prefix + "data/").get(0);
+		assertThat(after.value()).isEqualTo(before.value());
+		assertThat(after.lease()).isGreaterThan(before.lease());
+		assertThat(client().getAll(prefix + "index/")).extracting(KvEntry::lease).containsExactly(after.lease());
+		assertThat(find(session).getLastAccessedTime()).isBetween(later.getLastAccessedTime().minusSeconds(32),
+				later.getLastAccessedTime());
+	}
+
+	@Test
+	void accessAndChangeKeepEachOther() {
+		KvSession writer = saved(Map.of(PRINCIPAL, "ann"));
+		KvSession reader = accessedLater(writer);
+		writer.setAttribute("a", 1);
+		this.sessions.save(writer);
+		this.other.save(reader);
+		writer.setAttribute("b", 2);
+		this.sessions.save(writer);
+		assertThat(attributes(find(writer))).isEqualTo(Map.of(PRINCIPAL, "ann", "a", 1, "b", 2));
+		assertThat(find(writer).getLastAccessedTime()).isAfter(reader.getLastAccessedTime().minusSeconds(33));
+	}
+
+	@Test
+	void accessUndoesNeitherALogoutNorAChangeOfTheId() {
+		KvSession left = saved(Map.of(PRINCIPAL, "ann"));
+		KvSession renamed = saved(Map.of(PRINCIPAL, "ann"));
+		List<KvSession> readers = List.of(accessedLater(left), accessedLater(renamed));
+		this.sessions.deleteById(left.getId());
+		renamed.changeSessionId();
+		this.sessions.save(renamed);
+		readers.forEach(this.other::save);
+		assertThat(keys()).filteredOn((key) -> !key.startsWith("leases/"))
+			.hasSize(2)
+			.allMatch((key) -> key.endsWith(SessionKeys.hash(renamed.getId())));
+	}
+
+	private KvSession accessedLater(KvSession session) {
+		KvSession found = find(session);
+		found.setLastAccessedTime(found.getLastAccessedTime().plus(Duration.ofMinutes(5)));
+		return found;
+	}
+
+	@Test
 	void storeShowsNeitherIdsNorNames() throws Exception {
 		String prefix = "sessions/" + this.application + "/";
 		Queue<KvEvent> changes = new ConcurrentLinkedQueue<>();

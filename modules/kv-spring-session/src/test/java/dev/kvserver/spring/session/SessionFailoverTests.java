@@ -69,6 +69,30 @@ class SessionFailoverTests {
 		}
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "true, true", "true, false", "false, true", "false, false" })
+	void accessIsStoredOnceAndKeepsAChangeInBetween(boolean applied, boolean login) {
+		try (KvClient lossy = client(losing(applied, false)); KvClient plain = client(this.server.client().store())) {
+			KvSessionRepository other = repository(plain);
+			KvSession session = other.createSession();
+			session.setAttribute(login ? SessionContract.PRINCIPAL : "name", "ann");
+			other.save(session);
+			KvSession reader = requireNonNull(repository(lossy).findById(session.getId()));
+			reader.setLastAccessedTime(session.getLastAccessedTime());
+			repository(lossy).save(reader);
+
+			reader.setLastAccessedTime(session.getLastAccessedTime().plusSeconds(300));
+			this.meanwhile.set(() -> {
+				session.setAttribute("a", 1);
+				other.save(session);
+			});
+			repository(lossy).save(reader);
+			KvSession found = requireNonNull(other.findById(session.getId()));
+			assertThat(found.<Integer>getAttribute("a")).isOne();
+			assertThat(found.getLastAccessedTime()).isAfter(reader.getLastAccessedTime().minusSeconds(33));
+		}
+	}
+
 	private void withLoss(Runnable write) {
 		this.meanwhile.set(() -> {
 		});

@@ -156,7 +156,8 @@ final class FailoverLoad implements AutoCloseable {
 	private static void useSession(KvClient client) {
 		PlainSessions.Handle session = PlainSessions.create(client);
 		assertThat(session.save("first")).as("writes of a new session").isEqualTo(1);
-		assertThat(session.save("second")).as("writes of a session").isEqualTo(2);
+		assertThat(session.prolong()).as("writes of a prolonged session").isEqualTo(2);
+		assertThat(session.save("second")).as("writes of a session").isEqualTo(3);
 		session.delete();
 	}
 

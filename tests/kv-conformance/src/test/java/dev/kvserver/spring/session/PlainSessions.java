@@ -48,6 +48,16 @@ public final class PlainSessions {
 		/** Saves a value, and returns how often the key of the session was written. */
 		public long save(String value) {
 			this.session.setAttribute("value", value);
+			return save();
+		}
+
+		/** The same for an access a minute after the last one. */
+		public long prolong() {
+			this.session.setLastAccessedTime(this.session.getLastAccessedTime().plusSeconds(60));
+			return save();
+		}
+
+		private long save() {
 			Futures.await(this.session.save());
 			return requireNonNull(
 					Futures.await(this.store.client().getAsync(this.store.keys().data(this.session.getId()))))

@@ -185,8 +185,9 @@ public final class Budget {
 		return write(cost, eviction, txn, (request) -> this.sender.txnOnceAsync(request, evidence));
 	}
 
-	private CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction,
-			LongFunction<TxnRequest.Builder> txn, Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
+	/** The same with any way of sending the transaction. */
+	public CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction, LongFunction<TxnRequest.Builder> txn,
+			Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
 		return submit(cost, true,
 				() -> this.leases.write(send, eviction, this.usage.share(1, cost.bytes()), cost.bytes(), txn)
 					.exceptionallyCompose((failure) -> CompletableFuture
