@@ -303,12 +303,25 @@ final class BackupChain {
 		return this.reached;
 	}
 
+	/** Like {@link #write}, and then checks and hashes the file. */
+	StateHash restore(StorePosition position, long newRevision, @Nullable EpochHistory history, Path target)
+			throws IOException {
+		write(position, newRevision, history, target);
+		this.progress.update("Checking the result", 0, 0);
+		try {
+			return KvSnapshotFiles.hash(target);
+		}
+		catch (StorageException ex) {
+			throw invalidState(ex);
+		}
+	}
+
 	/**
-	 * Writes a state as a snapshot file, and checks that.
+	 * Writes a state as a snapshot file.
 	 * @param position the state, from that of the snapshot up to {@link #reached()}
 	 * @param newRevision the revision of the file
 	 */
-	StateHash restore(StorePosition position, long newRevision, @Nullable EpochHistory history, Path target)
+	void write(StorePosition position, long newRevision, @Nullable EpochHistory history, Path target)
 			throws IOException {
 		StorePosition start = this.snapshot.end().position();
 		long[] doneBytes = { 0 };
@@ -328,15 +341,15 @@ final class BackupChain {
 						Math.max(doneBytes[0], 2 * this.contentBytes));
 			});
 			Files.delete(this.snapshotFile);
-			this.progress.update("Checking the result", 0, 0);
-			return KvSnapshotFiles.hash(target);
 		}
 		catch (StorageException | IllegalArgumentException ex) {
-			throw new BackupException(BackupException.Kind.DAMAGED,
-					"%s and the changes after it give no valid state: %s".formatted(this.snapshot.name(),
-							ex.getMessage()),
-					ex);
+			throw invalidState(ex);
 		}
+	}
+
+	private BackupException invalidState(RuntimeException cause) {
+		return new BackupException(BackupException.Kind.DAMAGED, "%s and the changes after it give no valid state: %s"
+			.formatted(this.snapshot.name(), cause.getMessage()), cause);
 	}
 
 }

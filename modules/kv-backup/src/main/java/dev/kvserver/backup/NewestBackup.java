@@ -13,7 +13,6 @@ import org.slf4j.event.Level;
 
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.backup.StateHash;
 import dev.kvserver.server.backup.TimedPosition;
 import dev.kvserver.server.failure.RestoreException;
 
@@ -89,14 +88,15 @@ record NewestBackup(Path file, String name, String state, Workspace workspace) i
 			Path file = workspace.newFile();
 			long revision = catalog.safeRevision(owner.clock().now());
 			TimedPosition state = chain.reached();
-			StateHash content = chain.restore(state.position(), revision, catalog.successor(), file);
+			// The server checks the whole file before it imports it.
+			chain.write(state.position(), revision, catalog.successor(), file);
 			Manifest manifest = requireNonNull(timeline.manifest());
 			// After a graceful shutdown, the owner has archived all changes.
 			boolean complete = manifest.writer().responseTime().isZero()
 					&& manifest.history().revision() == state.position().revision();
 			logger.atLevel((complete || readOnly) ? Level.WARN : Level.ERROR)
-				.log("The backup has revision {} of {}: {}. Later writes are lost. The store continues at revision {}",
-						state.position().revision(), state.time(), content, revision);
+				.log("The backup has revision {} of {}. Later writes are lost. The store continues at revision {}",
+						state.position().revision(), state.time(), revision);
 			result = new NewestBackup(file, timeline.name(),
 					"revision %d of %s".formatted(state.position().revision(), state.time()), workspace);
 			return result;

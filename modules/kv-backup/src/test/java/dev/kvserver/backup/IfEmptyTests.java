@@ -1,6 +1,8 @@
 package dev.kvserver.backup;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,18 +10,30 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
+import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.backup.BackupOwner;
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.store.mvcc.Revision;
+import dev.kvserver.server.options.KvServerOptions;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -105,6 +119,42 @@ class IfEmptyTests extends BackupFixture {
 		assertThat(get(start("data"), "a")).isEqualTo("1");
 	}
 
+	/** The fetch has to fail, since a replica of a cluster opens its member after it. */
+	@ParameterizedTest
+	@EnumSource
+	void anInvalidEntryInAnIntactSegmentFailsTheFetch(StoredChange.Table table) throws IOException {
+		try (KvServer server = startVerified(null)) {
+			archive(server, "a", "1");
+		}
+		BackupObject segment = objects().get(1);
+		StoredChange invalid = (table == StoredChange.Table.KEY) ? new StoredChange(table, 0, 2,
+				Revision.encode(2, 0, false),
+				KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("a")).setModRevision(3).build().toByteArray())
+				: new StoredChange(table, segment.index(), 2, "authRevision".getBytes(StandardCharsets.US_ASCII),
+						new byte[] { -1 });
+		Files.delete(file(segment));
+		try (Repository repository = new Repository(this.location, BackupKeys.NONE);
+				Workspace workspace = new Workspace(this.directory, 0)) {
+			repository.upload(repository.pack(segment, workspace,
+					(out) -> SegmentFormat.write(new BackupFormat(Build.CURRENT.defaultLevel(), "test"),
+							new BackupFormatTests.Listed(List.of(segment.end()), List.of(invalid)), out)));
+		}
+		assertThatExceptionOfType(RestoreException.class).isThrownBy(() -> start("data"))
+			.withMessageContainingAll(objects().get(0).name(), "give no valid state", "is invalid");
+	}
+
+	@Test
+	void aFileThatIsDamagedAfterTheFetchFailsTheStart() {
+		try (KvServer server = startVerified(null)) {
+			archive(server, "a", "the value");
+		}
+		KvServerOptions.Builder damaging = server("data", this.options);
+		damaging.store(damaging.build().store().toBuilder().backup(new Damaging(this.options)).build());
+		assertThatExceptionOfType(RestoreException.class).isThrownBy(() -> start(damaging))
+			.withMessageContaining("is damaged: the checksum");
+		assertThat(get(start("data"), "a")).isEqualTo("the value");
+	}
+
 	@Test
 	@Tag("integration")
 	void aNewcomerDoesNotStopTheOwnerAndCanStartWithACopy() {
@@ -186,6 +236,50 @@ class IfEmptyTests extends BackupFixture {
 		start(discarding(server("first", this.options), List.of(branch))).close();
 		assertThatThrownBy(() -> restored(RestorePoints.at(competing))).hasMessageContaining("needs --timeline");
 		assertThat(get(start((String) null), "owner")).isEqualTo("first");
+	}
+
+	/** Changes a value in the file that it has fetched. */
+	private record Damaging(KvBackup backup) implements KvBackup {
+
+		@Override
+		public Fetched fetch(BackupOwner owner) {
+			Fetched fetched = requireNonNull(this.backup.fetch(owner));
+			try {
+				String content = Files.readString(fetched.file(), StandardCharsets.ISO_8859_1);
+				Files.writeString(fetched.file(), content.replace("the value", "the VALUE"),
+						StandardCharsets.ISO_8859_1);
+			}
+			catch (IOException ex) {
+				throw new UncheckedIOException(ex);
+			}
+			return fetched;
+		}
+
+		@Override
+		public boolean restoresIfEmpty() {
+			return true;
+		}
+
+		@Override
+		public boolean readOnly() {
+			return true;
+		}
+
+		@Override
+		public List<TimelineHead> heads() {
+			return this.backup.heads();
+		}
+
+		@Override
+		public void probe(BackupOwner asking) {
+			this.backup.probe(asking);
+		}
+
+		@Override
+		public Running start(BackupSource source) {
+			return this.backup.start(source);
+		}
+
 	}
 
 }

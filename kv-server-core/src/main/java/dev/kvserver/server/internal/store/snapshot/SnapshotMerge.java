@@ -44,7 +44,8 @@ import static java.util.Objects.requireNonNull;
  * shift all revisions, and the quota can refuse a write. So the stored bytes are copied,
  * in two passes: the first one finds the last change of each key, and the second one
  * writes only these. The history is left out, since the size of the result would
- * otherwise depend on the number of changes.
+ * otherwise depend on the number of changes. The entries of the result are checked on the
+ * way, so that invalid ones are found without reading it.
  */
 public final class SnapshotMerge {
 
@@ -62,6 +63,8 @@ public final class SnapshotMerge {
 
 	private final LastChanges last = new LastChanges();
 
+	private final DatabaseCheck check;
+
 	/** The number of the current change of a key in this pass, from 1. */
 	private long number;
 
@@ -74,6 +77,7 @@ public final class SnapshotMerge {
 		this.changes = changes;
 		this.revision = revision;
 		this.progress = progress;
+		this.check = new DatabaseCheck(snapshot);
 	}
 
 	/** See {@code KvSnapshotFiles.merge}. */
@@ -86,6 +90,7 @@ public final class SnapshotMerge {
 						Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
 						FileDisk.ownerOnly())) {
 			merge.findLast(others, level);
+			merge.check(others);
 			if (history != null) {
 				set(others, Bucket.META, MetaNames.REPLACED.getBytes(StandardCharsets.US_ASCII),
 						history.encode().getBytes(StandardCharsets.US_ASCII));
@@ -148,6 +153,18 @@ public final class SnapshotMerge {
 		return Revision.decode(storedKey).keyOf(value);
 	}
 
+	private void check(Storage others) {
+		try (Storage.Pinned pin = others.pin()) {
+			for (StoredChange.Table table : StoredChange.Table.values()) {
+				try (Storage.Scan scan = pin.scan(StoredTables.bucket(table))) {
+					while (scan.next()) {
+						this.check.entry(StoredTables.inFile(table), scan.key(), scan.value());
+					}
+				}
+			}
+		}
+	}
+
 	/** The second pass. */
 	private void writePages(Storage others, FileChannel file) throws IOException {
 		OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
@@ -197,6 +214,7 @@ public final class SnapshotMerge {
 		this.number++;
 		this.progress.accept(key.length + (long) value.length);
 		if (!Revision.isTombstone(key) && value.length > 0 && this.last.get(keyOf(key, value)) == this.number) {
+			this.check.entry(DatabaseBucket.KEY, key, value);
 			writer.put(key, value);
 			this.writtenRevision = Revision.decode(key).main();
 		}

@@ -44,7 +44,7 @@ public final class StoredTables {
 		};
 	}
 
-	private static DatabaseBucket inFile(StoredChange.Table table) {
+	static DatabaseBucket inFile(StoredChange.Table table) {
 		return switch (table) {
 			case KEY -> DatabaseBucket.KEY;
 			case LEASE -> DatabaseBucket.LEASE;
