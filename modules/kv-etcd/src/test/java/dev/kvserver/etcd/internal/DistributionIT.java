@@ -74,7 +74,7 @@ class DistributionIT {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "-XX:ActiveProcessorCount=1, G1", "-XX:+UseSerialGC, Serial" })
+	@CsvSource({ "-XX:ActiveProcessorCount=1, G1", "-XX:+UseSerialGC, Serial", "-Xshare:off, G1" })
 	void collectorIsG1UnlessAnotherOneIsChosen(String option, String collector) throws IOException {
 		Process process = new ProcessBuilder("env", "JAVA_OPTS=-Xlog:gc " + option, "target/etcd/bin/etcd", "--version")
 			.start();
