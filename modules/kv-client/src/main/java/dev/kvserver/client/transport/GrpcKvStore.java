@@ -102,7 +102,7 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 		this.channel = channel;
 		this.calls = channel;
 		this.timeout = timeout;
-		this.tokens = (user != null) ? new AuthTokens(() -> login(user, password)) : null;
+		this.tokens = (user != null) ? new AuthTokens(() -> Futures.detached(() -> login(user, password))) : null;
 		this.renewals = new GrpcKeepAlives(channel, timeout, RENEWAL_RESPONSE_TIMEOUT, this.tokens);
 	}
 

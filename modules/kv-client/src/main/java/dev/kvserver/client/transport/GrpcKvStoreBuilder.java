@@ -153,7 +153,9 @@ public final class GrpcKvStoreBuilder {
 	}
 
 	/**
-	 * Customizes the channel after all other settings were applied.
+	 * Customizes the channel after all other settings were applied. Its executor only
+	 * serves streams: the response to a unary call goes to the thread that waits for it,
+	 * or else to a pool of the client.
 	 * @param value called with gRPC's builder
 	 * @return this builder
 	 */
@@ -183,7 +185,9 @@ public final class GrpcKvStoreBuilder {
 			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) this.connectTimeout.toMillis())
 			.keepAliveTime(this.keepaliveTime.toNanos(), TimeUnit.NANOSECONDS)
 			.keepAliveTimeout(this.keepaliveTimeout.toNanos(), TimeUnit.NANOSECONDS)
-			.keepAliveWithoutCalls(this.keepaliveWithoutCalls);
+			.keepAliveWithoutCalls(this.keepaliveWithoutCalls)
+			// The first interceptor is the one next to the transport.
+			.intercept(new WholeResponses());
 		this.customizer.accept(builder);
 		return builder.build();
 	}
