@@ -2,16 +2,18 @@ package dev.kvserver.spring.session;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.NavigableSet;
+import java.util.Collections;
 import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ExpiringLeases;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -41,8 +43,12 @@ final class SessionLeases {
 
 	private final SessionKeys keys;
 
-	/** The leases whose key this instance has written. Their ids sort by their ends. */
-	private final NavigableSet<Long> registered = new ConcurrentSkipListSet<>();
+	/**
+	 * The leases whose key this instance has written. Ids would not do, since that of a
+	 * revoked lease can be granted again.
+	 */
+	private final Set<ExpiringLeases.Shared> registered = Collections
+		.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
 	SessionLeases(ClientContext client, SessionKeys keys) {
 		this.client = client.background();
@@ -59,13 +65,11 @@ final class SessionLeases {
 	}
 
 	/** Notes that a transaction with {@link #register} has succeeded. */
-	void setRegistered(long lease) {
-		if (this.registered.add(lease)) {
-			this.registered.headSet(DeadlineLeases.id(this.client.timer().now(), 0)).clear();
-		}
+	void setRegistered(ExpiringLeases.Shared lease) {
+		this.registered.add(lease);
 	}
 
-	boolean isRegistered(long lease) {
+	boolean isRegistered(ExpiringLeases.Shared lease) {
 		return this.registered.contains(lease);
 	}
 

@@ -85,7 +85,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 
 	/**
 	 * Returns this value with the earliest access that can have moved it to its lease. A
-	 * lease that no access can explain is ignored.
+	 * lease that is too late only counts in part: it may have got a later second than was
+	 * asked for.
 	 */
 	SessionRecord onLease(long lease) {
 		Instant end = DeadlineLeases.deadline(lease);
@@ -94,7 +95,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		}
 		long step = stepSeconds();
 		Instant earliest = lastAccessUntil((end.getEpochSecond() / step - 1) * step).plusMillis(1);
-		return (earliest.isAfter(this.accessed) && mayLag(this.accessed, earliest)) ? withAccess(earliest) : this;
+		Instant access = mayLag(this.accessed, earliest) ? earliest : this.accessed.plus(ACCESS_LAG_MAX);
+		return access.isAfter(this.accessed) ? withAccess(access) : this;
 	}
 
 	/** Returns the last access with which the session ends in that second. */

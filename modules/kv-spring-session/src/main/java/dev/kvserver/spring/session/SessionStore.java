@@ -34,6 +34,7 @@ import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ExpiringLeases;
 import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -396,8 +397,8 @@ final class SessionStore {
 		/** The lease in the request that was sent last, 0 for none. */
 		private volatile long leaseId;
 
-		/** Whether that request also creates the key of the lease. */
-		private volatile boolean registers;
+		/** The same lease, if that request also creates its key. */
+		private volatile ExpiringLeases.@Nullable Shared registering;
 
 		Write(@Nullable StoredSession current, SessionRecord next) {
 			this.current = current;
@@ -436,8 +437,8 @@ final class SessionStore {
 				return budget.write(cost, new Eviction(this.next.standing().rank(cost), evictedAt),
 						this::requestWithNewLease, this::send);
 			}
-			return budget.write(cost, () -> (end == SessionRecord.NEVER) ? send(request(0).build()) : client
-				.withLease(Instant.ofEpochSecond(end), (lease) -> send(requestWithNewLease(lease).build())));
+			return budget.write(cost, () -> (end == SessionRecord.NEVER) ? send(request(0).build()) : client.expiring()
+				.writeAsync(Instant.ofEpochSecond(end), 0, (lease) -> send(requestWithNewLease(lease).build())));
 		}
 
 		private CompletableFuture<TxnResponse> send(TxnRequest request) {
@@ -471,10 +472,11 @@ final class SessionStore {
 		}
 
 		/** Without the key of the lease, a move fits into one sector of the log. */
-		private TxnRequest.Builder requestWithNewLease(long lease) {
+		private TxnRequest.Builder requestWithNewLease(ExpiringLeases.Shared lease) {
 			SessionLeases leases = SessionStore.this.leases;
-			this.registers = this.value != null || !leases.isRegistered(lease);
-			return this.registers ? request(lease).addSuccess(leases.register(lease)) : request(lease);
+			boolean registers = this.value != null || !leases.isRegistered(lease);
+			this.registering = registers ? lease : null;
+			return registers ? request(lease.id()).addSuccess(leases.register(lease.id())) : request(lease.id());
 		}
 
 		private TxnRequest.Builder request(long lease) {
@@ -541,8 +543,9 @@ final class SessionStore {
 		}
 
 		private CompletableFuture<@Nullable StoredSession> written(long revision) {
-			if (this.registers) {
-				SessionStore.this.leases.setRegistered(this.leaseId);
+			ExpiringLeases.Shared registered = this.registering;
+			if (registered != null) {
+				SessionStore.this.leases.setRegistered(registered);
 			}
 			long created = (this.current == null || createsKey()) ? revision : this.current.createRevision();
 			StoredSession stored = new StoredSession(this.next, this.writtenAccess, created, revision, this.leaseId,

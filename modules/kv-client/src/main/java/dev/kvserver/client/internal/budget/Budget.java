@@ -15,6 +15,7 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ExpiringLeases;
 import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -176,17 +177,19 @@ public final class Budget {
 	 */
 	public CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction,
 			LongFunction<TxnRequest.Builder> txn) {
-		return write(cost, eviction, txn, this.sender::txnAsync);
+		return write(cost, eviction, (lease) -> txn.apply(lease.id()), this.sender::txnAsync);
 	}
 
 	/** The same with {@link ClientContext#txnOnceAsync}. */
 	public CompletableFuture<TxnResponse> writeOnce(WriteCost cost, Eviction eviction, WriteEvidence evidence,
 			LongFunction<TxnRequest.Builder> txn) {
-		return write(cost, eviction, txn, (request) -> this.sender.txnOnceAsync(request, evidence));
+		return write(cost, eviction, (lease) -> txn.apply(lease.id()),
+				(request) -> this.sender.txnOnceAsync(request, evidence));
 	}
 
 	/** The same with any way of sending the transaction. */
-	public CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction, LongFunction<TxnRequest.Builder> txn,
+	public CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction,
+			Function<ExpiringLeases.Shared, TxnRequest.Builder> txn,
 			Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
 		return submit(cost, true,
 				() -> this.leases.write(send, eviction, this.usage.share(1, cost.bytes()), cost.bytes(), txn)

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
-import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -63,10 +62,10 @@ final class EvictableLeases {
 	 * @param share which part of the budget the entry takes
 	 */
 	CompletableFuture<TxnResponse> write(Function<TxnRequest, CompletableFuture<TxnResponse>> sender, Eviction eviction,
-			double share, long bytes, LongFunction<TxnRequest.Builder> request) {
+			double share, long bytes, Function<ExpiringLeases.Shared, TxnRequest.Builder> request) {
 		double load = Math.max(share / LEASE_SHARE, bytes / LEASE_BYTES_MAX);
 		return this.ranks.get(eviction.rank()).writeAsync(eviction.deadline(), load, (lease) -> {
-			TxnRequest.Builder txn = request.apply(lease.id());
+			TxnRequest.Builder txn = request.apply(lease);
 			if (lease.isListed()) {
 				return sender.apply(txn.build());
 			}

@@ -61,7 +61,7 @@ class EvictableLeasesTests {
 		ByteString key = ByteString.copyFromUtf8("sessions/data/" + rank + "/" + this.sessions++);
 		instance
 			.write(this.context::txnAsync, new Eviction(rank, this.deadline.plusSeconds(32L * step)), 0, 0,
-					(lease) -> TxnRequest.newBuilder().addSuccess(Requests.putOp(key, ByteString.EMPTY, lease)))
+					(lease) -> TxnRequest.newBuilder().addSuccess(Requests.putOp(key, ByteString.EMPTY, lease.id())))
 			.join();
 	}
 
