@@ -63,7 +63,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 	}
 
 	/** One call that adds a number. */
-	static final class Addition implements Batches.Member {
+	static final class Addition extends Batches.Member {
 
 		final CompletableFuture<Long> future = new CompletableFuture<>();
 
@@ -78,7 +78,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 		}
 
 		@Override
-		public void complete(@Nullable Throwable requestFailure) {
+		protected void complete(@Nullable Throwable requestFailure) {
 			Futures.complete(this.future, this.result,
 					(requestFailure != null) ? Futures.unwrap(requestFailure) : this.overflow);
 		}

@@ -6,16 +6,19 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.spi.KvTracer;
 
 /**
  * Combines the updates of a key. Those that arrive during a write form the next one, so
  * batches grow with the load, and none waits to be filled. Updates wait without a thread.
+ * A write belongs to the trace of its first update, and each update completes in its own.
  * Thread-safe.
  *
  * @param <U> the type of the updates
@@ -29,6 +32,7 @@ public final class Batches<U extends Batches.Member> {
 	 * @param factory creates the writer if the key has none
 	 */
 	public void submit(ClientContext client, ByteString key, U update, Supplier<Writer<U>> factory) {
+		update.trace = currentTrace(client);
 		KeyQueue<U> queue = this.queues.enter(key, () -> new KeyQueue<>(factory.get()));
 		queue.waiting.add(update);
 		if (queue.writing.tryAcquire()) {
@@ -43,31 +47,62 @@ public final class Batches<U extends Batches.Member> {
 		List<U> batch = queue.takeWaiting();
 		Thread starter = Thread.currentThread();
 		AtomicBoolean started = new AtomicBoolean();
-		Step.runAsync(() -> batch.isEmpty() ? Step.END : queue.writer.write(client, batch, queue::takeWaiting),
-				(failure) -> {
-					// The next write starts first, since dependent stages may wait for
-					// it.
-					queue.writing.release();
-					if (queue.waiting.isEmpty() || !queue.writing.tryAcquire()) {
-						this.queues.leave(key);
-					}
-					else if (started.get() || !starter.equals(Thread.currentThread())) {
-						writeWaiting(client, key, queue);
-					}
-					else {
-						// A store that responds at once could keep this thread forever.
-						Step.EXECUTOR.execute(() -> writeWaiting(client, key, queue));
-					}
-					batch.forEach((update) -> update.complete(failure));
-				});
+		Consumer<@Nullable Throwable> onEnd = (failure) -> {
+			// The next write starts first, since dependent stages may wait for it.
+			queue.writing.release();
+			if (queue.waiting.isEmpty() || !queue.writing.tryAcquire()) {
+				this.queues.leave(key);
+			}
+			else if (started.get() || !starter.equals(Thread.currentThread())) {
+				writeWaiting(client, key, queue);
+			}
+			else {
+				// A store that responds at once could keep this thread forever.
+				Step.EXECUTOR.execute(() -> writeWaiting(client, key, queue));
+			}
+			batch.forEach((update) -> update.end(failure));
+		};
+		Step.runAsync(
+				() -> batch.isEmpty() ? Step.END
+						: batch.get(0).inTrace(() -> queue.writer.write(client, batch, queue::takeWaiting)),
+				(failure) -> outsideOfTraces(client, () -> onEnd.accept(failure)));
 		started.set(true);
 	}
 
+	/** A response arrives in the trace of one update, which the others must not join. */
+	private static void outsideOfTraces(ClientContext client, Runnable task) {
+		if (currentTrace(client) != null) {
+			Step.EXECUTOR.execute(task);
+		}
+		else {
+			task.run();
+		}
+	}
+
+	private static KvTracer.@Nullable Context currentTrace(ClientContext client) {
+		KvTracer tracer = client.tracer();
+		return (tracer != null) ? tracer.current() : null;
+	}
+
 	/** An update in a batch. */
-	public interface Member {
+	public abstract static class Member {
+
+		/** That of the caller, if any. */
+		KvTracer.@Nullable Context trace;
 
 		/** Tells the caller its outcome, unless a request has failed. */
-		void complete(@Nullable Throwable requestFailure);
+		protected abstract void complete(@Nullable Throwable requestFailure);
+
+		final void end(@Nullable Throwable requestFailure) {
+			inTrace(() -> {
+				complete(requestFailure);
+				return true;
+			});
+		}
+
+		final <T> T inTrace(Supplier<T> work) {
+			return (this.trace != null) ? this.trace.run(work) : work.get();
+		}
 
 	}
 

@@ -301,7 +301,7 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 			if (!failed.isEmpty()) {
 				this.batch.removeAll(Set.copyOf(failed));
 				// Their dependent stages must not delay the next attempt.
-				Step.EXECUTOR.execute(() -> failed.forEach((update) -> update.complete(null)));
+				Step.EXECUTOR.execute(() -> failed.forEach((update) -> update.end(null)));
 			}
 			return begin();
 		}

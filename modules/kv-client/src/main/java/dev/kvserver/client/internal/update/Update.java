@@ -19,7 +19,7 @@ import dev.kvserver.api.internal.Futures;
  *
  * @param <R> the type of the result
  */
-final class Update<R extends @Nullable Object> implements Batches.Member {
+final class Update<R extends @Nullable Object> extends Batches.Member {
 
 	final CompletableFuture<R> future = new CompletableFuture<>();
 
@@ -82,7 +82,7 @@ final class Update<R extends @Nullable Object> implements Batches.Member {
 	}
 
 	@Override
-	public void complete(@Nullable Throwable requestFailure) {
+	protected void complete(@Nullable Throwable requestFailure) {
 		Throwable cause = (requestFailure != null) ? Futures.unwrap(requestFailure) : this.failure;
 		if (cause != null) {
 			this.future.completeExceptionally(cause);

@@ -9,8 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import brave.handler.MutableSpan;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.observation.DefaultKvClientObservationConvention;
@@ -20,6 +23,7 @@ import io.micrometer.common.KeyValues;
 import io.micrometer.observation.ObservationPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -54,6 +58,33 @@ class ClientTracesTests {
 			assertThat(this.traces.only("etcdserverpb.KV/Range").tags()).containsEntry("rpc.grpc.status_code",
 					"CANCELLED");
 			assertThat(requests.get(1)).isCancelled();
+		});
+	}
+
+	@Test
+	void combinedWritesAndTheirDependentStagesStayInTheTracesOfTheirCallers() {
+		this.traces.embedded().run((context) -> {
+			CompletableFuture<Boolean> open = new CompletableFuture<>();
+			try (KvClient client = KvClient.builder(context.getBean(KvStore.class))
+				.tracer(context.getBean(KvTracer.class))
+				.requestTimeout(Duration.ofSeconds(60))
+				.startTraces(false)
+				.startAfter(open)
+				.build()) {
+				KvValues<String> values = KvValues.of(client, "", KvCodec.text());
+				List<CompletableFuture<?>> chains = new ArrayList<>();
+				Runnable chain = () -> chains
+					.add(values.updateAsync("a", (value) -> value + "+").thenCompose((sum) -> client.deleteAsync("b")));
+				List<MutableSpan> callers = new ArrayList<>();
+				for (String name : List.of("alone", "first", "second")) {
+					callers.add(this.traces.trace(context, name, chain::run));
+				}
+				chain.run();
+				open.complete(true);
+				chains.forEach(Futures::await);
+				assertThat(callers.stream().map(this.traces::below)).containsExactly(
+						List.of("Range", "Txn", "DeleteRange"), List.of("Txn", "DeleteRange"), List.of("DeleteRange"));
+			}
 		});
 	}
 
