@@ -19,9 +19,10 @@ import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.internal.update.Batches;
-import dev.kvserver.client.internal.update.BufferedWrite;
 import dev.kvserver.client.internal.update.Conflicts;
 import dev.kvserver.client.internal.update.Step;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -59,7 +60,9 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 		Known remembered = this.known;
 		this.known = null;
 		Write write = new Write(client, batch);
-		return (remembered != null) ? write.attempt(remembered, false) : write.read();
+		// After an expiry, the counter may have begun again with another lease.
+		return (remembered != null && write.live(remembered.own()) != null) ? write.attempt(remembered, false)
+				: write.read();
 	}
 
 	/** One call that adds a number. */
@@ -90,9 +93,10 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 	 *
 	 * @param sum the value of the counter
 	 * @param own the cell of this writer; {@code null} if it does not exist
+	 * @param first the key of the counter itself; {@code null} if it does not exist
 	 * @param revision the revision of the store
 	 */
-	private record Known(long sum, @Nullable KvEntry own, long revision) {
+	private record Known(long sum, @Nullable KvEntry own, @Nullable KvEntry first, long revision) {
 	}
 
 	/** The attempts for one batch. */
@@ -113,11 +117,18 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 		}
 
 		Step read() {
-			return Step.after(Cells.read(this.client, this.key, 0), (cells) -> attempt(toKnown(cells), true));
+			return Step.after(Cells.read(this.client, this.key, 0), (cells) -> attempt(toKnown(cells, false), true));
 		}
 
-		private Known toKnown(Cells cells) {
-			return new Known(cells.sum(this.client), cells.find(CellWriter.this.cell), cells.revision());
+		/** A cell that was just written counts even if it has expired since then. */
+		private Known toKnown(Cells cells, boolean written) {
+			KvEntry own = cells.find(CellWriter.this.cell);
+			long sum = cells.sum(this.client, (written && own != null) ? own.lease() : 0);
+			return new Known(sum, own, cells.find(this.key), cells.revision());
+		}
+
+		@Nullable KvEntry live(@Nullable KvEntry cell) {
+			return (cell != null && !this.client.expiring().isExpired(cell)) ? cell : null;
 		}
 
 		/**
@@ -135,7 +146,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			}
 			// Another instance in this cell may compute the same value.
 			WriteEvidence evidence = new WriteEvidence(before.revision(), false);
-			return Step.after(this.client.txnOnceAsync(request(before.own(), expected - before.sum()), evidence),
+			return Step.after(this.client.txnOnceAsync(request(before, expected - before.sum()), evidence),
 					(response) -> response.getSucceeded()
 							? Step.after(cellsAfter(response), (after) -> end(after, after.sum() - expected))
 							: onConflict(Cells.of(this.key, response), before.revision()));
@@ -158,7 +169,8 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			return value;
 		}
 
-		private TxnRequest request(@Nullable KvEntry own, long delta) {
+		private TxnRequest request(Known before, long delta) {
+			KvEntry own = before.own();
 			ByteString cell = CellWriter.this.cell;
 			TxnRequest.Builder txn = TxnRequest.newBuilder()
 				.addCompare(Requests.modifiedAt(cell, (own != null) ? own.modRevision() : 0));
@@ -166,14 +178,21 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 				// A restored store uses revisions again.
 				txn.addCompare(Requests.hasValue(cell, own.value()));
 			}
-			KvEntry live = (own != null && !this.client.expiring().isExpired(own)) ? own : null;
+			KvEntry live = live(own);
 			ByteString value = RestoreRule.counterValue(Keys.of(this.client.settings().namespace()).concat(cell),
 					((live != null) ? Cells.parse(live) : 0) + delta);
+			PutRequest.Builder put = Requests.put(cell, value, 0).toBuilder().setIgnoreLease(live != null);
+			KvEntry first = live(before.first());
+			if (first != null && first.lease() != 0 && (live == null || live.lease() != first.lease())) {
+				// The cell expires with the counter, unless that has just happened.
+				put.setIgnoreLease(false).setLease(first.lease());
+				txn.addCompare(Compare.newBuilder()
+					.setKey(this.key)
+					.setTarget(Compare.CompareTarget.LEASE)
+					.setLease(first.lease()));
+			}
 			List<RequestOp> reads = Cells.reads(this.key, 0);
-			return txn.addSuccess(new BufferedWrite(cell, value, null, live != null).toOp((timeToLive) -> 0))
-				.addAllSuccess(reads)
-				.addAllFailure(reads)
-				.build();
+			return txn.addSuccess(Requests.op(put.build())).addAllSuccess(reads).addAllFailure(reads).build();
 		}
 
 		/** Of a write whose response was lost, only the revision is known. */
@@ -181,7 +200,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			CompletableFuture<Cells> cells = (success.getResponsesCount() > 0)
 					? CompletableFuture.completedFuture(Cells.of(this.key, success))
 					: this.client.repeat(() -> Cells.read(this.client, this.key, success.getHeader().getRevision()));
-			return cells.thenApply(this::toKnown).exceptionally((failure) -> {
+			return cells.thenApply((after) -> toKnown(after, true)).exceptionally((failure) -> {
 				RuntimeException cause = Futures.unwrap(failure);
 				throw new KvException(Status.Code.UNKNOWN,
 						"The number was added to '%s', but the result cannot be read: %s"
@@ -204,10 +223,10 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			long now = this.client.timer().nanoTime();
 			Long last = CellWriter.this.lastConflictNanos;
 			if (this.conflicts.count() > 1 || (last != null && now - last < COMPETITION_NANOS)) {
-				CellWriter.this.cell = cells.unusedSince(comparedRevision);
+				CellWriter.this.cell = cells.unusedSince(comparedRevision, this.conflicts.count());
 			}
 			CellWriter.this.lastConflictNanos = now;
-			return attempt(toKnown(cells), true);
+			return attempt(toKnown(cells, false), true);
 		}
 
 	}

@@ -3,7 +3,9 @@ package dev.kvserver.client.concurrency;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +37,11 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	private static final int SUFFIX_BYTES = INFIX.length() + 2;
 
-	/** Whether a name ends like the key of a further cell. */
-	static boolean isCell(String name) {
-		int number = name.length() - 2;
-		return name.startsWith(INFIX, number - INFIX.length()) && Character.isDigit(name.charAt(number))
-				&& Character.isDigit(name.charAt(number + 1));
+	private static final Pattern AMONG_CELLS = Pattern.compile(INFIX + "\\d");
+
+	/** Whether a name may sort among the cells of another counter. */
+	static boolean isAmongCells(String name) {
+		return AMONG_CELLS.matcher(name).find();
 	}
 
 	/**
@@ -63,9 +65,9 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 		List<KvEntry> entries = response.getResponsesList()
 			.stream()
 			.flatMap((result) -> result.getResponseRange().getKvsList().stream())
-			// The range can also have the keys of counters with a longer name.
-			.filter((pair) -> pair.getKey().size() == key.size()
-					|| (pair.getKey().size() == key.size() + SUFFIX_BYTES && isCell(pair.getKey().toStringUtf8())))
+			// Others may have written further keys into the range.
+			.filter((pair) -> pair.getKey().size() == key.size() || (pair.getKey().size() == key.size() + SUFFIX_BYTES
+					&& Character.isDigit(pair.getKey().byteAt(key.size() + SUFFIX_BYTES - 1))))
 			.map(KvEntry::of)
 			.toList();
 		return new Cells(key, entries, response.getHeader().getRevision());
@@ -77,10 +79,14 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	/**
 	 * Returns the value of the counter.
+	 * @param liveLease a lease whose cells count even if it has expired; 0 for none
 	 * @throws KvDecodeException if a cell has something else than a {@code long}
 	 */
-	long sum(ClientContext client) {
-		return this.entries.stream().filter((cell) -> !client.expiring().isExpired(cell)).mapToLong(Cells::parse).sum();
+	long sum(ClientContext client, long liveLease) {
+		return this.entries.stream()
+			.filter((cell) -> cell.lease() == liveLease || !client.expiring().isExpired(cell))
+			.mapToLong(Cells::parse)
+			.sum();
 	}
 
 	/** Returns the number in a cell. */
@@ -101,20 +107,23 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	/**
 	 * Chooses a cell that nobody else seems to use. One that exists is preferred, so a
-	 * counter has about as many cells as it ever had competing instances.
+	 * counter has about as many cells as it ever had competing instances. Many instances
+	 * would all choose the same one, so further conflicts double the choice of new cells.
 	 * @param since a cell counts as used if it was changed after this revision
+	 * @param conflicts how often the write has lost
 	 */
-	ByteString unusedSince(long since) {
-		List<KvEntry> unused = this.entries.stream().filter((entry) -> entry.modRevision() <= since).toList();
-		ThreadLocalRandom random = ThreadLocalRandom.current();
-		if (!unused.isEmpty()) {
-			return unused.get(random.nextInt(unused.size())).key();
-		}
-		return IntStream.range(0, COUNT)
+	ByteString unusedSince(long since, int conflicts) {
+		List<ByteString> unused = this.entries.stream()
+			.filter((entry) -> entry.modRevision() <= since)
+			.map(KvEntry::key)
+			.toList();
+		long further = (conflicts > 2) ? (long) Math.pow(2, conflicts - 2) : (unused.isEmpty() ? 1 : 0);
+		Stream<ByteString> missing = IntStream.range(0, COUNT)
 			.mapToObj((index) -> cell(this.key, index))
-			.filter((cell) -> find(cell) == null)
-			.findFirst()
-			.orElseGet(() -> cell(this.key, random.nextInt(COUNT)));
+			.filter((cell) -> find(cell) == null);
+		List<ByteString> choice = Stream.concat(unused.stream(), missing.limit(further)).toList();
+		ThreadLocalRandom random = ThreadLocalRandom.current();
+		return choice.isEmpty() ? cell(this.key, random.nextInt(COUNT)) : choice.get(random.nextInt(choice.size()));
 	}
 
 }

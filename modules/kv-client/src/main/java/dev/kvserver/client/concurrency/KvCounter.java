@@ -41,7 +41,7 @@ public final class KvCounter {
 	 * @throws KvDecodeException if one of its keys has something else than a {@code long}
 	 */
 	public long get() {
-		return BlockingCall.run(() -> Cells.read(this.client, this.key, 0)).sum(this.client);
+		return BlockingCall.run(() -> Cells.read(this.client, this.key, 0)).sum(this.client, 0);
 	}
 
 	/**

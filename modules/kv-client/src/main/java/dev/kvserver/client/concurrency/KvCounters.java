@@ -34,13 +34,13 @@ public final class KvCounters {
 	 * Returns a counter without sending a request.
 	 * @param name the key after the prefix, not empty
 	 * @return the counter
-	 * @throws IllegalArgumentException if the name ends with {@code /cell-} and two
-	 * digits, like the cells of another counter
+	 * @throws IllegalArgumentException if the name contains {@code /cell-} followed by a
+	 * digit, like the cells of another counter
 	 */
 	public KvCounter counter(String name) {
-		if (Cells.isCell(name)) {
+		if (Cells.isAmongCells(name)) {
 			throw new IllegalArgumentException("name: '" + name
-					+ "' (expected: not ending with /cell- and two digits, like the cells of a counter)");
+					+ "' (expected: no /cell- followed by a digit, which the cells of a counter have)");
 		}
 		this.client.features().use("counters");
 		return new KvCounter(this.client, this.prefix + Keys.checkName(name));

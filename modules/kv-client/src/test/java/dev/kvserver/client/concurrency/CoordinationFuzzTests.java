@@ -21,7 +21,7 @@ class CoordinationFuzzTests extends DecoderFuzzing {
 	@Override
 	protected void decode(ByteString value) {
 		assertThat(LockSpec.permitsOf(value).length()).isLessThan(100);
-		if (Cells.isCell(value.toStringUtf8())) {
+		if (Cells.isAmongCells(value.toStringUtf8())) {
 			assertThat(value.toStringUtf8()).contains("/cell-");
 		}
 		try {

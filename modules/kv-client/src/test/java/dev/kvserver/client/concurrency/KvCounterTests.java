@@ -12,12 +12,18 @@ import java.util.stream.Stream;
 import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.junit.jupiter.api.AfterEach;
@@ -141,14 +147,68 @@ class KvCounterTests {
 		assertThat(this.far.get()).isEqualTo(100);
 	}
 
+	/** If all losers went to the same cell, each round would only relieve one. */
+	@Test
+	void instanceThatKeepsLosingChoosesAmongMoreCells() {
+		AtomicInteger losses = new AtomicInteger();
+		KvClient loser = this.instances.client(new ForwardingStore(this.instances.store) {
+
+			@Override
+			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				if (request.getCompareCount() == 0 || losses.incrementAndGet() > 24) {
+					return super.txn(request);
+				}
+				return put(Requests.put(request.getCompare(0).getKey(), Keys.of("0"), 0))
+					.thenCompose((won) -> super.txn(request));
+			}
+
+		});
+		assertThat(new KvCounters(loser).counter("a").incrementAndGet()).isOne();
+		assertThat(this.client.getAll("counters/")).hasSizeGreaterThan(4);
+	}
+
 	/** These are the commands of the manual. */
 	@Test
 	void counterWithCellsCanBeReset() {
 		List<KvCounter> counters = Stream.generate(() -> counter(new VirtualTimer())).limit(2).toList();
 		compete(counters.get(0), counters.get(1));
-		assertThat(this.client.deleteAll("counters/a/cell-")).isOne();
+		new KvCounters(this.client).counter("a/cell-phones").incrementAndGet();
+		DeleteRangeRequest cells = DeleteRangeRequest.newBuilder()
+			.setKey(Keys.of("counters/a/cell-00"))
+			.setRangeEnd(Keys.of("counters/a/cell-64"))
+			.build();
+		assertThat(Futures.await(this.client.store().deleteRange(cells)).getDeleted()).isOne();
 		this.client.put("counters/a", "100");
 		assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(101L, 102L);
+	}
+
+	@Test
+	void cellsExpireWithTheKeyOfTheCounter() {
+		VirtualTimer timer = new VirtualTimer();
+		List<KvCounter> counters = Stream.generate(() -> counter(timer)).limit(2).toList();
+		beginHour(timer);
+		compete(counters.get(0), counters.get(1));
+		assertThat(this.client.getAll("counters/")).hasSize(2);
+		for (int hour = 0; hour < 2; hour++) {
+			timer.advance(Duration.ofHours(1));
+			assertThat(counters.get(0).get()).isZero();
+			beginHour(timer);
+			assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(1L, 2L);
+		}
+	}
+
+	@Test
+	void additionDuringWhichTheCounterExpiresHasItsResult() {
+		VirtualTimer timer = new VirtualTimer();
+		beginHour(timer);
+		KvCounter late = new KvCounters(before(() -> timer.advance(Duration.ofMinutes(40)), timer)).counter("a");
+		assertThat(late.addAndGet(5)).isEqualTo(5);
+	}
+
+	private void beginHour(KvTimer timer) {
+		KvClient instance = this.instances.client(this.instances.store, (builder) -> builder.timer(timer));
+		assertThat(KvValues.of(instance, "counters/", KvCodec.text()).putIfAbsent("a", "0", Duration.ofHours(1)))
+			.isTrue();
 	}
 
 	@Test
@@ -165,9 +225,13 @@ class KvCounterTests {
 	@Test
 	void noOtherNameSharesTheCells() {
 		KvCounters counters = new KvCounters(this.client);
-		List.of("ab", "a/b", "a/cell-1x", "a/cell-1", "a/cell-01/b")
+		List.of("ab", "a/b", "a/cell-", "a/cell-x1")
 			.forEach((name) -> assertThat(counters.counter(name).incrementAndGet()).isOne());
-		assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> counters.counter("a/cell-01"));
+		for (String name : List.of("a/cell-01", "a/cell-1", "a/cell-1000", "a/cell-01/b")) {
+			assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> counters.counter(name));
+		}
+		this.client.put("counters/a/cell-1x", "100");
+		this.client.put("counters/a/cell-100", "100");
 		this.client.put("counters/a/cell-63", "5");
 		assertThat(this.near.incrementAndGet()).isEqualTo(6);
 	}
