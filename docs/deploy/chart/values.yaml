@@ -70,7 +70,7 @@ networkPolicy:
 
 # Whether pods run on different nodes if possible (preferred), or do not run otherwise (required).
 antiAffinity: preferred
-# Whether the voters are spread evenly over three or more zones if possible (preferred), or do not run otherwise
+# Whether the voting members are spread evenly over three or more zones if possible (preferred), or do not run otherwise
 # (required). Choose before the installation, since a volume usually stays in its zone.
 zones: preferred
 nodeSelector: {}

@@ -1,8 +1,8 @@
-# Two replicas of an application with kv-spring-boot-starter-jdbc, and their PostgreSQL. See docs/operate/deployment.md
+# Two instances of an application with kv-spring-boot-starter-jdbc, and their PostgreSQL. See docs/operate/deployment.md
 # Replace the image of the application. Then, in this directory:
 #   openssl rand -base64 32 >password && openssl rand -base64 32 >secret
 #   docker compose -f database.yaml up --wait
-# "docker compose -f database.yaml ps" shows the port of each replica. "up --scale app=5" changes their number.
+# "docker compose -f database.yaml ps" shows the port of each instance. "up --scale app=5" changes their number.
 name: app
 
 services:
@@ -16,7 +16,7 @@ services:
       SPRING_DATASOURCE_URL: jdbc:postgresql://database:5432/app
       SPRING_DATASOURCE_USERNAME: app
       SPRING_CONFIG_IMPORT: configtree:/run/secrets/
-      JAVA_TOOL_OPTIONS: -XX:MaxRAMPercentage=50 # each replica has all data of the store in its heap
+      JAVA_TOOL_OPTIONS: -XX:MaxRAMPercentage=50 # each instance has all data of the store in its heap
     secrets: [spring.datasource.password, kv.encryption.secret]
     ports: ["127.0.0.1::8080"]
     restart: unless-stopped

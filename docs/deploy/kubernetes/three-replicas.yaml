@@ -1,4 +1,4 @@
-# Three or more replicas of an application with kv-server-raft, each with a volume. See docs/operate/kubernetes.md
+# Three or more instances of an application with kv-server-raft, each with a volume. See docs/operate/kubernetes.md
 # Replace the image, and create the secret first:
 #   kubectl create secret generic app-kv --from-literal=secret="$(openssl rand -base64 32)"
 apiVersion: v1
@@ -50,7 +50,7 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       affinity:
-        podAntiAffinity: # make it required if there is a node for each replica
+        podAntiAffinity: # make it required if there is a node for each pod
           preferredDuringSchedulingIgnoredDuringExecution:
           - weight: 100
             podAffinityTerm:
@@ -65,7 +65,7 @@ spec:
         labelSelector:
           matchLabels:
             app: app
-          matchExpressions: # the voters
+          matchExpressions: # the voting members
           - {key: apps.kubernetes.io/pod-index, operator: In, values: ["0", "1", "2"]}
       containers:
       - name: app
@@ -124,7 +124,7 @@ kind: PodDisruptionBudget
 metadata:
   name: app
 spec:
-  maxUnavailable: 1 # a share of the replicas, or a minimum of them, could be met without any voter
+  maxUnavailable: 1 # a share of the replicas, or a minimum of them, could be met without any voting member
   selector:
     matchLabels:
       app: app

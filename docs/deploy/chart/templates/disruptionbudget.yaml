@@ -5,7 +5,7 @@ metadata:
   labels:
     {{- include "kv-etcd.labels" . | nindent 4 }}
 spec:
-  # A share of the replicas, or a minimum of them, could be met without any voter.
+  # A share of the replicas, or a minimum of them, could be met without any voting member.
   maxUnavailable: 1
   selector:
     matchLabels:

@@ -72,7 +72,7 @@ spec:
         labelSelector:
           matchLabels:
             {{- include "kv-etcd.selector" . | nindent 12 }}
-          # Only voters count. An even spread of all pods could have all voters in one zone.
+          # Only voting members count. An even spread of all pods could have all of them in one zone.
           matchExpressions:
           - key: apps.kubernetes.io/pod-index
             operator: In

@@ -48,7 +48,10 @@ public class KvCacheProperties implements KvPropertyGroup {
 	/** Whether puts and evictions in a Spring transaction wait for its commit. */
 	private boolean transactionAware;
 
-	/** Caches that exist from the start, with the settings in which they differ. */
+	/**
+	 * Caches that exist from the start, by name. Each can have its own 'time-to-live',
+	 * 'max-entries', 'shared' and 'copy-values', as in 'kv.cache.caches.prices.shared'.
+	 */
 	private Map<String, Settings> caches = new LinkedHashMap<>();
 
 	public String getPrefix() {

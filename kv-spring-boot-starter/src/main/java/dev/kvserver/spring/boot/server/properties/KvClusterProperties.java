@@ -66,16 +66,16 @@ public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
 	 * Number of voting members, from 1 to 9: the first pods of 'kv.cluster.service', or
-	 * the first of 'kv.cluster.members'. Further replicas are their clients, with the
+	 * the first of 'kv.cluster.members'. Further instances forward to them, with the
 	 * same rights, and need no data directory. Defaults to 3 pods, or to all that are
-	 * listed. The autopilot follows a change when all replicas have it.
+	 * listed. The autopilot follows a change when all instances have it.
 	 */
 	private @Nullable Integer size;
 
 	/**
 	 * Whether the cluster changes its members by itself: it replaces those that have lost
 	 * their data, and follows 'kv.cluster.size'. Otherwise only clients change them, as
-	 * in etcd, and all replicas must be members.
+	 * in etcd, and all instances must be members.
 	 */
 	private boolean autopilot = true;
 
