@@ -3,21 +3,35 @@ package dev.kvserver.server.extension;
 import io.grpc.ServerInterceptor;
 
 /**
- * An interceptor that is meant for this server. In a Spring application, such a bean
- * guards etcd's services on every way in, and all services of the client port, but no
- * other gRPC service of the application. Like any interceptor, it may block: like the
- * calls of its listeners and of the {@code ServerCall} that it passes on, it runs on a
- * pool of up to 200 threads, one event of a call at a time. If 10,000 events wait for a
- * thread, new calls fail with {@code etcdserver: too many requests}.
+ * A gRPC interceptor for the calls that clients make to this server. Implement it to log,
+ * measure or refuse such calls. To decide by the keys of a request, implement a
+ * {@link KvGuard} instead.
+ * <p>
+ * In a Spring application, it is enough to declare the interceptor as a bean. The bean
+ * sees each call of etcd's services, whether the call arrives over gRPC or through the
+ * JSON gateway. It also sees the calls of the application's own gRPC services, if the
+ * client port serves them. Unlike a global interceptor of Spring gRPC, it does not see
+ * the calls of the application's services on another gRPC server. No interceptor sees
+ * what the application does through the embedded store.
+ * <p>
+ * An interceptor may block, since it runs on a pool of up to 200 threads and not on the
+ * threads of the server. The same holds for the listener that it returns, and for a
+ * {@code ServerCall} that it wraps and passes on. The events of one call are delivered
+ * one at a time. Different calls run concurrently, so an interceptor must be thread-safe.
+ * If 10,000 events wait for a thread, new calls fail with
+ * {@code etcdserver: too many requests}.
  */
 public interface KvServerInterceptor extends ServerInterceptor {
 
 	/**
-	 * Whether this interceptor asks to be called on the threads of the server, which
-	 * saves several changes of the thread for each call. These are event loops and the
-	 * thread that applies writes, so all clients wait while it runs. It only has an
-	 * effect if all interceptors ask for it and there is no {@link KvAuthenticator}. The
-	 * methods LeaseRevoke and LeaseTimeToLive always use the pool.
+	 * Whether this interceptor never blocks, so that the server may call it on its own
+	 * threads instead of the pool. That saves several changes of the thread for each
+	 * call. The server's threads serve the connections and apply the writes, so all
+	 * clients wait while such an interceptor runs.
+	 * <p>
+	 * The server still uses the pool if another interceptor may block, or if there is a
+	 * {@link KvAuthenticator}. It always uses the pool for the methods LeaseRevoke and
+	 * LeaseTimeToLive.
 	 * @return {@code false} unless overridden
 	 */
 	default boolean isNonBlocking() {

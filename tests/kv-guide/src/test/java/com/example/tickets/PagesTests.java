@@ -1,18 +1,28 @@
 package com.example.tickets;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.Resource;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.web.context.WebApplicationContext;
 
@@ -37,6 +47,21 @@ class PagesTests {
 		for (MatchResult block : blocks) {
 			assertThat(MODULE.resolve("src/test/java/com/example/tickets/" + block.group(2) + ".java")).content()
 				.endsWith(block.group(1));
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "README.md", "docs/embed/beans.md", "docs/embed/store.md", "docs/embed/interceptors.md",
+			"docs/embed/keepalive.md", "docs/embed/election-and-lock.md", "docs/embed/health-and-metrics.md" })
+	void settingsArePropertiesOfTheServer(String page) throws IOException {
+		List<MatchResult> blocks = find(page, "(?s)```yaml\n(.*?)```");
+		assertThat(blocks).isNotEmpty();
+		for (MatchResult block : blocks) {
+			Resource yaml = new ByteArrayResource(block.group(1).getBytes(StandardCharsets.UTF_8));
+			Binder binder = new Binder(
+					ConfigurationPropertySources.from(new YamlPropertySourceLoader().load(page, yaml)));
+			BindHandler strict = new NoUnboundElementsBindHandler(BindHandler.DEFAULT);
+			assertThat(binder.bind("kv.server", Bindable.of(KvServerProperties.class), strict).isBound()).isTrue();
 		}
 	}
 

@@ -163,7 +163,7 @@ public final class KvServerAutoConfiguration {
 			if (store != server.store() && !store.getClass().getName().equals(STORE_OF_TESTS)) {
 				logger.warn("The KvStore bean '" + name + "' only sees the application's own calls, not those of "
 						+ "etcdctl and other clients. For these, define a KvServerInterceptor or a KvGuard bean "
-						+ "(see docs/develop/grpc.md). A StoreOptions bean chooses where the data is kept");
+						+ "(see docs/embed/store.md). A StoreOptions bean chooses where the data is kept");
 			}
 		});
 	}
