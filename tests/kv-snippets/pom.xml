@@ -104,5 +104,10 @@
 				</exclusion>
 			</exclusions>
 		</dependency>
+		<dependency>
+			<groupId>org.springframework.integration</groupId>
+			<artifactId>spring-integration-jdbc</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 </project>
