@@ -29,19 +29,26 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for applications on top of a {@link KvStore}, either that of an embedded
- * server or a {@link GrpcKvStore}. It offers transactions, watches that reconnect, leases
- * that are renewed, a namespace, and a timeout for all requests. Typed values, locks,
- * queues and service discovery are built on it, in the packages {@code value},
- * {@code concurrency}, {@code queue} and {@code naming}.
+ * A client for applications, which reads and writes keys as text or bytes. It works on a
+ * {@link KvStore}, which is either the store of an embedded server or a
+ * {@link GrpcKvStore}. To that store, it adds watches that reconnect, leases that are
+ * renewed, a namespace, and a timeout for all requests.
  * <p>
- * Thread-safe. Methods that end in {@code Async} do not block. Dependent stages of their
- * futures never run on a thread of the server, so they may block. The other methods
- * block, at most for the request timeout. Both fail with a {@link KvException}: an
- * {@link dev.kvserver.api.EtcdException} for each error that etcd returns, a
- * {@link dev.kvserver.api.KvTimeoutException} if there is no response in time, and a
- * {@link KvUnavailableException} if no server can be reached. Keys are UTF-8;
- * {@link #store()} supports other bytes.
+ * Typed values, locks, queues and service discovery are built on this client. They are in
+ * the packages {@code value}, {@code concurrency}, {@code queue} and {@code naming}.
+ * <p>
+ * This class is thread-safe. Methods whose names end in {@code Async} do not block. The
+ * dependent stages of their futures never run on a thread of the server, so those stages
+ * may block. The other methods block, at most for the request timeout.
+ * <p>
+ * Methods of both kinds fail with a {@link KvException}:
+ * <ul>
+ * <li>an {@link dev.kvserver.api.EtcdException} if the server returns one of etcd's
+ * errors;</li>
+ * <li>a {@link dev.kvserver.api.KvTimeoutException} if there is no response in time;</li>
+ * <li>a {@link KvUnavailableException} if no server can be reached.</li>
+ * </ul>
+ * Keys are encoded as UTF-8. For keys with other bytes, use {@link #store()}.
  */
 public final class KvClient implements AutoCloseable {
 
@@ -357,11 +364,13 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	/**
-	 * Ends all elections and watches, and releases all locks and leases. Waits for the
-	 * work of leaders, at most for their hand-over timeout, and for everything else at
-	 * most twice the request timeout. Calls of listeners may still be in progress
-	 * afterwards. An interrupt does not end the waiting, and its flag stays set. Closing
-	 * again has no effect.
+	 * Ends all elections and watches, and releases all locks and leases. Closing the
+	 * client again has no effect.
+	 * <p>
+	 * This method waits for the work of leaders, at most for their hand-over timeout. It
+	 * waits for everything else for at most twice the request timeout. An interrupt does
+	 * not end the waiting, and the interrupt flag stays set. Calls of listeners may still
+	 * be in progress when this method returns.
 	 */
 	@Override
 	public void close() {

@@ -17,10 +17,8 @@ import dev.kvserver.client.watch.KvWatchListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local copy of all keys with a prefix. It is updated by a watch, so reads neither
- * block nor need a request, but may return earlier values than the server. While the
- * server is unavailable, the copy remains as it was. Afterwards, it is correct again,
- * also if the server has compacted the missed changes, or has lost its data.
+ * A local copy of all keys with a prefix, for keys that are read often. Reading the copy
+ * does not block, and needs no request:
  *
  * <pre class="code">
  * KvMirror flags = KvMirror.open(client, "flags/", (changes) -&gt; changes.forEach(this::log));
@@ -28,9 +26,16 @@ import org.jspecify.annotations.Nullable;
  * KvEntry darkMode = flags.get("flags/dark-mode");
  * </pre>
  *
- * Thread-safe. The copy is updated until the cache or the client is closed, or the server
- * rejects the watch. It can be read even then. If it would take more than a quarter of
- * the maximum heap, it is given up, and each read throws a {@link KvException}.
+ * A watch updates the copy, so a read can return a value that has just been replaced in
+ * the store. While the server is unavailable, the copy stays as it was. When the server
+ * is back, the copy becomes correct again. That also holds if the server has compacted
+ * the missed changes, or has lost its data.
+ * <p>
+ * The updates end when the mirror or the client is closed, or when the server rejects the
+ * watch. The copy can still be read after that.
+ * <p>
+ * If the copy would take more than a quarter of the maximum heap, it is given up, and
+ * each read throws a {@link KvException}. This class is thread-safe.
  */
 public final class KvMirror implements KvWatch {
 
@@ -54,10 +59,11 @@ public final class KvMirror implements KvWatch {
 	}
 
 	/**
-	 * Opens a cache. Does not block: it is empty until {@link #started()} has completed.
+	 * Opens a mirror without blocking. The mirror is empty until {@link #started()} has
+	 * completed.
 	 * @param client the client
 	 * @param prefix the prefix; empty for all keys
-	 * @return the cache
+	 * @return the mirror
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvMirror open(KvClient client, String prefix) {
@@ -66,14 +72,15 @@ public final class KvMirror implements KvWatch {
 	}
 
 	/**
-	 * Opens a cache with a listener. Does not block.
+	 * Opens a mirror with a listener, without blocking. The listener first receives the
+	 * existing keys. It then receives each change, with the previous value, after the
+	 * change was applied to the mirror. If the server no longer has changes that the
+	 * mirror has missed, the listener receives one change for each key that differs,
+	 * including deletions.
 	 * @param client the client
 	 * @param prefix the prefix; empty for all keys
-	 * @param listener receives each change after it was applied to the cache, with the
-	 * previous value. The existing keys are the first changes. Changes that were missed
-	 * and cannot be read anymore are delivered as one change for each key that differs,
-	 * including deletions
-	 * @return the cache
+	 * @param listener receives the changes
+	 * @return the mirror
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvMirror open(KvClient client, String prefix, KvWatchListener listener) {
@@ -103,8 +110,8 @@ public final class KvMirror implements KvWatch {
 	}
 
 	/**
-	 * Completes when the cache contains the existing keys. Fails if the server rejects
-	 * the watch, or the cache is closed before.
+	 * Completes when the mirror contains the existing keys. Fails if the server rejects
+	 * the watch, or if the mirror is closed before that.
 	 * @return the revision of these keys; a new future for each call
 	 */
 	@Override

@@ -14,15 +14,16 @@ import dev.kvserver.client.value.KvDecodeException;
 
 /**
  * A number that all instances change atomically, like an {@code AtomicLong}. Get it from
- * {@link KvCounters}.
+ * {@link KvCounters}. A counter that was never written is 0.
  * <p>
- * It begins as one key with decimal text, and is 0 while that key does not exist. An
- * instance that competes with another one for the key moves to a further key, one of up
- * to 64 cells. The value of the counter is the sum of all these keys. Reads and additions
- * are linearizable either way.
+ * A counter begins as one key with a decimal number. Instances that write the same key at
+ * the same time have to repeat their writes. So an instance that competes with another
+ * one moves to a further key, which is called a cell. A counter has up to 64 cells, and
+ * its value is the sum of its first key and its cells. With or without cells, each read
+ * and each addition sees all additions that have returned before it began.
  * <p>
- * Thread-safe. Additions that arrive during a write are combined into the next one, and
- * each receives its own result.
+ * This class is thread-safe. Additions that arrive during a write are combined into the
+ * next write, and each of them still receives its own result.
  */
 public final class KvCounter {
 

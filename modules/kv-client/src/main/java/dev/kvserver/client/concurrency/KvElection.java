@@ -32,16 +32,19 @@ import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 
 /**
- * A candidate in an election until it is closed. After it has lost the leadership, it
- * joins the election again. Candidates lead in the order in which they joined. Elections
- * are shared with all clients of the same server, including {@code etcdctl elect}, etcd's
- * Election service and the {@code concurrency} package of etcd's Go client. For those,
- * the prefix is a part of the name, and a slash after it is {@code %2F}.
+ * A candidate in an election, which chooses one leader among the instances. Candidates
+ * lead in the order in which they have joined. A candidate that loses the leadership
+ * joins the election again, until it is closed.
  * <p>
- * To make a leader step down from outside, delete its key, which is the oldest one below
- * {@code <prefix><name>/}.
+ * Each candidate has a key below {@code <prefix><name>/}, and the candidate with the
+ * oldest key leads. To make a leader step down from outside, delete that key.
  * <p>
- * Thread-safe.
+ * Elections are shared with all clients of the same store. That includes {@code etcdctl
+ * elect}, etcd's Election service, and the package {@code concurrency} of etcd's Go
+ * client. For those, the prefix is a part of the name, and a slash within the name is
+ * written as {@code %2F}.
+ * <p>
+ * This class is thread-safe.
  */
 public final class KvElection implements AutoCloseable {
 
@@ -392,9 +395,11 @@ public final class KvElection implements AutoCloseable {
 
 	/**
 	 * Leaves the election. If this candidate leads, the leadership is released when
-	 * {@link KvElectionListener#onRevoked} has returned, at the latest after the
-	 * hand-over timeout. This method waits for that, unless the listener calls it.
-	 * Closing again only waits.
+	 * {@link KvElectionListener#onRevoked} has returned. If that call takes longer than
+	 * the hand-over timeout, the leadership is released after the timeout.
+	 * <p>
+	 * This method waits for the release, unless the listener itself calls it. A further
+	 * call only waits.
 	 */
 	@Override
 	public void close() {

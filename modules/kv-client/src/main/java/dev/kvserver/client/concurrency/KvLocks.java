@@ -34,18 +34,34 @@ import dev.kvserver.client.spi.KvTimer;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Distributed locks, read-write locks and semaphores. Locks are shared with all clients
- * of the same server, including {@code etcdctl lock}, etcd's Lock service and the
- * {@code concurrency} package of etcd's Go client, for which the prefix is a part of the
- * name. Locks are granted in the order of the requests, except that each client has only
- * one request for a lock in the server's queue.
+ * Provides locks, read-write locks and semaphores that exclude other threads and other
+ * instances:
+ *
+ * <pre>{@code
+ * try (KvOwnership lock = locks.acquire("prices")) {
+ *     // only one holder at a time gets here
+ * }
+ * }</pre>
+ *
+ * A lock can be lost while its holder still works. {@link KvOwnership} describes how to
+ * protect writes against that.
  * <p>
- * As in etcd, a request for the lock {@code a} also waits for the holder of {@code a/b},
- * but not vice versa. Therefore, avoid names that extend another name after a slash. Use
- * each name for only one of the three kinds.
+ * Each request for a lock writes a key, and the request with the oldest key holds the
+ * lock. So clients get a lock in the order of their requests. A client has only one
+ * request for a lock in the server at a time, and its other requests wait within the
+ * client.
  * <p>
- * Thread-safe. All locks are released by {@link #releaseAll()} and {@link #close()}, and
- * when the client is closed.
+ * The locks are shared with all clients of the same store. That includes {@code etcdctl
+ * lock}, etcd's Lock service, and the package {@code concurrency} of etcd's Go client.
+ * For those, the prefix is a part of the name, as in {@code locks/prices}.
+ * <p>
+ * As in etcd, a request for the lock {@code a} also waits for the holder of {@code a/b}.
+ * A request for {@code a/b} does not wait for the holder of {@code a}. So avoid a name
+ * that continues another name after a slash. Also use each name for only one kind: a
+ * lock, a read-write lock or a semaphore.
+ * <p>
+ * This class is thread-safe. {@link #releaseAll()} and {@link #close()} release all locks
+ * that were acquired through this object. Closing the client does the same.
  */
 public final class KvLocks implements AutoCloseable {
 
@@ -159,8 +175,9 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Acquires a lock within some time. Requests can still succeed after it, so the call
-	 * takes up to one request timeout longer.
+	 * Acquires a lock, and limits the wait for it. A request that is under way at the end
+	 * of the wait can still succeed, so the call can take up to one request timeout
+	 * longer.
 	 * @param name the name of the lock, not empty
 	 * @param wait how long to wait for other holders; 0 or less not to wait
 	 * @return the lock, or {@code null} if it was not free in time
@@ -251,17 +268,22 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * The same lock as a {@link Lock} of Java. It belongs to a thread and is reentrant.
-	 * Use a {@link KvOwnership} instead if you need the fencing token, or notifications
-	 * of a loss. {@code lock()} and {@code unlock()} ignore interrupts, and keep the
-	 * interrupt flag. {@code unlock()} waits for the server. It throws an
-	 * {@link IllegalMonitorStateException} if the thread does not hold the lock, and a
-	 * {@link java.util.ConcurrentModificationException} if the lock was lost. The latter
-	 * is also thrown if the thread acquires a lost lock once more. If the thread ends
-	 * without unlocking, the lock is released. Conditions are not supported.
+	 * Returns a lock as a {@link Lock} of Java. Such a lock belongs to a thread, and is
+	 * reentrant. If the thread ends without unlocking, the lock is released. Conditions
+	 * are not supported. If you need the fencing token, or want to be told of a loss, use
+	 * {@link #acquire} instead.
 	 * <p>
-	 * {@code tryLock} with a time above 0 returns {@code false} after that time also if
-	 * the server is unavailable. The server has at least a second to grant a free lock.
+	 * {@code lock()} and {@code unlock()} ignore interrupts, and keep the interrupt flag.
+	 * {@code unlock()} waits for the server. It throws an
+	 * {@link IllegalMonitorStateException} if the thread does not hold the lock.
+	 * <p>
+	 * If the lock was lost, {@code unlock()} throws a
+	 * {@link java.util.ConcurrentModificationException}. The thread gets the same
+	 * exception if it acquires the lost lock once more.
+	 * <p>
+	 * If the server is unavailable, {@code tryLock} with a time above 0 returns {@code
+	 * false} after that time. However short the time is, the server gets at least a
+	 * second to grant a free lock.
 	 * @param name the name of the lock, not empty
 	 * @return the lock; objects with the same name are equal, and are the same lock
 	 */
@@ -294,10 +316,12 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Releases all locks. Their holders are notified of a loss, and waiting requests fail
-	 * with a {@link java.util.concurrent.CancellationException}. Waits for the actions of
-	 * the holders, at most for the request timeout. Locks can be acquired again
-	 * afterwards.
+	 * Releases all locks. Locks can be acquired again afterwards.
+	 * <p>
+	 * Each holder is told that its lock is lost. This method waits for the
+	 * {@link KvOwnership#onLost actions} of the holders, at most for the request timeout.
+	 * A request that waits for a lock fails with a
+	 * {@link java.util.concurrent.CancellationException}.
 	 */
 	public void releaseAll() {
 		stop().join();

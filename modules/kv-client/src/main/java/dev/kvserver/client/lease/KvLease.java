@@ -3,12 +3,15 @@ package dev.kvserver.client.lease;
 import java.time.Duration;
 
 /**
- * A lease that the client renews until it is closed or lost. Thread-safe.
+ * A lease that the client renews in the background. A lease is a timer in the server:
+ * when it ends, the server deletes all keys that are attached to it. So these keys
+ * disappear if the process dies. This type is thread-safe.
  * <p>
- * It is lost when it does not exist any more, or could not be renewed in time. Its
- * listener is then called once, on a thread of the client's listeners, and may block.
- * After failed renewals, that happens a tenth of the time to live before the lease can
- * expire on the server, so that the work it protects can be stopped.
+ * The lease is lost if it no longer exists on the server, or if it could not be renewed
+ * in time. The listener that was passed to {@code KvClient.lease} is then called once, on
+ * a thread of the client's listeners, and may block. If the renewals have failed, that
+ * call comes a tenth of the time to live before the lease can expire on the server. That
+ * leaves time to stop the work that the lease protects.
  */
 public interface KvLease extends AutoCloseable {
 

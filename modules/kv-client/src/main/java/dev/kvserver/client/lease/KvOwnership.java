@@ -3,15 +3,22 @@ package dev.kvserver.client.lease;
 import dev.kvserver.proto.etcdserverpb.Compare;
 
 /**
- * A lock, a permit, a claim or a leadership that is held. Thread-safe: any thread can use
- * and close it, and no method blocks.
+ * Something that one holder has for a time: a lock, a permit of a semaphore, the claim of
+ * a queue's item, or a leadership. Close it to release it. Any thread can use and close
+ * it, and no method blocks.
  * <p>
- * It has a lease that is renewed in the background. If the server cannot be reached until
- * the lease expires, the ownership is lost. A process that was suspended may notice that
- * too late and still write. The ownership is also lost if somebody deletes or overwrites
- * its key, or revokes its lease, and if the server is restored without the key. The
- * holder is notified of that a moment later. {@link #condition()} prevents late writes to
- * the same store, and {@link #token()} to other systems.
+ * An ownership is a key with a lease, which the client renews in the background. The
+ * ownership can be lost while its holder still works:
+ * <ul>
+ * <li>The lease expires, because the server cannot be reached. The holder is told before
+ * that happens, unless its process was paused.</li>
+ * <li>Somebody deletes or overwrites the key, or revokes the lease. The holder is told a
+ * moment later.</li>
+ * <li>The store is restored without the key. The holder is told a moment later.</li>
+ * </ul>
+ * So a former holder may still write. To prevent such writes in the same store, add
+ * {@link #condition()} to their transactions. To prevent them in another system, send
+ * {@link #token()} with each write.
  */
 public interface KvOwnership extends AutoCloseable {
 
@@ -22,12 +29,17 @@ public interface KvOwnership extends AutoCloseable {
 	String name();
 
 	/**
-	 * The fencing token, a number that is greater for each later holder of the same name.
-	 * A resource that remembers the greatest token and rejects smaller ones is protected
-	 * from former holders. Holders that share a name, such as readers, have their tokens
-	 * in the order in which they have entered the server's queue. If the server only has
-	 * its data in memory, the tokens start again after a restart. Store all 64 bits: a
-	 * recovery raises the revision far above the range of an {@code int}.
+	 * Returns the fencing token, which is a number that is greater for each later holder
+	 * of the same name. Send it with each write to another system. If that system
+	 * remembers the greatest token and rejects smaller ones, former holders cannot write
+	 * to it.
+	 * <p>
+	 * Some ownerships have several holders at a time, such as the readers of a read-write
+	 * lock. Their tokens have the order in which their requests have reached the server.
+	 * <p>
+	 * Store all 64 bits of a token, since a recovery raises the revision far above the
+	 * range of an {@code int}. If the server only has its data in memory, the tokens
+	 * start again after a restart.
 	 * @return the revision that created the key of this hold, above 0
 	 */
 	long token();

@@ -3,11 +3,15 @@ package dev.kvserver.client.naming;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An instance of a service that the client keeps registered. If its lease is lost,
- * because the server could not be reached or has lost its data, or if its key is deleted
- * or overwritten, it is registered again as soon as the server responds. If another
- * instance registers with the same id, this one waits until that is gone. Thread-safe; no
- * method blocks.
+ * The registration of an instance of a service, which the client keeps in the store until
+ * the registration is closed. This type is thread-safe, and no method blocks.
+ * <p>
+ * The registration is lost if the server cannot be reached until its lease expires, or if
+ * the server loses its data. It is also lost if somebody deletes or overwrites its key.
+ * In each case, the client registers the instance again as soon as the server responds.
+ * <p>
+ * If another instance registers with the same id, this registration waits until the other
+ * one is gone.
  */
 public interface KvRegistration extends AutoCloseable {
 

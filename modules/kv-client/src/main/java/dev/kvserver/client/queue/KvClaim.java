@@ -10,9 +10,16 @@ import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 
 /**
- * An item of a {@link KvQueue} that belongs to one worker for now. If the claim is closed
- * or lost before it is acknowledged, the item returns to the queue. Each later claim of
- * the item has a greater {@link #token()}. Thread-safe.
+ * The right of one worker to process an item of a {@link KvQueue}. While the claim is
+ * held, no other worker receives the item. The client keeps the claim alive, so the work
+ * can take any time.
+ * <p>
+ * When the work is done, call {@link #acknowledge()} to delete the item. If the claim is
+ * closed or lost before that, the item returns to the queue.
+ * <p>
+ * A claim can be lost like a lock, and can fence writes like a lock; see
+ * {@link KvOwnership}. Each later claim of the same item has a greater {@link #token()}.
+ * This class is thread-safe.
  *
  * @param <T> the type of the item
  */
@@ -66,20 +73,22 @@ public final class KvClaim<T> implements KvOwnership {
 	}
 
 	/**
-	 * Removes the item from the queue and ends the claim. Blocks until that is durable.
-	 * @return {@code false} if the claim was lost or has ended before; this call has not
-	 * removed the item then, and another worker may have it
-	 * @throws dev.kvserver.api.KvException if the request fails. The claim ends anyway,
-	 * and the item is either removed or returns
+	 * Deletes the item from the queue, and ends the claim. Blocks until the deletion is
+	 * stored.
+	 * @return {@code false} if the claim was already lost or ended. In that case, this
+	 * call has not deleted the item, and another worker may have it
+	 * @throws dev.kvserver.api.KvException if the request fails. The claim ends all the
+	 * same. The item is then either deleted, or returns to the queue
 	 */
 	public boolean acknowledge() {
 		return Futures.await(this.ownership.releaseWith(List.of(Requests.deleteOp(entry().key()))));
 	}
 
 	/**
-	 * Ends the claim like {@link #close()}, because the work has failed. If this was the
-	 * last attempt, the call blocks until the item is one of the failed ones, and
-	 * {@link KvQueue#failure} then has the exception.
+	 * Ends the claim because the work has failed. If the item has attempts left, this is
+	 * the same as {@link #close()}. If this was the last attempt, the call blocks until
+	 * the item is moved to the {@link KvQueue#failed() failed items}.
+	 * {@link KvQueue#failure} then returns the exception.
 	 * @param cause why the work has failed
 	 * @throws dev.kvserver.api.KvException if a request fails. The claim ends anyway, and
 	 * the next worker gives the item up

@@ -28,9 +28,12 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * A queue of work for the workers of all instances. Get it from {@link KvQueues}. An item
- * has one worker at a time, and stays in the queue until it is acknowledged. So it is
- * processed at least once:
+ * A queue of work that all instances share. Get it from {@link KvQueues}. Any instance
+ * can add items, and each item is processed by one worker at a time.
+ * <p>
+ * A worker claims an item with {@link #take()} or {@link #poll}. The item stays in the
+ * queue during the work, so a crash cannot lose it. When the work is done, the worker
+ * acknowledges the claim, which deletes the item:
  *
  * <pre>{@code
  * try (KvClaim<Mail> claim = mails.take()) {
@@ -39,12 +42,25 @@ import static java.util.Objects.requireNonNull;
  * }
  * }</pre>
  *
- * Items are claimed in the order in which they were added, after the delayed ones that
- * are due. One that was claimed too often, or could not be decoded for some time, is
- * logged and moved to the {@link #failed()} ones; see {@link KvRetryPolicy}.
+ * If the claim is closed without an acknowledgement, the item returns to the queue. It
+ * also returns if the worker dies, even if the work was already done. So each item is
+ * processed at least once, and workers have to cope with repetitions.
  * <p>
- * Thread-safe. Methods block, and fail with a {@link KvException}. Of the workers that
- * wait with the same object, only the first one watches the queue.
+ * Workers first receive the delayed items that are due. They then receive the other items
+ * in the order in which those were added.
+ * <p>
+ * An item is given up if it was claimed too often, or if it could not be decoded for some
+ * time. The {@link KvRetryPolicy} sets both limits. Such an item is logged, and moved to
+ * the {@link #failed() failed items}.
+ * <p>
+ * A queue does not join a database transaction. An item is stored when {@link #add}
+ * returns, and a rollback of the database does not remove it. If an item depends on such
+ * a transaction, add the item after the commit.
+ * <p>
+ * This class is thread-safe. Its methods block, and throw a {@link KvException} if a
+ * request fails. Share one object among the workers of an instance. Only the first of the
+ * workers that wait on the same object watches the queue, so a new item does not wake all
+ * of them.
  *
  * @param <T> the type of the items
  */
@@ -90,20 +106,21 @@ public final class KvQueue<T> {
 	}
 
 	/**
-	 * Adds an item at the end, and returns when that is durable.
+	 * Adds an item at the end of the queue, and returns when the item is stored.
 	 * @param item the item
-	 * @return its id, which is unique in this queue
-	 * @throws KvException if a request fails. If the outcome is unknown, the item is
-	 * added once or not at all
+	 * @return the id of the item, which is unique in this queue
+	 * @throws KvException if a request fails. If the outcome is
+	 * {@link KvException#isOutcomeUnknown() unknown}, the item is added once or not at
+	 * all
 	 */
 	public String add(T item) {
 		return add(item, Duration.ZERO);
 	}
 
 	/**
-	 * Adds an item like {@link #add(Object)}, which is not claimed before a delay has
-	 * passed. It does not hold back other items. The clocks of the instances should be in
-	 * sync.
+	 * Adds an item like {@link #add(Object)}, but no worker receives the item before a
+	 * delay has passed. The item does not hold back other items meanwhile. Each instance
+	 * measures the delay with its own clock, so the clocks should be in sync.
 	 * @param item the item
 	 * @param delay the delay; 0 or less for none
 	 * @return its id, which is unique in this queue
@@ -113,8 +130,8 @@ public final class KvQueue<T> {
 	}
 
 	/**
-	 * Claims the first free item. Waits until there is one, and until the server can be
-	 * reached.
+	 * Claims the first free item. If no item is free, this method waits for one. If the
+	 * server cannot be reached, it waits for the server.
 	 * @return the claim; acknowledge or close it
 	 * @throws InterruptedException if the thread is interrupted; nothing is claimed then
 	 * @throws KvException if the server returns an error. A full store refuses claims;
@@ -125,8 +142,9 @@ public final class KvQueue<T> {
 	}
 
 	/**
-	 * Claims the first free item within some time. Requests can still succeed after it,
-	 * so the call takes up to one request timeout longer.
+	 * Claims the first free item, and limits the wait for one. A request that is under
+	 * way at the end of the wait can still succeed, so the call can take up to one
+	 * request timeout longer.
 	 * @param wait how long to wait for an item; 0 or less not to wait
 	 * @return the claim, or {@code null} if no item was free in time
 	 * @throws InterruptedException if the thread is interrupted; nothing is claimed then
@@ -327,8 +345,9 @@ public final class KvQueue<T> {
 	}
 
 	/**
-	 * The items that were added with a delay or wait for another attempt, in the order of
-	 * their times. Delete one to cancel it.
+	 * Returns a view of the delayed items, in the order in which they become due. An item
+	 * is delayed if it was added with a delay, or if it waits for another attempt. To
+	 * cancel such an item, delete it from the view.
 	 * @return the items by keys that end with their ids
 	 */
 	public KvValues<T> delayed() {
@@ -336,9 +355,12 @@ public final class KvQueue<T> {
 	}
 
 	/**
-	 * The free and the claimed items in their order, without the {@link #delayed()} ones.
-	 * Reading and deleting them needs no claim, so it also works in a full store. It does
-	 * not keep workers from the items.
+	 * Returns a view of the free and the claimed items, in the order of the queue. The
+	 * view does not include the {@link #delayed() delayed items}.
+	 * <p>
+	 * Reading and deleting items through the view needs no claim. So it also works in a
+	 * full store, which refuses claims. Without a claim, a worker can receive an item
+	 * while you process it.
 	 * @return the items by their ids
 	 */
 	public KvValues<T> queued() {
@@ -346,8 +368,9 @@ public final class KvQueue<T> {
 	}
 
 	/**
-	 * The items that were given up. They are kept until they are deleted or retried.
-	 * {@link KvValues#delete} also deletes the {@link #failure} of an item.
+	 * Returns a view of the items that were given up. They are kept until you delete them
+	 * or call {@link #retryFailed()}. If you {@link KvValues#delete delete} an item from
+	 * the view, its {@link #failure} is deleted, too.
 	 * @return the items by their ids
 	 */
 	public KvValues<T> failed() {
@@ -364,8 +387,9 @@ public final class KvQueue<T> {
 	}
 
 	/**
-	 * Returns all failed items to the queue, with their ids and without any attempts.
-	 * @return their number
+	 * Returns all failed items to the queue. They keep their ids, and their attempts are
+	 * counted from the beginning.
+	 * @return the number of items that were returned
 	 */
 	public long retryFailed() {
 		this.items.checkFormat();
@@ -382,9 +406,10 @@ public final class KvQueue<T> {
 	public interface Failure {
 
 		/**
-		 * The exception of the last attempt or of the codec, with its causes and a stack
-		 * trace, cut at about 4 KB. If the last worker has died or has only closed its
-		 * claim, this is a sentence with the number of attempts.
+		 * The exception that ended the last attempt, or that the codec threw. The text
+		 * has the causes and a stack trace, and is cut at about 4 KB. There is no
+		 * exception if the last worker has died, or has only closed its claim. The text
+		 * is then a sentence with the number of attempts.
 		 */
 		String reason();
 
@@ -411,8 +436,9 @@ public final class KvQueue<T> {
 		long failed();
 
 		/**
-		 * How long ago the oldest free or claimed item was added or became due; 0 if
-		 * there is none, or if it was not added by a {@code KvQueue}.
+		 * How long ago the oldest free or claimed item was added, or became due. The age
+		 * is 0 if there is no such item. It is also 0 if that item was not added by a
+		 * {@code KvQueue}, since the time is then unknown.
 		 */
 		Duration age();
 

@@ -22,8 +22,12 @@ import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.value.KvCodec;
 
 /**
- * The work queues below a prefix. Thread-safe. All claims are released by
- * {@link #releaseAll()} and {@link #close()}, and when the client is closed.
+ * Provides {@link KvQueue work queues} by their names. The keys of all these queues begin
+ * with the same prefix. A queue does not have to be created in the store before it is
+ * used.
+ * <p>
+ * This class is thread-safe. {@link #releaseAll()} and {@link #close()} release all
+ * claims that were made through this object. Closing the client does the same.
  */
 public final class KvQueues implements AutoCloseable {
 
@@ -158,10 +162,13 @@ public final class KvQueues implements AutoCloseable {
 	}
 
 	/**
-	 * Returns all claimed items, without counting their attempts. Their workers are
-	 * notified of a loss, and waiting workers fail with a
-	 * {@link java.util.concurrent.CancellationException}. Waits for the actions of the
-	 * workers, at most for the request timeout. Items can be taken again afterwards.
+	 * Returns all claimed items to their queues, without counting their attempts. Items
+	 * can be taken again afterwards.
+	 * <p>
+	 * A worker that holds a claim is told that the claim is lost. This method waits for
+	 * the {@link KvClaim#onLost actions} of those workers, at most for the request
+	 * timeout. A worker that waits for an item fails with a
+	 * {@link java.util.concurrent.CancellationException}.
 	 */
 	public void releaseAll() {
 		stop().join();

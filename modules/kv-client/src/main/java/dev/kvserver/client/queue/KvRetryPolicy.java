@@ -51,16 +51,18 @@ public final class KvRetryPolicy extends KvOptions<KvRetryPolicy.Builder> {
 	}
 
 	/**
-	 * How long an item that cannot be decoded is left to other instances before it fails.
+	 * How long an item that cannot be decoded stays in the queue before it is given up.
+	 * During a rolling update, a newer instance may be able to read the item.
 	 */
 	public Duration unreadableTimeout() {
 		return this.values.unreadableTimeout;
 	}
 
 	/**
-	 * Whether the {@link KvQueue#failure failure} of an item has the messages of
-	 * exceptions, and not only their classes. They are stored as plain text, and may
-	 * quote the item. So turn this off if the codec encrypts.
+	 * Whether the {@link KvQueue#failure failure} of an item keeps the messages of its
+	 * exceptions. If this is {@code false}, the failure only keeps their classes.
+	 * Messages are stored as plain text, and may quote the item. So turn this off if the
+	 * codec encrypts the items.
 	 */
 	public boolean keepMessages() {
 		return this.values.keepMessages;

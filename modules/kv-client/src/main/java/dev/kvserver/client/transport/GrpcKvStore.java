@@ -54,16 +54,21 @@ import io.grpc.stub.MetadataUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of an external KV Server or etcd, over gRPC. It connects with the first call,
- * and reconnects when a connection is lost. Calls wait for a connection until their
- * deadline. Reads are retried when a server becomes unavailable, writes only if they were
- * not sent, or were refused for lack of a leader. When there has been no leader or no
- * connection for most of a request timeout, calls fail at once until that ends. Watches
- * are not resumed; {@code KvClient} does that.
+ * The store of an external KV Server or etcd, which is called over gRPC. It connects with
+ * the first call, and connects again when a connection is lost. A call waits for a
+ * connection until its deadline.
  * <p>
- * In addition to the errors of {@link KvStore}, calls fail with a
- * {@link dev.kvserver.api.KvTimeoutException} or a {@link KvUnavailableException}, and
- * with a {@link dev.kvserver.api.KvException} for other errors.
+ * If a server becomes unavailable, reads are repeated. A write is only repeated if it
+ * cannot have taken effect: either it was not sent, or the server has refused it for lack
+ * of a leader. Watches are not resumed here, but {@code KvClient} resumes them.
+ * <p>
+ * If there has been no leader or no connection for most of a request timeout, further
+ * calls fail at once instead of waiting. That lasts until the leader or the connection is
+ * back.
+ * <p>
+ * In addition to the errors of {@link KvStore}, calls can fail with a
+ * {@link dev.kvserver.api.KvTimeoutException} or a {@link KvUnavailableException}. Any
+ * other error is a {@link dev.kvserver.api.KvException}.
  */
 public final class GrpcKvStore implements KvStore, AutoCloseable {
 

@@ -35,14 +35,20 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of {@link KvStm#atomically}, like the software transactional memory of
- * etcd's Go package {@code concurrency}. All reads see the revision of the first one, and
- * the attempt's own writes. Writes are kept until the function returns. They are then
- * applied together, unless a key that was read has changed.
+ * Reads and writes values within a transaction. The function that you pass to
+ * {@link KvStm#atomically} receives an object of this class for each of its attempts. The
+ * name stands for software transactional memory, as in the package {@code concurrency} of
+ * etcd's Go client.
  * <p>
- * Servers accept 128 keys that are read and 128 that are written, unless their
- * {@code max-txn-ops} says otherwise. Not thread-safe, and only valid while the function
- * runs. Reads block, at most for the request timeout.
+ * All reads see the store at the revision of the first read, together with the attempt's
+ * own writes. The writes are collected until the function returns. The server then
+ * applies them together, but only if none of the keys that were read has changed.
+ * <p>
+ * By default, a transaction can read 128 keys and write 128 keys. The server's setting
+ * {@code max-txn-ops} changes that limit.
+ * <p>
+ * An object is only valid while the function runs, and is not thread-safe. Each read
+ * blocks, at most for the request timeout.
  */
 public final class KvStm {
 
@@ -90,11 +96,13 @@ public final class KvStm {
 	}
 
 	/**
-	 * Runs a function over several keys as one serializable transaction. If another
-	 * client changes a key that it has read, the function is called again, for up to 30
-	 * seconds. So it should have no other effects. If it throws, nothing is written.
-	 * Nothing else is retried: after a timeout, the outcome is
-	 * {@link KvException#isOutcomeUnknown() unknown}.
+	 * Runs a function over several keys as one serializable transaction. If the function
+	 * throws an exception, nothing is written.
+	 * <p>
+	 * If another client changes a key that the function has read, the function is called
+	 * again, for up to 30 seconds. So the function should have no side effects. It is not
+	 * called again after a failed request. After a timeout, the outcome of the
+	 * transaction is {@link KvException#isOutcomeUnknown() unknown}.
 	 * @param <R> the type of the result
 	 * @param client the client
 	 * @param function reads and writes through its argument, on the calling thread

@@ -28,7 +28,9 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction with conditions and two branches, which the server runs as one step:
+ * A transaction with conditions and two branches, which the server runs as one step. If
+ * all conditions hold, the server runs the operations after {@link #then()}. If not, it
+ * runs those after {@link Branch#otherwise()}:
  *
  * <pre>{@code
  * KvTxn.Result result = KvTxn.begin(client)
@@ -38,10 +40,15 @@ import org.jspecify.annotations.Nullable;
  *     .commit();
  * }</pre>
  *
- * It is never retried. All {@link KvValues} must be those of the same client, and keys
- * are without their prefix. A branch can write a key only once. Servers accept 128
- * conditions and 128 operations in each branch, unless their {@code max-txn-ops} says
- * otherwise. Not thread-safe. Only {@link Branch#commit()} blocks.
+ * The transaction is never repeated. If you need logic between reading and writing, use
+ * {@link KvStm} instead.
+ * <p>
+ * All {@link KvValues} must belong to the client of the transaction, and keys are given
+ * without their prefix. A branch can write each key only once. By default, a transaction
+ * can have 128 conditions, and 128 operations in each branch. The server's setting {@code
+ * max-txn-ops} changes that limit.
+ * <p>
+ * This class is not thread-safe. Only {@link Branch#commit()} sends requests and blocks.
  */
 public final class KvTxn {
 
@@ -103,9 +110,12 @@ public final class KvTxn {
 	}
 
 	/**
-	 * Requires that a key has a value. The encoded bytes are compared, so JSON in another
-	 * order is different. An encrypted value is read and compared first, and must not be
-	 * written between that and the commit.
+	 * Requires that a key has the given value. The encoded bytes are compared, so JSON
+	 * whose properties are in another order counts as a different value.
+	 * <p>
+	 * The server cannot compare an encrypted value. So the client first reads and
+	 * compares such a value. The condition then only holds if nobody writes the key
+	 * between that read and the commit.
 	 * @param <T> the type of the value
 	 * @param values the values
 	 * @param key the key

@@ -44,17 +44,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys with a prefix, as values of one type. The store has nothing but the encoded
- * values, so other clients can read and write them. Keys are given and returned without
- * the prefix.
+ * A view of all keys with a prefix, whose values have one type. A {@link KvCodec}
+ * converts the values. The store only has the encoded bytes, so other clients can read
+ * and write them, too. All methods take and return keys without the prefix.
  * <p>
- * A value with a time to live expires at a time that is fixed when it is written, rounded
- * up to a whole second. From then on, this class treats it as absent, by the clock of the
- * reading machine. The server deletes it a moment later, or later still after a restart
- * or a change of the leader. Only then do watches and other clients see that.
+ * A value can have a time to live. Its deadline is fixed when the value is written, and
+ * is rounded up to a whole second. From the deadline on, this class treats the value as
+ * absent, by the clock of the machine that reads it. The server deletes the key a moment
+ * later. That takes longer after a restart of the server, or after a change of the
+ * cluster's leader. Watches and other clients see the key until the server has deleted
+ * it.
  * <p>
- * Thread-safe, and cheap to create. Methods block, at most for the request timeout for
- * each request, and fail with a {@link KvException}. Values are never {@code null}.
+ * This class is thread-safe, and cheap to create. Except for {@code updateAsync}, its
+ * methods block. They wait for each request at most for the request timeout, and throw a
+ * {@link KvException} if a request fails. A stored value is never {@code null}.
  *
  * @param <T> the type of the values
  */
@@ -99,13 +102,18 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * The same keys, with values that are encrypted and authenticated with the secret of
-	 * the client. If a value was not written for its key with that secret, then reading,
-	 * listing, comparing or updating it throws a {@link KvDecodeException}, and watches
-	 * skip it. The same calls fail for the unknown format of a later release. Keys are
-	 * not encrypted. Fails if the client has no secret. In a running Spring Boot
-	 * application, the first view of a prefix blocks to check the secret, and fails if
-	 * that cannot read the values.
+	 * Returns a view of the same keys whose values are encrypted and authenticated with
+	 * the secret of the client. The keys are not encrypted. This method fails if the
+	 * client has no secret.
+	 * <p>
+	 * The view only accepts a value that was written with that secret, and for the same
+	 * key. Reading, listing, comparing or updating any other value throws a
+	 * {@link KvDecodeException}, and watches skip such a value. The same calls fail if a
+	 * value has the unknown format of a later release.
+	 * <p>
+	 * In a running Spring Boot application, this method blocks when it creates the first
+	 * view of a prefix, in order to check the secret. It fails if the secret cannot read
+	 * the existing values.
 	 * @return the view
 	 */
 	public KvValues<T> encrypted() {
@@ -200,19 +208,27 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Changes a value atomically, as {@link KvStm#atomically} does. It expires when it
-	 * would have before. If its bytes stay the same, nothing is written. Otherwise, each
-	 * update is a revision of its own. The updates of a key take turns, within a client
-	 * and between clients. The function runs on the calling thread. At a contended key,
-	 * it can get a value whose write then loses; its result is discarded in that case.
+	 * Changes a value atomically, as {@link KvStm#atomically} does. This method reads the
+	 * value, and passes it to a function on the calling thread. It writes the result only
+	 * if nobody has changed the key in the meantime. Otherwise, it calls the function
+	 * again with the newer value.
+	 * <p>
+	 * The value keeps the time at which it expires. If the result has the same bytes as
+	 * the stored value, nothing is written. Otherwise, each update is a revision of its
+	 * own.
+	 * <p>
+	 * To avoid conflicts, the updates of a key take turns, within a client and between
+	 * clients. If many update the same key, the function can receive the result of
+	 * another update whose write then fails. The result of the function is discarded in
+	 * that case. So the function should have no side effects.
 	 * @param key the key
-	 * @param function gets the value or {@code null}, and returns the new one, or
-	 * {@code null} to delete it. It is called again if another client has changed the
-	 * value meanwhile. If it throws, nothing is written
+	 * @param function receives the value, or {@code null} if there is none. It returns
+	 * the new value, or {@code null} to delete the key. If it throws an exception,
+	 * nothing is written
 	 * @return the new value, or {@code null} if there is none
 	 * @throws KvDecodeException if the value cannot be decoded
-	 * @throws KvConflictException after 30 seconds of conflicts, apart from the wait for
-	 * its turn, which lasts as long as the updates before it make progress
+	 * @throws KvConflictException after 30 seconds of conflicts. The wait for a turn is
+	 * not a part of that time, and lasts as long as the earlier updates make progress
 	 */
 	public @Nullable T update(String key, UnaryOperator<@Nullable T> function) {
 		return updateInOrder(key, null, function);
@@ -231,22 +247,28 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Changes a value atomically, without blocking. The updates of a key that arrive
-	 * during a write are combined into the next one, which makes this much faster than
-	 * {@link #update(String, UnaryOperator)} at a contended key. Their functions are
-	 * called in the order of arrival, and each gets the result of the previous one.
-	 * Watches and the history only see the last value of each write, and the functions of
-	 * a write fail independently. The value expires when it would have before.
+	 * Changes a value atomically, without blocking. If many threads update the same key,
+	 * this method is much faster than {@link #update(String, UnaryOperator)}, because it
+	 * combines their updates. The value keeps the time at which it expires.
+	 * <p>
+	 * The updates that arrive during a write of the key are collected for the next write.
+	 * Their functions are called in the order of arrival, and each receives the result of
+	 * the previous one. Only the last result is written, so watches and the history do
+	 * not have the results in between. If a function throws an exception, only its own
+	 * update fails, and changes nothing.
+	 * <p>
+	 * The function runs on any thread, and must not block. It can receive a value that is
+	 * out of date. In that case, its result is discarded, and it is called again.
+	 * <p>
+	 * Cancelling the future withdraws the update if it has not been sent yet. A dependent
+	 * stage that blocks delays the results of the other updates in the same write.
 	 * @param key the key
-	 * @param function gets the value or {@code null}, and returns the new one, or
-	 * {@code null} to delete it. It runs on any thread, and must not block. It can get a
-	 * value that is out of date; it is then called again, and its first result is
-	 * discarded. If it throws, it changes nothing
-	 * @return the result of the function, when the write is durable. Fails with what the
-	 * function throws, with a {@link KvDecodeException} if the value cannot be decoded,
-	 * or with a {@link KvConflictException} after 30 seconds of conflicts. Cancelling it
-	 * withdraws an update that has not been sent. A dependent stage that blocks delays
-	 * the results of the updates in the same write
+	 * @param function receives the value, or {@code null} if there is none. It returns
+	 * the new value, or {@code null} to delete the key
+	 * @return a future that completes with the result of the function when the write is
+	 * durable. It fails with the exception of the function, with a
+	 * {@link KvDecodeException} if the value cannot be decoded, or with a
+	 * {@link KvConflictException} after 30 seconds of conflicts
 	 */
 	public CompletableFuture<@Nullable T> updateAsync(String key, UnaryOperator<@Nullable T> function) {
 		return updateCombined(key, null, function);
@@ -379,9 +401,9 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Delivers the current values, and then each change. If changes are compacted while
-	 * the watch is disconnected, it delivers missing keys as deletions, and all values
-	 * again.
+	 * Delivers the current values, and then each change. While the watch is disconnected,
+	 * the server may compact the changes that the watch has missed. The listener then
+	 * receives a deletion for each key that is gone, and all existing values again.
 	 * @param listener as for {@link #watch(Consumer)}
 	 * @return the watch, which ends when it or the client is closed
 	 */

@@ -19,11 +19,15 @@ public interface KvWatchListener {
 	void onEvents(List<KvEvent> events);
 
 	/**
-	 * Whether a revision or initial values of several megabytes may be delivered in
-	 * several calls. Otherwise, all of their events are in memory at once, and the watch
-	 * fails if they take more than a quarter of the maximum heap. In both cases, a
-	 * reconnect neither loses nor repeats events. {@link #onCompacted} can follow a part
-	 * of a revision.
+	 * Whether the events of one revision, or the initial values, may be split over
+	 * several calls of {@link #onEvents}. They are only split if they take several
+	 * megabytes. A listener that accepts parts can receive {@link #onCompacted} after a
+	 * part of a revision.
+	 * <p>
+	 * If the listener does not accept parts, all these events have to be in memory at
+	 * once. The watch then fails if they take more than a quarter of the maximum heap.
+	 * <p>
+	 * With either choice, a reconnect neither loses nor repeats events.
 	 * @return {@code false} by default
 	 */
 	default boolean acceptsPartialRevisions() {
@@ -31,12 +35,14 @@ public interface KvWatchListener {
 	}
 
 	/**
-	 * Called when changes may be missing. Either they were compacted before they were
-	 * delivered, or the server has lost its data or was restored, and now has fewer
-	 * revisions than before. The watch continues when this method returns, so a listener
-	 * can read the current values in this method. A watch with initial values does that
-	 * itself after this call, and delivers missing keys as deletions and existing ones as
-	 * puts.
+	 * Called when the watch may have missed changes. That has one of two causes. Either
+	 * the server has compacted the changes before they were delivered. Or the server has
+	 * lost its data or was restored, and now has fewer revisions than before.
+	 * <p>
+	 * The watch continues when this method returns, so a listener can read the current
+	 * values here. A watch with initial values reads them by itself after this call. It
+	 * then delivers a deletion for each key that is gone, and a put for each existing
+	 * key.
 	 * @param compactRevision the first revision that can still be watched
 	 * @return the first revision to deliver: the compact revision, or a later one if the
 	 * listener has already read the changes before it

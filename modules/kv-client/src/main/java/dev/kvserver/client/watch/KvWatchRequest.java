@@ -114,11 +114,15 @@ public final class KvWatchRequest {
 	}
 
 	/**
-	 * Delivers the changes after an earlier read of the same keys. If the server has lost
-	 * its data since then, or changes were compacted, the listener is notified of a
-	 * compaction, and receives missing keys as deletions and all existing ones as puts.
-	 * With {@link #fromRevision}, changes would be missed if the server has lost its data
-	 * but reaches the revision again.
+	 * Delivers the changes that were made after you have read the same keys.
+	 * <p>
+	 * The server may have compacted those changes, or may have lost its data since the
+	 * read. The listener is then told of a compaction. It receives a deletion for each
+	 * key that is gone, and a put for each existing key.
+	 * <p>
+	 * Prefer this method to {@link #fromRevision} after a read. A watch that only knows
+	 * the revision misses changes if the server loses its data, and then reaches the same
+	 * revision again.
 	 * @param values all watched keys
 	 * @param revision the revision of the response, above 0
 	 * @return the changed request
@@ -129,10 +133,13 @@ public final class KvWatchRequest {
 	}
 
 	/**
-	 * Delivers the current values first, as puts in the order of the keys, and then every
-	 * later change. If changes were compacted while the watch was disconnected, it
-	 * delivers missing keys as deletions, and all existing ones as puts again. For that
-	 * purpose, it remembers the keys, unless deletions are excluded.
+	 * Delivers the current values first, and then every later change. The current values
+	 * are delivered as puts, in the order of the keys.
+	 * <p>
+	 * While the watch is disconnected, the server may compact the changes that the watch
+	 * has missed. The watch then delivers a deletion for each key that is gone, and a put
+	 * for each existing key. To know which keys are gone, the watch keeps all keys in
+	 * memory, unless deletions are excluded.
 	 * @return the changed request
 	 */
 	public KvWatchRequest initialValues() {

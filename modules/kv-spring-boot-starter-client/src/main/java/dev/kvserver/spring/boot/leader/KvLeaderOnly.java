@@ -9,25 +9,31 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks a bean method that is only executed while this instance is the leader, usually
- * together with {@code @Scheduled}: every instance has the schedule, and one of them does
- * the work. In the other instances, a call does nothing and returns {@code null}, an
- * empty {@code Optional} or an empty publisher.
+ * Marks a method of a bean that only runs while this instance is the leader of a role. It
+ * is usually combined with {@code @Scheduled}: every instance has the schedule, and only
+ * the leader does the work. In the other instances, a call does nothing, and returns
+ * {@code null}, an empty {@code Optional} or an empty publisher.
  * <p>
- * If the leadership is lost while the method runs, its thread is interrupted before
- * another instance can become the leader. When the application is closed, the method can
- * finish within {@code kv.leader.hand-over-timeout} before another instance becomes the
- * leader, and is interrupted after that. If the method returns a publisher, the
- * leadership is checked at each subscription, and instead of the interruption, the
- * subscription is cancelled and fails with a {@code CancellationException}.
+ * If the leadership is lost while the method runs, the method's thread is interrupted
+ * before another instance can become the leader. A method that ignores the interruption
+ * can overlap with the next leader, and so can a process that was paused. Use
+ * {@link KvLeadership#leadership} to fence the writes that must not overlap.
  * <p>
- * If this interruption ends a {@code @Scheduled} method, or an {@code @Async} method
- * without a result, one line is logged at the level INFO instead of an error. Other
- * methods throw the exception to their caller.
+ * When the application is closed, a running method has {@code
+ * kv.leader.hand-over-timeout} to finish before another instance becomes the leader.
+ * After that time, the method is interrupted.
+ * <p>
+ * If the method returns a publisher, the leadership is checked at each subscription.
+ * Where a method would be interrupted, the subscription is cancelled instead, and fails
+ * with a {@code CancellationException}.
+ * <p>
+ * An interruption can end the method with an exception. For a {@code @Scheduled} method,
+ * and for an {@code @Async} method without a result, only one line is then logged, at the
+ * level INFO. Other methods throw the exception to their caller.
  * <p>
  * The annotation can also be used on methods of interfaces, and as a meta-annotation. The
- * method must not be private, static or final, since it is called through a proxy;
- * otherwise, the application does not start.
+ * method is called through a proxy, so the application does not start if the method is
+ * private, static or final.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

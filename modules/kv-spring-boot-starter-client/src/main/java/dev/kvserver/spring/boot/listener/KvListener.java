@@ -11,31 +11,45 @@ import dev.kvserver.client.watch.KvEvent;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks a method of a singleton bean as a listener for changes of keys. The method must
- * have one of these parameters:
+ * Marks a method of a singleton bean as a listener for changes of keys. The method
+ * receives the changes that any client makes, in every instance of the application:
+ *
+ * <pre class="code">
+ * &#064;KvListener(prefix = "orders/", initialValues = true)
+ * void changed(Order order, KvEvent event) {
+ *     // order is null if the key was deleted
+ * }
+ * </pre>
+ *
+ * The parameters of the method must have one of these forms:
  * <ul>
- * <li>a {@link KvEvent}</li>
- * <li>a {@code List<KvEvent>}, to receive several events at once; a revision or initial
- * values of several megabytes can take several calls</li>
- * <li>the value, as any type that a {@link KvValueConverter} supports, such as a number
- * or a record that is stored as JSON, optionally followed by the {@link KvEvent}; the
- * value is {@code null} for a deletion</li>
+ * <li>The value, optionally followed by the {@link KvEvent}. The value can have any type
+ * that the {@link KvValueConverter} supports, such as a number, or a record that is
+ * stored as JSON. It is {@code null} for a deletion.</li>
+ * <li>A {@link KvEvent}.</li>
+ * <li>A {@code List<KvEvent>}, to receive several events at once. If a revision or the
+ * initial values take several megabytes, they can be split over several calls.</li>
  * </ul>
- * It is called for one event after the other, on a thread of the client. It may block,
- * which does not delay other listeners. Exceptions are logged, and the next event is
- * delivered.
+ * The method is called for one event after the other, on a thread of the client. It may
+ * block, which does not delay other listeners. If it throws an exception, the exception
+ * is logged, and the next event is delivered.
  * <p>
- * The method can be a suspending function of Kotlin, and can return a {@code Future}, a
- * {@code CompletionStage} or a reactive type such as {@code Mono} or {@code Flux}, which
- * is subscribed to. The next event is then delivered when it has completed, and an error
- * is logged like an exception. The stop of the context cancels the subscription. It waits
- * for other calls, and interrupts them after the timeout of its phase. A method whose
- * work cannot be awaited fails the start, such as one that is {@code @Async} without a
- * future, or returns a {@code Callable}.
+ * The method can return a {@code Future}, a {@code CompletionStage}, or a reactive type
+ * such as {@code Mono} or {@code Flux}. The listener subscribes to a reactive type. The
+ * method can also be a suspending function of Kotlin. In all these cases, the next event
+ * is delivered when the work has completed, and a failure is logged like an exception.
  * <p>
- * Methods are called from the end of the start of the context until its stop begins.
- * After a lost connection or a restart of the server, no event is lost or delivered
- * twice, unless the server has lost it; see {@link #initialValues()}.
+ * If the listener could not tell when the work of the method ends, the application does
+ * not start. That applies to a method that is {@code @Async} and returns no future, and
+ * to a method that returns a {@code Callable}, for example.
+ * <p>
+ * Events are delivered from the end of the context's start until the context begins to
+ * stop. The stop cancels a subscription at once. It waits for other running calls, and
+ * interrupts them after {@code spring.lifecycle.timeout-per-shutdown-phase}.
+ * <p>
+ * After a lost connection or a restart of the server, the listener resumes where it was.
+ * No event is lost or delivered twice, as long as the server still has the missed events.
+ * {@link #initialValues()} describes what happens otherwise.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
@@ -56,10 +70,14 @@ public @interface KvListener {
 	String key() default "";
 
 	/**
-	 * Whether to deliver existing keys first, as puts in the order of the keys. If the
-	 * server no longer has the events that the listener has missed, because they were
-	 * compacted or the data was in memory, the listener receives a delete event for each
-	 * key that no longer exists, and all existing keys again.
+	 * Whether the method first receives the existing keys. They are delivered as puts, in
+	 * the order of the keys.
+	 * <p>
+	 * This also decides what happens if the server no longer has the events that the
+	 * listener has missed. That is the case after a compaction, and after a restart of a
+	 * server whose data was in memory. A listener with initial values then receives a
+	 * deletion for each key that is gone, and all existing keys again. A listener without
+	 * initial values misses those changes.
 	 * @return {@code false} to receive only changes after the start
 	 */
 	boolean initialValues() default false;

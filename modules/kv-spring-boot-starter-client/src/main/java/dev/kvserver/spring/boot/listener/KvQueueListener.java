@@ -10,16 +10,32 @@ import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Marks a method of a singleton bean as a worker of a
- * {@link dev.kvserver.client.queue.KvQueue}. It takes the item, which is decoded by the
- * {@code KvTemplate}, optionally followed by its
- * {@link dev.kvserver.client.queue.KvClaim}. The item is acknowledged when the method
- * returns. After an exception, it is delivered again with a growing delay. Asynchronous
- * results are awaited as for a {@link KvListener}.
+ * {@link dev.kvserver.client.queue.KvQueue}. Each item of the queue is passed to this
+ * method in one of the instances:
+ *
+ * <pre class="code">
+ * &#064;KvQueueListener(value = "mails", concurrency = "4")
+ * void send(Mail mail) {
+ *     // an exception causes another attempt
+ * }
+ * </pre>
+ *
+ * The first parameter is the item, which the {@code KvTemplate} decodes. An optional
+ * second parameter is the item's {@link dev.kvserver.client.queue.KvClaim}.
  * <p>
- * When the context stops, no more items are taken. Running calls have
- * {@code spring.lifecycle.timeout-per-shutdown-phase} to end. They are then interrupted,
- * and have 30 seconds more before other beans stop. Their items return to the queue
- * without losing an attempt. A call is also interrupted if its claim is lost.
+ * When the method returns, the item is acknowledged, which deletes it from the queue. If
+ * the method returns an asynchronous result, the worker first waits for that result, as a
+ * {@link KvListener} does. If the method throws an exception, the item is delivered again
+ * after a delay that grows with each attempt. An item is also delivered again if the
+ * instance dies, so the method has to cope with repetitions.
+ * <p>
+ * If the claim of an item is lost, the call is interrupted, because another worker may
+ * receive the item.
+ * <p>
+ * When the context stops, the workers take no further items. Running calls have {@code
+ * spring.lifecycle.timeout-per-shutdown-phase} to end. The calls that remain are
+ * interrupted, and have another 30 seconds before other beans stop. The item of an
+ * interrupted call returns to the queue, and that attempt is not counted.
  * <p>
  * All attributes can have placeholders and expressions.
  */
@@ -61,14 +77,16 @@ public @interface KvQueueListener {
 	String maxDelay() default "";
 
 	/**
-	 * How long an item that cannot be decoded is left to other instances before it fails.
+	 * How long an item that cannot be decoded stays in the queue before it is given up.
+	 * During a rolling update, a newer instance may be able to read the item.
 	 * @return a duration; empty for 15 minutes
 	 */
 	String unreadableTimeout() default "";
 
 	/**
-	 * Whether a failed item keeps the messages of its exceptions, and not only their
-	 * classes. They are stored as plain text, so turn this off for encrypted items.
+	 * Whether a failed item keeps the messages of its exceptions, or only their classes.
+	 * Messages are stored as plain text, and may quote the item. So turn this off for
+	 * encrypted items.
 	 * @return {@code true} or {@code false}; empty for {@code true}
 	 */
 	String keepMessages() default "";
