@@ -23,6 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -38,6 +42,8 @@ import org.springframework.cache.CacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.StringUtils;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -215,6 +221,24 @@ class SharedDatabaseTests {
 		assertThat(postgres.number(this.database, "SELECT COUNT(*) FROM kv_store WHERE token = 'shop'")).isOne();
 	}
 
+	/** The rule and the first remedy in docs/develop/queues.md. */
+	@Test
+	void queueDoesNotJoinATransactionButCanFollowItsCommit() {
+		ApplicationContext shop = start(application().sources(AfterCommit.class));
+		KvQueue<String> mails = shop.getBean(AfterCommit.class).mails;
+		TransactionTemplate transactions = shop.getBean(TransactionTemplate.class);
+		transactions.executeWithoutResult((transaction) -> {
+			mails.add("direct");
+			shop.publishEvent("rolled back");
+			transaction.setRollbackOnly();
+		});
+		transactions.executeWithoutResult((transaction) -> {
+			shop.publishEvent("committed");
+			assertThat(mails.size()).isOne();
+		});
+		assertThat(mails.queued().list().map(KvTypedEntry::value)).containsExactly("direct", "committed");
+	}
+
 	private static SpringApplicationBuilder application() {
 		return new SpringApplicationBuilder(Shop.class);
 	}
@@ -255,6 +279,21 @@ class SharedDatabaseTests {
 			.send((token.isEmpty() ? request : request.header("Authorization", token)).build(),
 					HttpResponse.BodyHandlers.ofString())
 			.body();
+	}
+
+	static class AfterCommit {
+
+		private final KvQueue<String> mails;
+
+		AfterCommit(KvQueues queues) {
+			this.mails = queues.queue("mails", KvCodec.text());
+		}
+
+		@TransactionalEventListener
+		void committed(String mail) {
+			this.mails.add(mail);
+		}
+
 	}
 
 }
