@@ -5,6 +5,7 @@ import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.observation.KvObservationInterceptor;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationConvention;
 import io.micrometer.observation.ObservationRegistry;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -27,7 +28,7 @@ public final class KvServerObservationAutoConfiguration {
 
 	@Bean(InterceptorChain.OBSERVATION_BEAN)
 	@Conditional(ObservedCallsCondition.class)
-	@ConditionalOnMissingBean
+	@ConditionalOnMissingBean(name = InterceptorChain.OBSERVATION_BEAN)
 	KvObservationInterceptor kvObservationInterceptor(ObjectProvider<ObservationRegistry> registry,
 			ObjectProvider<KvServerObservationConvention> convention) {
 		return new KvObservationInterceptor(registry, convention);

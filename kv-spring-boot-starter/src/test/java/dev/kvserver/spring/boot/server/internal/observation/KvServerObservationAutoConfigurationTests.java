@@ -22,10 +22,12 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
+import io.micrometer.core.instrument.binder.grpc.ObservationGrpcServerInterceptor;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
@@ -33,6 +35,7 @@ import io.micrometer.observation.tck.TestObservationRegistry;
 import io.micrometer.observation.tck.TestObservationRegistryAssert;
 import io.micrometer.tracing.Tracer;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -204,6 +207,15 @@ class KvServerObservationAutoConfigurationTests {
 			.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
 		observed().withPropertyValues("kv.server.mode=external")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
+	}
+
+	@Test
+	void beanWithTheNameOfTheInterceptorReplacesIt() {
+		observed()
+			.withBean("kvObservationInterceptor", ServerInterceptor.class,
+					() -> new ObservationGrpcServerInterceptor(ObservationRegistry.NOOP))
+			.run((context) -> assertThat(context).hasSingleBean(KvServer.class)
+				.doesNotHaveBean(KvObservationInterceptor.class));
 	}
 
 	@Test
