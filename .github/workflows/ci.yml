@@ -51,6 +51,11 @@ jobs:
       - run: .ci/run --all
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
       - uses: actions/upload-artifact@v4
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        with:
+          name: site
+          path: target/site/html
+      - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: logs

@@ -1,12 +1,13 @@
 """Adapts pages that are written for a browser of the repository to MkDocs.
 
 The navigation is read from the index. Files and directories that a page links to become pages below "repository", so
-the site needs no address of the sources. Nothing else is published.
+the site needs no address of the sources. The Javadoc is copied below "javadoc". Nothing else is published.
 """
 import os
 import re
 from pathlib import Path
 
+from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import File, InclusionLevel
 from mkdocs.utils import get_relative_url
 from pathspec import GitIgnoreSpec
@@ -15,9 +16,16 @@ HERE = Path(__file__).resolve().parent
 DOCS = HERE.parent
 ROOT = DOCS.parent
 IGNORED = GitIgnoreSpec.from_lines([".git", *(ROOT / ".gitignore").read_text().splitlines()])
-ASSETS = [HERE / "style.css", ROOT / "target/site/tools/mermaid.min.js"]
+LOGO = ROOT / "modules/kv-console/src/main/resources/dev/kvserver/console/web/icon.svg"
+JAVADOC = ROOT / "target/reports/apidocs"
+ASSETS = [HERE / "style.css", LOGO, ROOT / "target/site/tools/mermaid.min.js"]
 IMAGES = {".png", ".svg"}
 SAMPLE_OR_LINK = re.compile(r"(?ms)^ *```.*?^ *```|(?<=\]\()(?P<path>[^):#\s]+)(?=[#)])")
+# Matches links, headings and samples as a whole, so that the names within them are skipped.
+TYPE_IN_TEXT = re.compile(r"(?s)<(a|h\d|pre)\b.*?</\1>|<code>@?(?P<type>\w+)[^<]*</code>")
+# Without nested types, and without names of one word, such as Clock, which other libraries also have.
+TYPES = {page.stem: f"javadoc/{page.relative_to(JAVADOC)}" for page in JAVADOC.glob("dev/**/*.html")
+         if re.fullmatch(r"([A-Z][a-z0-9]+){2,}", page.stem)}
 
 
 def on_config(config):
@@ -27,6 +35,9 @@ def on_config(config):
         links = re.findall(r"(?m)^- \[(.+?)\]\((.+?)\)", section)
         pages = [{title: site_path((DOCS / link).resolve())} for title, link in links]
         config.nav.append({section.splitlines()[0]: pages})
+    if not TYPES:
+        raise PluginError(f"There is no Javadoc in {JAVADOC}. Run .ci/site without --keep-javadoc")
+    config.nav.append({"Javadoc": "javadoc/index.html"})
 
 
 def on_files(files, config):
@@ -35,6 +46,10 @@ def on_files(files, config):
         files.remove(file)
     for asset in ASSETS:
         files.append(File.generated(config, f"assets/{asset.name}", abs_src_path=str(asset)))
+    for path in filter(Path.is_file, JAVADOC.rglob("*")):
+        # MkDocs would take the licenses in Markdown for pages.
+        name = f"javadoc/{path.relative_to(JAVADOC)}" + (".txt" if path.suffix == ".md" else "")
+        files.append(File.generated(config, name, abs_src_path=str(path)))
     # The list grows while its links are followed.
     published = list(pages)
     for path in published:
@@ -50,7 +65,13 @@ def on_page_markdown(_markdown, page, **_):
 
 
 def on_page_content(html, page, **_):
-    """The theme would load Mermaid from another host if the page did not have it."""
+    """Links the names of public types to their Javadoc, and adds Mermaid, which would come from another host."""
+
+    def link(match):
+        target = TYPES.get(match["type"])
+        return f'<a href="{get_relative_url(target, page.url)}">{match[0]}</a>' if target else match[0]
+
+    html = TYPE_IN_TEXT.sub(link, html)
     if 'class="mermaid"' in html:
         html += f'<script src="{get_relative_url("assets/mermaid.min.js", page.url)}"></script>'
     return html

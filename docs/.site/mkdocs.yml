@@ -15,15 +15,19 @@ validation:
 theme:
   name: material
   font: false
-  icon:
-    logo: material/database
+  logo: assets/icon.svg
+  favicon: assets/icon.svg
   features: [navigation.tabs, navigation.footer, content.code.copy, search.highlight, toc.follow]
   palette:
     - media: "(prefers-color-scheme: light)"
       scheme: default
+      primary: custom
+      accent: custom
       toggle: {icon: material/weather-night, name: Dark colors}
     - media: "(prefers-color-scheme: dark)"
       scheme: slate
+      primary: custom
+      accent: custom
       toggle: {icon: material/weather-sunny, name: Light colors}
 
 plugins:

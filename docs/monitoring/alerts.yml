@@ -63,7 +63,7 @@ groups:
           severity: critical
         annotations:
           summary: The next failure of a member stops {{ $labels.job }}.
-          description: Do not restart a member. /actuator/kv says whether one is missing, or a third replica is needed.
+          description: Do not restart a member. /actuator/kv says whether one is missing, or a third member is needed.
 
       - alert: KvPeerUnreachable
         expr: |

@@ -159,7 +159,6 @@
 					<excludes>
 						<!-- They check sources and documentation, which are the same. -->
 						<exclude>dev/kvserver/docs/*.java</exclude>
-						<exclude>**/PropertiesPageTests.java</exclude>
 						<exclude>**/StarterArchitectureTests.java</exclude>
 						<!-- It does not use Spring Boot. -->
 						<exclude>**/FamilyMetersTests.java</exclude>

@@ -9,7 +9,7 @@
 	</parent>
 	<artifactId>kv-snippets</artifactId>
 	<name>KV Server snippets</name>
-	<description>Compiles the Java snippets of the manual against the libraries that they use</description>
+	<description>Compiles the Java snippets of the manual against the libraries that they use, and generates its page of properties</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>

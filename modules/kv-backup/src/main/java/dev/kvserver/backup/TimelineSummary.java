@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshots the number of snapshots
  * @param segments the number of objects with changes
  * @param sizeBytes the size of all objects
- * @param keyIds the {@linkplain BackupKeys#ids() keys} of the objects
+ * @param keyIds the ids of the {@linkplain BackupKeys keys} of the objects
  * @param verified when a server has last verified it; {@code null} for never
  */
 @KvSpi

@@ -66,9 +66,9 @@ public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
 	 * Number of voting members, from 1 to 9: the first pods of 'kv.cluster.service', or
-	 * the first of 'kv.cluster.members'. Further instances forward to them, with the
-	 * same rights, and need no data directory. Defaults to 3 pods, or to all that are
-	 * listed. The autopilot follows a change when all instances have it.
+	 * the first of 'kv.cluster.members'. Further instances forward to them, with the same
+	 * rights, and need no data directory. Defaults to 3 pods, or to all that are listed.
+	 * The autopilot follows a change when all instances have it.
 	 */
 	private @Nullable Integer size;
 

@@ -68,7 +68,7 @@ public class StoreProperties {
 	private boolean restoreMarkCompacted;
 
 	/**
-	 * Writes to give up where two histories have met, by the names in the log. A name
+	 * Writes to give up where two copies have diverged, by the names in the log. A name
 	 * only applies to the conflict that it comes from.
 	 */
 	private List<String> discardHistory = new ArrayList<>();

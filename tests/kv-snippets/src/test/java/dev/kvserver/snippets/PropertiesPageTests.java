@@ -1,11 +1,18 @@
-package dev.kvserver.spring.boot.server.autoconfigure;
+package dev.kvserver.snippets;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
+import com.jayway.jsonpath.JsonPath;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -13,11 +20,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Generates docs/reference/properties.md from the configuration metadata when the system
- * property {@code docs.update} is set, and checks otherwise that the page is current.
+ * property {@code docs.update} is set, and checks otherwise that the page is current. A
+ * module with properties must be a dependency of this one.
  */
 class PropertiesPageTests {
 
-	private static final Path PAGE = Path.of("..", "docs", "reference", "properties.md");
+	private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../../docs/reference/properties.md");
+
+	private static final Pattern OURS = Pattern.compile("(management\\.\\w+\\.)?kv\\w*\\..+");
 
 	private static final String HEAD = """
 			# Configuration properties
@@ -28,7 +38,9 @@ class PropertiesPageTests {
 			variables (`KV_SERVER_STORE_DATA_DIR=data`), as for any Spring Boot application. An unknown property
 			in one of the `kv` groups below fails the start with the nearest known name; an unknown environment
 			variable is logged as a warning. The groups `kv.server`, `kv.cluster`, `kv.backup` and `kv.console`
-			are not part of the [client starter](../develop/application.md#only-the-client).
+			are not part of the [client starter](../develop/application.md#only-the-client). The group `kv.cache` needs
+			[`kv-spring-cache`](../develop/caches.md), and `kv.session` needs
+			[`kv-spring-session`](../develop/sessions.md). The settings of tests are in [Testing](../develop/testing.md).
 
 			Write durations and sizes with their unit: `10s`, `5m`, `64KB`. Without one, a duration is in seconds,
 			or in milliseconds or days where its default value is, and a size is in bytes.
@@ -48,13 +60,26 @@ class PropertiesPageTests {
 		String guide = Files.readString(PAGE.resolveSibling("../operate/migration.md"));
 		assertThat(Pattern.compile("`(kv\\.[a-z.-]*[a-z])[`=]").matcher(guide).results().map((name) -> name.group(1)))
 			.isNotEmpty()
-			.isSubsetOf(MetadataJson.properties().keySet());
+			.isSubsetOf(properties().keySet());
 	}
 
-	private static String page() {
+	private static SortedMap<String, Map<String, @Nullable Object>> properties() throws IOException {
+		SortedMap<String, Map<String, @Nullable Object>> properties = new TreeMap<>();
+		ClassLoader loader = PropertiesPageTests.class.getClassLoader();
+		for (URL metadata : Collections.list(loader.getResources("META-INF/spring-configuration-metadata.json"))) {
+			try (InputStream stream = metadata.openStream()) {
+				List<Map<String, @Nullable Object>> list = JsonPath.parse(stream).read("$.properties");
+				list.forEach((property) -> properties.put(String.valueOf(property.get("name")), property));
+			}
+		}
+		properties.keySet().removeIf(OURS.asMatchPredicate().negate());
+		return properties;
+	}
+
+	private static String page() throws IOException {
 		StringBuilder page = new StringBuilder(HEAD);
 		String section = "";
-		for (Map.Entry<String, Map<String, @Nullable Object>> property : MetadataJson.properties().entrySet()) {
+		for (Map.Entry<String, Map<String, @Nullable Object>> property : properties().entrySet()) {
 			String name = property.getKey();
 			if (!section(name).equals(section)) {
 				section = section(name);
