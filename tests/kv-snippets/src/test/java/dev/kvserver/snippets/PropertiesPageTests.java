@@ -40,7 +40,7 @@ class PropertiesPageTests {
 			variable is logged as a warning. The groups `kv.server`, `kv.cluster`, `kv.backup` and `kv.console`
 			are not part of the [client starter](../develop/application.md#only-the-client). The group `kv.cache` needs
 			[`kv-spring-cache`](../develop/caches.md), and `kv.session` needs
-			[`kv-spring-session`](../develop/sessions.md). The settings of tests are in [Testing](../develop/testing.md).
+			[`kv-spring-session`](../develop/sessions.md). Settings for tests are in [Testing](../develop/testing.md).
 
 			Write durations and sizes with their unit: `10s`, `5m`, `64KB`. Without one, a duration is in seconds,
 			or in milliseconds or days where its default value is, and a size is in bytes.
