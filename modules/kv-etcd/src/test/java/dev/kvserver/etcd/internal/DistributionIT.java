@@ -81,6 +81,15 @@ class DistributionIT {
 		assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains("Using " + collector);
 	}
 
+	/** As on a large machine. From JDK 25 on, the JVM then rejects the AOT cache. */
+	@Test
+	void archiveThatDoesNotFitLeavesTheOutputAlone() throws IOException {
+		Process process = new ProcessBuilder("env", "JAVA_OPTS=-XX:-UseCompressedOops", "target/etcd/bin/etcd",
+				"--version")
+			.start();
+		assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("etcd Version");
+	}
+
 	/** The usual loader would also search each module of the JDK, which is slow. */
 	private static URLClassLoader classPath() throws IOException {
 		List<URL> urls = new ArrayList<>();
