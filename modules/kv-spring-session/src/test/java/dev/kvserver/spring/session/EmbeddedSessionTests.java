@@ -12,7 +12,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -30,7 +29,6 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
@@ -44,7 +42,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
@@ -210,47 +207,6 @@ class EmbeddedSessionTests extends KvSessionContract {
 		advance(Duration.ofMinutes(1));
 		store().leases().sweep().join();
 		assertThat(next(SessionExpiredEvent.class, session).getLastAccessedTime()).isEqualTo(access);
-	}
-
-	/** If the ids of its second are taken, a lease ends a second later. */
-	@Test
-	void leaseThatEndsLaterThanAskedForDoesNotEndASession() {
-		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
-		session.setMaxInactiveInterval(Duration.ofMinutes(1));
-		this.sessions.save(session);
-		for (int click = 0; click < 29; click++) {
-			advance(Duration.ofSeconds(30));
-			request(session);
-		}
-		advance(Duration.ofSeconds(30).minusMillis(1));
-		Instant end = store().now().plusSeconds(61).minusMillis(1);
-		IntStream.range(0, DeadlineLeases.NUMBERS / 2)
-			.mapToObj((number) -> LeaseGrantRequest.newBuilder().setID(DeadlineLeases.id(end, number)).setTTL(60))
-			.map((grant) -> client().store().leaseGrant(grant.build()))
-			.toList()
-			.forEach(CompletableFuture::join);
-		request(session);
-		assertThat(DeadlineLeases.deadline(entry(session).lease())).isAfter(end);
-		advance(Duration.ofMinutes(1).minusMillis(1));
-		assertThat(this.other.findById(session.getId())).isNotNull();
-	}
-
-	/** Ids are random, and so many leases are almost certain to repeat one. */
-	@ParameterizedTest
-	@ValueSource(booleans = { true, false })
-	void leaseWithTheIdOfARevokedOneGetsItsKey(boolean login) {
-		List<KvSession> visitors = Stream.generate(() -> saved(Map.of(login ? PRINCIPAL : "name", "ann")))
-			.limit(100)
-			.toList();
-		visitors.forEach(this::request);
-		advance(Duration.ofMinutes(1));
-		SessionStore store = store();
-		for (KvSession visitor : visitors) {
-			request(visitor);
-			long lease = entry(visitor).lease();
-			assertThat(client().getAll(store.keys().leasePrefix())).extracting(KvEntry::lease).contains(lease);
-			store.client().revokeAsync(lease).join();
-		}
 	}
 
 	@Test

@@ -7,22 +7,30 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.SyncPolicy;
-import dev.kvserver.spring.boot.internal.codec.KvSerialization;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
-import dev.kvserver.spring.boot.test.KvServerExtension;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.KvServerExtension;
+
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -119,6 +127,51 @@ class SessionAccessTests {
 			for (int round = 0; round < 15; round++) {
 				live(random, TIMEOUTS.get(round % TIMEOUTS.size()), login);
 			}
+		}
+
+		/** If the ids of its second are taken, a lease ends a second later. */
+		@Test
+		void leaseThatEndsLaterThanAskedForDoesNotEndASession() {
+			SessionStore store = store(this.server.client(), Duration.ofMinutes(1));
+			KvSessionRepository sessions = new KvSessionRepository(store, FlushMode.ON_SAVE);
+			String id = create(sessions, true, 10);
+			for (int click = 0; click < 29; click++) {
+				this.server.kv().advance(Duration.ofSeconds(30));
+				request(sessions, id, SessionAccessTests::changeNothing);
+			}
+			this.server.kv().advance(Duration.ofSeconds(30).minusMillis(1));
+			Instant end = store.now().plusSeconds(61).minusMillis(1);
+			IntStream.range(0, DeadlineLeases.NUMBERS / 2)
+				.mapToObj((number) -> LeaseGrantRequest.newBuilder().setID(DeadlineLeases.id(end, number)).setTTL(60))
+				.map((grant) -> store.client().store().leaseGrant(grant.build()))
+				.toList()
+				.forEach(CompletableFuture::join);
+			request(sessions, id, SessionAccessTests::changeNothing);
+			assertThat(DeadlineLeases.deadline(lease(store, id))).isAfter(end);
+			this.server.kv().advance(Duration.ofMinutes(1).minusMillis(1));
+			assertThat(sessions.findById(id)).isNotNull();
+		}
+
+		/** Ids are random, and so many leases are almost certain to repeat one. */
+		@ParameterizedTest
+		@ValueSource(booleans = { false, true })
+		void leaseWithTheIdOfARevokedOneGetsItsKey(boolean login) {
+			SessionStore store = store(this.server.client(), Duration.ofMinutes(30));
+			KvSessionRepository sessions = new KvSessionRepository(store, FlushMode.ON_SAVE);
+			List<String> visitors = Stream.generate(() -> create(sessions, login, 10)).limit(100).toList();
+			visitors.forEach((id) -> request(sessions, id, SessionAccessTests::changeNothing));
+			this.server.kv().advance(Duration.ofMinutes(1));
+			for (String id : visitors) {
+				request(sessions, id, SessionAccessTests::changeNothing);
+				long lease = lease(store, id);
+				assertThat(this.server.client().getAll(store.keys().leasePrefix())).extracting(KvEntry::lease)
+					.contains(lease);
+				store.client().revokeAsync(lease).join();
+			}
+		}
+
+		private static long lease(SessionStore store, String id) {
+			return requireNonNull(store.find(id).join()).lease();
 		}
 
 		private void live(SplittableRandom random, Duration firstTimeout, boolean login) {
