@@ -73,6 +73,11 @@ class SameDefaultsTests {
 
 			context.getBean(KvCounters.class).counter("ids").idGenerator(10).next();
 			assertThat(new KvCounters(client).counter("ids").idGenerator(10).next()).isEqualTo(11);
+			await("a cell after two conflicts").until(() -> {
+				client.put("counters/views", "0");
+				context.getBean(KvCounters.class).counter("views").incrementAndGet();
+				return !client.getAll("counters/views/").isEmpty();
+			});
 
 			KvQueue<ByteString> queue = context.getBean(KvQueues.class).queue("mails", KvCodec.bytes());
 			queue.add(ByteString.fromHex("ff"));
