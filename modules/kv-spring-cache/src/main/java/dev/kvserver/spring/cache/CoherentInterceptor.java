@@ -30,6 +30,9 @@ final class CoherentInterceptor extends CacheInterceptor {
 	}
 
 	void activate() {
+		// Spring creates these under a lock, for which an event loop would have to wait.
+		getKeyGenerator();
+		getErrorHandler();
 		this.active = true;
 	}
 
