@@ -92,6 +92,11 @@ public final class TwoInstances implements AutoCloseable {
 				|| request.getFailureList().stream().anyMatch((nested) -> puts(nested.getRequestTxn()));
 	}
 
+	/** Whether the server tells the outcome of a lost write, which an etcd does not. */
+	public boolean hasReceipts() {
+		return this.server != null;
+	}
+
 	public KvLocks locks(KvClient client) {
 		return new KvLocks(client, "", LONG);
 	}

@@ -314,8 +314,15 @@ class KvCounterTests {
 		assertThat(stored().version()).isOne();
 		KvIdGenerator restarted = this.near.idGenerator(10);
 		this.instances.line.loseNextResponse();
-		assertThat(restarted.next()).isEqualTo(11);
-		assertThat(this.far.get()).isEqualTo(20);
+		if (this.instances.hasReceipts()) {
+			assertThat(restarted.next()).isEqualTo(11);
+			assertThat(this.far.get()).isEqualTo(20);
+		}
+		else {
+			assertThatExceptionOfType(KvException.class).isThrownBy(restarted::next)
+				.matches(KvException::isOutcomeUnknown);
+			assertThat(restarted.next()).isEqualTo(21);
+		}
 	}
 
 	@Test
