@@ -7,6 +7,8 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,11 @@ class UpgradeTests {
 
 	UpgradeTests() throws IOException, ReflectiveOperationException {
 		String directory = requireNonNull(System.getProperty("kv.previous"), "Set -Dkv.previous=$(.ci/build-previous)");
-		this.jars = Files.readString(Path.of(directory, "tests/kv-statefulset/target/classpath")).strip();
+		String all = Files.readString(Path.of(directory, "tests/kv-statefulset/target/classpath")).strip();
+		// With that starter, the pods would need a database.
+		this.jars = Stream.of(all.split(File.pathSeparator, -1))
+			.filter((jar) -> !jar.contains("kv-spring-boot-starter-jdbc"))
+			.collect(Collectors.joining(File.pathSeparator));
 		URL api = Path.of(directory, "modules/kv-api/target/classes").toUri().toURL();
 		try (URLClassLoader loader = new URLClassLoader(new URL[] { api }, null)) {
 			Object build = loader.loadClass(Build.class.getName()).getField("CURRENT").get(null);
