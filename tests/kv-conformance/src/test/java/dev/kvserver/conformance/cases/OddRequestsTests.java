@@ -54,11 +54,15 @@ class OddRequestsTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("odd");
 
-	private final OddRequests requests = new OddRequests(
-			Map.of("etcdserverpb.RangeRequest.key", KEY, "etcdserverpb.PutRequest.key", KEY,
-					"etcdserverpb.PutRequest.value", KEY, "etcdserverpb.DeleteRangeRequest.key", KEY,
-					"etcdserverpb.Compare.key", KEY, "etcdserverpb.LeaseGrantRequest.ID", LEASE + 1,
-					"v3electionpb.CampaignRequest.lease", LEASE, "v3lockpb.LockRequest.lease", LEASE));
+	/**
+	 * Compactions are physical, so each one ends before the next begins. Otherwise it
+	 * depends on timing whether a server keeps the hash of a compaction for HashKV.
+	 */
+	private final OddRequests requests = new OddRequests(Map.of("etcdserverpb.RangeRequest.key", KEY,
+			"etcdserverpb.PutRequest.key", KEY, "etcdserverpb.PutRequest.value", KEY,
+			"etcdserverpb.DeleteRangeRequest.key", KEY, "etcdserverpb.Compare.key", KEY,
+			"etcdserverpb.LeaseGrantRequest.ID", LEASE + 1, "v3electionpb.CampaignRequest.lease", LEASE,
+			"v3lockpb.LockRequest.lease", LEASE, "etcdserverpb.CompactionRequest.physical", true));
 
 	private final BothServers servers = new BothServers();
 
