@@ -115,7 +115,7 @@ def _(trial):
         member.start()
 
 
-@fault('of two voters and a learner, the learner is promoted and the leader is killed', members=2)
+@fault('of two voting members and a learner, the learner is promoted and the leader is killed', members=2)
 def _(trial):
     leader, follower = trial.start()
     learner = trial.cluster.add()
@@ -128,7 +128,7 @@ def _(trial):
     leader.stop(signal.SIGKILL)
 
 
-@fault('of four voters, one is dead, and another one is removed and killed', members=4)
+@fault('of four voting members, one is dead, and another one is removed and killed', members=4)
 def _(trial):
     *others, removed, dead = trial.start()
     dead.stop(signal.SIGKILL)

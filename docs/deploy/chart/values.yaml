@@ -13,7 +13,7 @@ replicas: 3
 # After the majority was lost: the name of the pod that continues. See docs/operate/recovery.md
 forceNewCluster: ""
 
-# Where two histories have met: the writes to give up, as the log names them.
+# Where two copies of the store have diverged: the writes to give up, as the log names them.
 discardHistory: ""
 
 # Continuous backups. Their other flags, such as --backup-retention=720h, go into extraArgs.

@@ -93,7 +93,8 @@ class ClientReplicaTests {
 		// With this election timeout, the server itself gives a request up after 6 s.
 		CompletableFuture<ConfigurableApplicationContext> reading = startLater("reader", READER,
 				"--kv.cluster.election-timeout=500ms");
-		await().until(() -> reading.isDone() || output.getOut().contains("replica 'reader', a client of the members"));
+		await()
+			.until(() -> reading.isDone() || output.getOut().contains("instance 'reader', which forwards its calls"));
 		CompletableFuture<ConfigurableApplicationContext> importing = startLater("b", "--spring.config.import=kv:",
 				"--kv.client.request-timeout=1s");
 		await().until(() -> importing.isDone() || output.getErr().contains("Waiting for the KV cluster"));
@@ -142,7 +143,7 @@ class ClientReplicaTests {
 		WebEndpointResponse<Resource> snapshot = client.getBean(KvSnapshotWebEndpoint.class).snapshot();
 		assertThat(snapshot.getStatus()).isEqualTo(503);
 		assertThat(requireNonNull(snapshot.getBody()).getContentAsString(StandardCharsets.UTF_8))
-			.contains("This replica is not a member");
+			.contains("This instance is not a member");
 	}
 
 	private static void assertOutageIsShown(ConfigurableApplicationContext client) throws InterruptedException {

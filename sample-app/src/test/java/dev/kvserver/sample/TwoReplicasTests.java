@@ -67,10 +67,10 @@ class TwoReplicasTests {
 	void thirdReplicaEndsTheWarningAndAPasswordChangesWithTheLastReplica(CapturedOutput output) {
 		start(1, this.two, "old");
 		start(2, this.two, "old");
-		await().until(() -> output.getOut().contains("Add a third replica, or keep the store in a database"));
+		await().until(() -> output.getOut().contains("Add a third instance, or keep the store in a database"));
 		eventually(() -> {
 			assertThat(probe(1, "/readyz")).startsWith("200");
-			assertThat(probe(1, "/readyz/fault_tolerance")).startsWith("503").contains("has two voters");
+			assertThat(probe(1, "/readyz/fault_tolerance")).startsWith("503").contains("has two voting members");
 		});
 		start(3, this.three, "new");
 		start(2, this.three, "new");

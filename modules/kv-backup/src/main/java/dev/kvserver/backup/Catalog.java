@@ -83,7 +83,8 @@ record Catalog(BackupLocation location, List<Timeline> timelines) {
 				return each;
 			}
 		}
-		throw refusal("No backup has " + point + " in the current history. Any other one needs --timeline");
+		throw refusal("No backup has " + point + " in the current timeline or those that it continues. "
+				+ "Any other timeline needs --timeline");
 	}
 
 	private @Nullable Timeline parent(Timeline child) {

@@ -25,9 +25,9 @@ import dev.kvserver.server.report.WatchStats;
 public final class StatusReader {
 
 	/** The warning for {@link #hasTwoVoters}. */
-	public static final String TWO_VOTERS = "The cluster has two voters, and needs both for a majority: it stops "
-			+ "whenever one of them does, also in a rolling update. Add a third replica, or keep the store in a "
-			+ "database (kv-spring-boot-starter-jdbc, etcd: --database-url)";
+	public static final String TWO_VOTERS = "The cluster has two voting members, and needs both for a majority: it "
+			+ "stops whenever one of them does, also in a rolling update. Add a third instance, or keep the store in "
+			+ "a database (kv-spring-boot-starter-jdbc, etcd: --database-url)";
 
 	private StatusReader() {
 	}

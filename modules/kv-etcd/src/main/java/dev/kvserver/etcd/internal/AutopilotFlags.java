@@ -32,7 +32,7 @@ final class AutopilotFlags {
 	static void check(FlagValues values) throws FlagException {
 		requireWith(values, EtcdFlag.CLUSTER_SIZE, EtcdFlag.AUTOPILOT);
 		if (values.isSet(EtcdFlag.VOTER)) {
-			throw new FlagException("--voter is not supported; run a third replica of the application in place of "
+			throw new FlagException("--voter is not supported; run a third instance of the application in place of "
 					+ "this command, or keep the store in a database with kv-spring-boot-starter-jdbc");
 		}
 		if (!values.isDefault(EtcdFlag.RESTORE_FROM) && !values.bool(EtcdFlag.AUTOPILOT)
@@ -62,7 +62,7 @@ final class AutopilotFlags {
 	private static void checkReplicas(FlagValues values) throws FlagException {
 		Map<String, List<String>> replicas = replicas(values);
 		if (!values.isSet(EtcdFlag.INITIAL_CLUSTER) || replicas.isEmpty() || replicas.containsKey("")) {
-			throw new FlagException("--autopilot requires --initial-cluster with each replica as name=URL");
+			throw new FlagException("--autopilot requires --initial-cluster with each instance as name=URL");
 		}
 		if (values.number(EtcdFlag.CLUSTER_SIZE) > replicas.size()) {
 			throw new FlagException("--cluster-size is " + values.number(EtcdFlag.CLUSTER_SIZE)
@@ -120,7 +120,7 @@ final class AutopilotFlags {
 		else if (directories.data().isOfCluster() || directories.data().isOfSingleServer()) {
 			throw new FlagException("--initial-cluster does not contain --name " + GoText.quote(name)
 					+ ", which has data in " + directories.directory() + "; to remove a member, list it after the "
-					+ "first --cluster-size members; to use it as a client, remove its data");
+					+ "first --cluster-size members; to let it forward its calls instead, remove its data");
 		}
 	}
 

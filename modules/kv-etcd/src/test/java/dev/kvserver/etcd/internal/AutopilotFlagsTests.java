@@ -111,7 +111,7 @@ class AutopilotFlagsTests {
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			--cluster-size=3 | --cluster-size requires --autopilot
-			+ --voter | run a third replica of the application
+			+ --voter | run a third instance of the application
 			--restore-from=a.db | --restore-from requires --autopilot
 			+ --restore-bump-revision=1 | --restore-bump-revision requires --restore-from
 			--autopilot=false --force-new-cluster=a | --force-new-cluster with a name requires --autopilot

@@ -52,7 +52,7 @@ final class HistoryGuard implements RaftServerService {
 
 	private static final String PREFIX = "history ";
 
-	private static final String DIFFERENT = "the data of the members has different histories";
+	private static final String DIFFERENT = "the data of the members has diverged";
 
 	private final RaftServerService node;
 
@@ -242,7 +242,7 @@ final class HistoryGuard implements RaftServerService {
 		// Stay if the sender may be stale: it has committed nothing, or another leads.
 		if (other.confirmed() && !this.leadership.hasLeader()) {
 			this.leave.accept(MembershipException
-				.ofOtherHistory("the data of the leader %s has another history than that of this member: %s"
+				.ofOtherHistory("the data of the leader %s has diverged from that of this member: %s"
 					.formatted(id(leader), difference(other))));
 		}
 		return reject(leader, other);
@@ -269,7 +269,7 @@ final class HistoryGuard implements RaftServerService {
 	private Message reject(String member, LogIdentity other) {
 		// A member without data has a history of its own until it follows a leader.
 		if ((other.confirmed() || other.isRestored()) && !other.equals(this.rejected.put(member, other))) {
-			logger.warn("The requests of member {} are rejected, since its data has another history: {}", id(member),
+			logger.warn("The requests of member {} are rejected, since its data has diverged: {}", id(member),
 					difference(other));
 		}
 		return error(DIFFERENT);

@@ -60,7 +60,7 @@ class SettingsWithoutEffectTests {
 			cluster.discarded = List.of(BRANCH);
 			cluster.forced = "app-7";
 			cluster.start(2);
-			cluster.awaitWarning(2, "has no effect now, since no replica with the name app-7 responds");
+			cluster.awaitWarning(2, "has no effect now, since no instance with the name app-7 responds");
 			cluster.forced = null;
 			cluster.start(0, 1);
 			cluster.awaitWarning(2, "has no further effect, since the cluster has had a leader");

@@ -173,7 +173,7 @@ class TwoHistoriesTests {
 			FileTrees.copy(this.directory.resolve("copy"), cluster.directory(1));
 			writeWithMember1(cluster, 2, 8);
 			cluster.start(0, 1);
-			cluster.awaitWarning(0, "Two histories have diverged");
+			cluster.awaitWarning(0, "Two copies of the store have diverged");
 			cluster.start(2);
 			cluster.put(2, "later");
 			discardWritesOf("app-1, app-2", cluster);

@@ -219,7 +219,7 @@ public final class CurrentEngine implements AutoCloseable {
 		Engine current = this.engine;
 		if (current == null) {
 			throw new IllegalStateException(this.closed ? "The server is closed" : !this.topology.needsEngine()
-					? "This replica is not a member" : "The server is being reopened: " + this.supervisor.reason());
+					? "This instance is not a member" : "The server is being reopened: " + this.supervisor.reason());
 		}
 		return current;
 	}

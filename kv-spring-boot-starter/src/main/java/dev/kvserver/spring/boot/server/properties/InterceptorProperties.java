@@ -15,8 +15,8 @@ public class InterceptorProperties {
 	/**
 	 * Interceptors that a call passes first, in this order: names of built-in ones, and
 	 * of ServerInterceptor beans. The others follow in the default order: observation,
-	 * audit, the global interceptors by their own order, deny, read-only, rate-limit,
-	 * guard.
+	 * audit, the GlobalServerInterceptor beans by their own order, deny, read-only,
+	 * rate-limit, guard.
 	 */
 	private List<String> order = new ArrayList<>();
 

@@ -211,7 +211,7 @@ public enum EtcdFlag {
 	RESTORE_BUMP_REVISION(OWN, UINT64, "0",
 			"How much to increase the revision of that snapshot. Unless it is 0, the history is compacted."),
 
-	DISCARD_HISTORY(OWN, TEXT, "", "Writes to give up where two histories have met, by the names in the log."),
+	DISCARD_HISTORY(OWN, TEXT, "", "Writes to give up where two copies have diverged, by the names in the log."),
 
 	MAX_FORMAT_LEVEL(OWN, UINT, "0", "Highest format level that the cluster may activate; 0 for no limit."),
 

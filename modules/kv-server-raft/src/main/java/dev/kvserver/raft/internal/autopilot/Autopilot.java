@@ -292,7 +292,7 @@ public final class Autopilot implements AutoCloseable {
 			return String.join(". ", now.warnings());
 		}
 		return (now.role() == KvClusterStatus.Role.CLIENT) ? ""
-				: explain("This replica is joining the cluster, and passes its calls to the members meanwhile");
+				: explain("This instance is joining the cluster, and passes its calls to the members meanwhile");
 	}
 
 	/** Adds the warnings to the reason why a replica is not ready. */

@@ -111,8 +111,8 @@ final class ClusterReport {
 					String choices = (loses(worse, better) && !loses(better, worse))
 							? choice(better, worse) + choice(worse, better)
 							: choice(worse, better) + choice(better, worse);
-					return "Two histories have diverged. Nothing is lost while you wait, and what you give up is set "
-							+ "aside. " + choices + "Restart all replicas with one of the two";
+					return "Two copies of the store have diverged. Nothing is lost while you wait, and what you give "
+							+ "up is set aside. " + choices + "Restart all instances with one of the two";
 				}
 			}
 		}
@@ -199,11 +199,11 @@ final class ClusterReport {
 	private List<String> withLeader() {
 		List<String> warnings = new ArrayList<>();
 		if (this.voters.stream().anyMatch((member) -> isGone(member.getPeerURLsList(), RESTART))) {
-			warnings.add("A voting member has no address any more. If the replicas were reduced, restore their number, "
-					+ "lower 'kv.cluster.size' (etcd: --cluster-size), and reduce them when that is rolled out");
+			warnings.add("A voting member has no address any more. If instances were removed, restore their number, "
+					+ "lower 'kv.cluster.size' (etcd: --cluster-size), and remove them when that is rolled out");
 		}
 		if (differ()) {
-			warnings.add("The replicas have different sizes of the cluster. It changes when all of them agree");
+			warnings.add("The instances have different sizes of the cluster. It changes when all of them agree");
 		}
 		// A cluster of another size also has two voters while it changes its members.
 		if (StatusReader.hasTwoVoters(this.members) && this.view.unfilled().isEmpty()
@@ -262,7 +262,7 @@ final class ClusterReport {
 					&& place.getPeerUrls(0).contains(".svc"))) {
 			warnings.add("Other pods have no address. The StatefulSet needs 'podManagementPolicy: Parallel' instead of "
 					+ "OrderedReady, since no pod is ready without a majority, and at least " + expected.size()
-					+ " replicas. Its Service needs 'publishNotReadyAddresses: true'");
+					+ " pods. Its Service needs 'publishNotReadyAddresses: true'");
 		}
 		warnings.add(newest());
 		return warnings;
@@ -272,7 +272,7 @@ final class ClusterReport {
 	private String newest() {
 		ReplicaState newest = this.view.newest();
 		if (this.view.silent().values().stream().anyMatch(PollFailure::isRefusal)) {
-			return "Other replicas are alive, but do not accept this one. "
+			return "Other instances are alive, but do not accept this one. "
 					+ "Unless they are still starting, compare their secrets, certificates and tokens";
 		}
 		if (newest == null || !conflict().isEmpty()) {
@@ -282,7 +282,7 @@ final class ClusterReport {
 			// It restores a backup, with which it will be the only voter.
 			return newest.getPlace().getName() + " is opening its data";
 		}
-		return ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). "
+		return ("Of the running instances, %1$s has the newest data (term %2$d, index %3$d). "
 				+ (this.view.isMajorityLost()
 						? "The majority has lost its data. Unless its volumes can return, set "
 								+ "'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and restart it"

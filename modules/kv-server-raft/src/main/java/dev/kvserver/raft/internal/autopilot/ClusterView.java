@@ -168,7 +168,7 @@ record ClusterView(List<ReplicaState> replicas, Map<String, PollFailure> silent,
 		if (this.replicas.stream().anyMatch((each) -> each.getLeaderId() != 0 && isRelated(each)) || hasMajority()) {
 			return "";
 		}
-		return this.silent.isEmpty() ? "too few replicas have the data"
+		return this.silent.isEmpty() ? "too few instances have the data"
 				: this.silent.entrySet()
 					.stream()
 					.map((each) -> "%s (%s)".formatted(each.getKey(), each.getValue().reason()))

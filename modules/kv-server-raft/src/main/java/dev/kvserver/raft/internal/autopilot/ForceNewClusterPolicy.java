@@ -40,7 +40,7 @@ final class ForceNewClusterPolicy {
 		for (Map.Entry<String, ClusterView.PollFailure> silent : view.silent().entrySet()) {
 			if (silent.getValue().isRefusal()) {
 				return refuse(("a server at %s is alive, and may have a majority: %s. Mend that, and remove %s. "
-						+ "If it is only the proxy of a lost member, stop it, or start an empty replica there")
+						+ "If it is only the proxy of a lost member, stop it, or start an empty instance there")
 					.formatted(silent.getKey(), silent.getValue().reason(), OPTION));
 			}
 		}
@@ -62,7 +62,7 @@ final class ForceNewClusterPolicy {
 					+ "To give that data up, move it away");
 		}
 		return StartPolicy.admitted(now.admission(true), new StartAction.Force(
-				now.isNamedToForce() ? OPTION + " names it" : "the history of the majority was discarded"));
+				now.isNamedToForce() ? OPTION + " names it" : "the writes of the majority were given up"));
 	}
 
 	/**
@@ -79,7 +79,7 @@ final class ForceNewClusterPolicy {
 					+ "Remove it. It only works again after a start without it";
 		}
 		if (view.replicas().stream().noneMatch((each) -> each.getPlace().getName().equals(named))) {
-			return OPTION + " has no effect now, since no replica with the name " + named + " responds";
+			return OPTION + " has no effect now, since no instance with the name " + named + " responds";
 		}
 		return view.hasMajority() ? OPTION + " has no effect now, since a majority runs and can elect a leader" : "";
 	}

@@ -40,7 +40,7 @@ final class MemberLifecycle {
 
 	private static final Duration RETRY = Duration.ofSeconds(2);
 
-	private static final String SAVE_DATA = "No cluster can be forced from it. Stop the replicas, save its data with "
+	private static final String SAVE_DATA = "No cluster can be forced from it. Stop all instances, save its data with "
 			+ "'etcd data snapshot', move all data directories away, and restart without force-new-cluster and with "
 			+ "that file as 'kv.server.store.restore-from' (etcd: --restore-from). If it is damaged, restore a backup";
 
@@ -183,7 +183,7 @@ final class MemberLifecycle {
 		StartAction action = StartPolicy.of(new StartContext(this.host.options(), this.own, view, this.location.view(),
 				Duration.ofNanos(nowNanos - this.beginNanos), Duration.ofNanos(nowNanos - this.listedNanos)));
 		if (action instanceof StartAction.Restore && !this.backup.isDone()) {
-			action = new StartAction.Wait("No replica has data. " + this.backup.state(), true);
+			action = new StartAction.Wait("No instance has data. " + this.backup.state(), true);
 		}
 		else if (action instanceof StartAction.Refuse) {
 			// The download is outdated if the backup's owner is still running.
@@ -230,7 +230,7 @@ final class MemberLifecycle {
 	/** Notes a failure of {@link #act}, which is tried again after a pause. */
 	void failed(RuntimeException failure) {
 		this.unsupported = failure instanceof UnsupportedFormatException;
-		this.notOpened = "This replica cannot open its member: " + failure.getMessage();
+		this.notOpened = "This instance cannot open its member: " + failure.getMessage();
 		this.last = StartAction.NONE;
 		this.retryNanos = this.clock.nanoTime() + RETRY.toNanos();
 		logger.debug("The member could not be opened", failure);
@@ -328,7 +328,7 @@ final class MemberLifecycle {
 		this.host.leave();
 		inspect(reason);
 		if (this.own.isUnusable()) {
-			logger.info("This replica is no member any more: {}", reason);
+			logger.info("This instance is no longer a member: {}", reason);
 		}
 		else {
 			this.retryNanos = this.clock.nanoTime() + this.host.options().cluster().electionTimeout().toNanos();

@@ -66,7 +66,7 @@ final class SpaceRule {
 			return "";
 		}
 		return members + (stopsWrites(view) ? ". Writes that need space are rejected until" : ". Writes go on while")
-				+ " a majority of the voters runs and has space";
+				+ " a majority of the voting members runs and has space";
 	}
 
 	static boolean hasSpace(ReplicaState replica) {

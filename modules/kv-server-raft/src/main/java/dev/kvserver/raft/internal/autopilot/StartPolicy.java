@@ -74,7 +74,7 @@ final class StartPolicy {
 			return decision.withUnusableData();
 		}
 		if (decision.isDiscarded() || decision.view.others().anyMatch(decision::hasReplacedThis)) {
-			return new StartAction.Leave("another history takes the place of its own");
+			return new StartAction.Leave("another copy of the store takes the place of its own");
 		}
 		if (now.own().directory().forcing() && decision.self.getLeaderId() == 0 && decision.leader != null) {
 			return new StartAction.Leave("the others have a leader, although this member has begun to force a cluster");
@@ -126,7 +126,7 @@ final class StartPolicy {
 		if (this.leader == null) {
 			boolean onSpare = this.now.options().store().restore() == null
 					&& this.view.others().anyMatch((each) -> each.getHasData() && !this.view.isVoter(each.getPlace()));
-			return onSpare ? new StartAction.Leave("a spare replica has data") : StartAction.NONE;
+			return onSpare ? new StartAction.Leave("a spare instance has data") : StartAction.NONE;
 		}
 		Member listed = this.view.memberAt(this.self.getPlace());
 		boolean expected = listed != null && listed.getID() == this.self.getMemberId() && !MemberLists.hasRun(listed)
@@ -171,7 +171,7 @@ final class StartPolicy {
 		}
 		if (isDiscarded()) {
 			return new StartAction.Yield(
-					"This replica gives up its history as configured, when the other one has a leader");
+					"This instance gives up its writes as configured, when the other copy has a leader");
 		}
 		return (this.leader != null) ? keep(this.leader)
 				: ForceNewClusterPolicy.of(this.now,
@@ -211,15 +211,15 @@ final class StartPolicy {
 		}
 		if (this.now.isNamedToForce()) {
 			return new StartAction.Refuse(
-					ForceNewClusterPolicy.OPTION + " names this replica, but it has no data, so no cluster "
+					ForceNewClusterPolicy.OPTION + " names this instance, but it has no data, so no cluster "
 							+ "is forced. Name one that has data. To start a new cluster, remove the option",
 					false);
 		}
 		String blocker = blocker();
 		if (!blocker.isEmpty()) {
-			return new StartAction.Wait("This replica has no data, and " + blocker, false);
+			return new StartAction.Wait("This instance has no data, and " + blocker, false);
 		}
-		String reason = "no replica has data";
+		String reason = "no instance has data";
 		if (restoresBackup()) {
 			return admitted(StartAdmission.ofTakeOver(this.now.location()), new StartAction.Restore(reason));
 		}

@@ -145,7 +145,7 @@ public final class ReplicaBackend implements PortBackend {
 			}
 			// A single voter is an explicit choice, so it has no warning.
 			String reason = status.warnings().isEmpty()
-					? "The cluster has fewer than three voters, and stops when a voter does"
+					? "The cluster has fewer than three voting members, and stops when one of them does"
 					: String.join(". ", status.warnings());
 			return CompletableFuture.completedFuture(KvHttpResponse.error(503, "[-]fault_tolerance failed: " + reason));
 		});

@@ -100,9 +100,9 @@ class ClusterViewTests {
 
 	@Test
 	void twoVotersAreOnlyReportedIfTheyAreMeantToStay() {
-		assertThat(warnings(leaderOf(2, 2))).contains("has two voters");
+		assertThat(warnings(leaderOf(2, 2))).contains("has two voting members");
 		assertThat(List.of(leaderOf(2, 3), leaderOf(2, 1), leaderOf(1, 1), leaderOf(3, 3)))
-			.noneMatch((leader) -> warnings(leader).contains("has two voters"));
+			.noneMatch((leader) -> warnings(leader).contains("has two voting members"));
 	}
 
 	@Test

@@ -201,7 +201,7 @@ class StartPolicyTests {
 	void theNewestMemberOfTheKeptHistoryForcesAClusterIfTheMajorityIsDiscarded() {
 		ReplicaState.Builder[] replicas = { member(1, OTHER), member(2, OTHER), discarding(3, LATER),
 				discarding(4, LATER), discarding(5, LATER) };
-		assertThat(decide(replicas)).isEqualTo(new StartAction.Force("the history of the majority was discarded"));
+		assertThat(decide(replicas)).isEqualTo(new StartAction.Force("the writes of the majority were given up"));
 		assertThat(decide(replicas[0], replicas[2], replicas[3])).as("the others may return")
 			.isEqualTo(StartAction.NONE);
 		assertThat(decide(replicas[0], discarding(3, OLD), discarding(4, OLD), discarding(5, OLD)))

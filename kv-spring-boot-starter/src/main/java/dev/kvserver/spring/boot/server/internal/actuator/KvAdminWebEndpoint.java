@@ -74,7 +74,7 @@ public final class KvAdminWebEndpoint {
 	private Map<String, Object> removed(long id) {
 		Map<String, Object> result = new LinkedHashMap<>(Map.of("removed", Long.toHexString(id)));
 		if (this.server.cluster() != null) {
-			result.put("note", "If this replica should vote, it sets its data aside and joins as a new member. "
+			result.put("note", "If this instance should vote, it sets its data aside and joins as a new member. "
 					+ "To have fewer members, lower 'kv.cluster.size'");
 		}
 		return result;

@@ -88,7 +88,7 @@ public record StartupReport(KvServerOptions options, List<String> interceptors, 
 		PeerOptions peers = this.options.cluster().peers();
 		String name = this.options.name();
 		if (peers != null && peers.autopilot() != null && !peers.initialMembers().containsKey(name)) {
-			return "replica '" + name + "', a client of the members of its cluster";
+			return "instance '" + name + "', which forwards its calls to the members of its cluster";
 		}
 		return "store " + store() + ", member '" + name + "'";
 	}

@@ -102,8 +102,8 @@ final class ClusterOptionsMapper {
 		boolean unlisted = client && replicas.own() == null;
 		if (unlisted && used) {
 			throw new IllegalArgumentException("They do not contain '" + this.name + "', which has data in " + data
-					+ ". To remove a member, list it after the first 'kv.cluster.size' members. To use this replica "
-					+ "as a client, remove its data");
+					+ ". To remove a member, list it after the first 'kv.cluster.size' members. To let this instance "
+					+ "forward its calls instead, remove its data");
 		}
 		PeerOptions peers = alone ? null : peers(replicas, initial.hasOthers(), forced, used);
 		if (!alone && !security.hasTls() && urls.stream().anyMatch(PeerAddresses::isSecure)) {

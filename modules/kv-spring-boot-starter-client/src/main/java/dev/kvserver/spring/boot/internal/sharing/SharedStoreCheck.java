@@ -153,7 +153,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 	private static void reject(String features, String platform) {
 		if (!features.isEmpty()) {
 			throw new InvalidPropertiesException(
-					problem(features) + " It runs on the platform " + platform + ", where several replicas are usual.",
+					problem(features) + " It runs on the platform " + platform + ", where several instances are usual.",
 					CHOICES);
 		}
 	}
@@ -164,12 +164,12 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		}
 		else {
 			logger.warn("The application uses " + features + " with a KV server on localhost. Unless that is a proxy "
-					+ "or a member of a cluster, set 'kv.client.endpoints' to a server that all replicas share");
+					+ "or a member of a cluster, set 'kv.client.endpoints' to a server that all instances share");
 		}
 	}
 
 	private static String problem(String features) {
-		return "The application uses " + features + ", but its KV store is private: other replicas have "
+		return "The application uses " + features + ", but its KV store is private: other instances have "
 				+ "their own data, locks and leaders.";
 	}
 

@@ -80,7 +80,7 @@ export function remove({ ID }) {
 	const left = session.overview.members.filter(({ member }) => !member.isLearner && member.ID !== ID).length;
 	const tolerated = Math.floor((left - 1) / 2);
 	const effect = `This leaves ${count(left, 'voting member')}, of which ${integer(tolerated)} can fail. The member `
-		+ 'cannot return with its data. With the autopilot, a replica that should vote joins again as a new member.';
+		+ 'cannot return with its data. With the autopilot, an instance that should vote joins again as a new member.';
 	ask(`Remove ${nameOf(ID)}`, 'Remove', 'cluster/member/remove', { ID }, effect, { danger: true, typed: nameOf(ID) });
 }
 
