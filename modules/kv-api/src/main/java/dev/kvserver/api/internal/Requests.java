@@ -98,6 +98,11 @@ public final class Requests {
 		return Compare.newBuilder().setKey(key).setTarget(CompareTarget.VALUE).setValue(value).build();
 	}
 
+	/** Requires the lease of a key; 0 if the key must have none, or not exist. */
+	public static Compare hasLease(ByteString key, long lease) {
+		return Compare.newBuilder().setKey(key).setTarget(CompareTarget.LEASE).setLease(lease).build();
+	}
+
 	/** Reads one key in a transaction. */
 	public static RequestOp getOp(ByteString key) {
 		return op(range(key));

@@ -21,7 +21,6 @@ import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.internal.update.Batches;
 import dev.kvserver.client.internal.update.Conflicts;
 import dev.kvserver.client.internal.update.Step;
-import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -186,10 +185,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			if (first != null && first.lease() != 0 && (live == null || live.lease() != first.lease())) {
 				// The cell expires with the counter, unless that has just happened.
 				put.setIgnoreLease(false).setLease(first.lease());
-				txn.addCompare(Compare.newBuilder()
-					.setKey(this.key)
-					.setTarget(Compare.CompareTarget.LEASE)
-					.setLease(first.lease()));
+				txn.addCompare(Requests.hasLease(this.key, first.lease()));
 			}
 			List<RequestOp> reads = Cells.reads(this.key, 0);
 			return txn.addSuccess(Requests.op(put.build())).addAllSuccess(reads).addAllFailure(reads).build();

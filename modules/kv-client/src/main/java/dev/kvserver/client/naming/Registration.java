@@ -165,11 +165,7 @@ final class Registration implements KvRegistration, Recoverable {
 	/** Sets the value if the key still has the lease. Otherwise, the watch reacts. */
 	private void rewrite(KvLease own) {
 		ByteString name = Keys.of(this.key);
-		Compare leased = Compare.newBuilder()
-			.setKey(name)
-			.setTarget(Compare.CompareTarget.LEASE)
-			.setLease(own.id())
-			.build();
+		Compare leased = Requests.hasLease(name, own.id());
 		Futures.onDone(this.client.txnAsync(Requests.txnIf(leased, Requests.putOp(name, this.value, own.id()))),
 				(response, failure) -> {
 					if (failure != null && isCurrent(own)) {

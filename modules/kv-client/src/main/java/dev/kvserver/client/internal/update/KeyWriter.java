@@ -17,7 +17,6 @@ import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.WriteEvidence;
-import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -269,10 +268,7 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 			TxnRequest.Builder txn = TxnRequest.newBuilder();
 			if (stored.modRevision() == UNCONFIRMED) {
 				txn.addCompare(Requests.hasValue(this.key, stored.value()))
-					.addCompare(Compare.newBuilder()
-						.setKey(this.key)
-						.setTarget(Compare.CompareTarget.LEASE)
-						.setLease(stored.lease()));
+					.addCompare(Requests.hasLease(this.key, stored.lease()));
 			}
 			else {
 				txn.addCompare(Requests.modifiedAt(this.key, stored.modRevision()));
