@@ -614,6 +614,7 @@
 				<module>tests/kv-browser</module>
 				<module>tests/kv-comparison</module>
 				<module>tests/kv-drop-in</module>
+				<module>tests/kv-kotlin</module>
 				<module>tests/kv-oldest-boot</module>
 				<module>tests/kv-oldest-client</module>
 				<module>tests/kv-oldest-cloud</module>

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,17 +31,34 @@ class SnippetsTests {
 
 	private static final Pattern BLOCK = Pattern.compile("(?s)```java\\R((?:\\s*import [^;]+;)*)(.*?)```");
 
+	/** The name of an artifact of this project, and its version if that is given. */
+	private static final Pattern DEPENDENCY = Pattern.compile("dev\\.kvserver(?::|</groupId>\\s*<artifactId>)([\\w-]+)"
+			+ "(?:(?::|</artifactId>\\s*<version>)([\\w.-]+))?");
+
 	@Test
 	void allSnippetsCompile(@TempDir Path classes) throws IOException {
 		List<Snippet> snippets = new ArrayList<>();
-		try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
-			for (Path page : files.filter((file) -> file.toString().endsWith(".md")).toList()) {
-				snippets.addAll(snippets(ROOT.relativize(page).toString().replace('\\', '/'), Files.readString(page)));
-			}
+		for (Path page : pages()) {
+			snippets.addAll(snippets(ROOT.relativize(page).toString().replace('\\', '/'), Files.readString(page)));
 		}
 		assertThat(snippets).isNotEmpty();
-		snippets.addAll(snippets("README.md", Files.readString(ROOT.resolve("README.md"))));
 		assertThat(errors(snippets, classes)).isEmpty();
+	}
+
+	@Test
+	void dependenciesForMavenAndGradleArePublishedInThatVersion() throws IOException {
+		String bom = Files.readString(ROOT.resolve("modules/kv-bom/pom.xml"));
+		int found = 0;
+		for (Path page : pages()) {
+			for (MatchResult dependency : DEPENDENCY.matcher(Files.readString(page)).results().toList()) {
+				String where = ROOT.relativize(page) + ": " + dependency.group();
+				assertThat(bom.contains("<artifactId>" + dependency.group(1) + "</artifactId>")).as(where).isTrue();
+				String version = dependency.group(2);
+				assertThat(version == null || bom.contains("<version>" + version + "</version>")).as(where).isTrue();
+				found++;
+			}
+		}
+		assertThat(found).isPositive();
 	}
 
 	@Test
@@ -54,6 +72,14 @@ class SnippetsTests {
 				Duration second;
 				```
 				"""), classes)).contains("page.md:6:").doesNotContain("first");
+	}
+
+	private static List<Path> pages() throws IOException {
+		try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+			return Stream.concat(Stream.of(ROOT.resolve("README.md")), files)
+				.filter((file) -> file.toString().endsWith(".md"))
+				.toList();
+		}
 	}
 
 	private static List<Snippet> snippets(String page, String text) {
