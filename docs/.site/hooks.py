@@ -21,6 +21,7 @@ JAVADOC = ROOT / "target/reports/apidocs"
 ASSETS = [HERE / "style.css", LOGO, ROOT / "target/site/tools/mermaid.min.js"]
 IMAGES = {".png", ".svg"}
 SAMPLE_OR_LINK = re.compile(r"(?ms)^ *```.*?^ *```|(?<=\]\()(?P<path>[^):#\s]+)(?=[#)])")
+LIST_ITEM = re.compile(r"(?m)^ *(-|\d\d?\.) ")
 # Matches links, headings and samples as a whole, so that the names within them are skipped.
 TYPE_IN_TEXT = re.compile(r"(?s)<(a|h\d|pre)\b.*?</\1>|<code>@?(?P<type>\w+)[^<]*</code>")
 # Without nested types, and without names of one word, such as Clock, which other libraries also have.
@@ -71,6 +72,8 @@ def on_page_content(html, page, **_):
         target = TYPES.get(match["type"])
         return f'<a href="{get_relative_url(target, page.url)}">{match[0]}</a>' if target else match[0]
 
+    if page.file.inclusion.is_in_nav():
+        check_lists(html, page)
     html = TYPE_IN_TEXT.sub(link, html)
     if 'class="mermaid"' in html:
         html += f'<script src="{get_relative_url("assets/mermaid.min.js", page.url)}"></script>'
@@ -93,13 +96,38 @@ def follow_links(path, published):
 
 def markdown(path):
     if path.suffix == ".md":
-        return read(path)
+        return "\n".join(indent_lists(read(path).splitlines()))
     if path.is_dir():
         children = sorted(child.name for child in path.iterdir() if in_repository(child))
         body = "\n".join(f"- [`{name}`]({path.name}/{name})" for name in children)
     else:
         body = f"````{path.suffix[1:].replace('yml', 'yaml')}\n{read(path)}\n````"
     return f"---\nsearch:\n  exclude: true\n---\n# {path.name}\n\n`{path.relative_to(ROOT)}`\n\n{body}\n"
+
+
+def indent_lists(lines):
+    """Adapts lists that are written for GitHub. MkDocs only continues an item that is indented by four spaces, and
+    needs an empty line after an item of several paragraphs."""
+    columns, in_sample, in_first_paragraph = [0], False, False
+    for line in lines:
+        text = line.lstrip(" ")
+        while text and len(line) - len(text) < columns[-1]:
+            columns.pop()
+        in_sample ^= text.startswith("```")
+        item = None if in_sample else LIST_ITEM.match(line)
+        if item and not in_first_paragraph:
+            yield ""
+        yield "    " * (len(columns) - 1) + line[columns[-1]:]
+        if item:
+            columns.append(item.end())
+        in_first_paragraph = bool(item or (text and in_first_paragraph))
+
+
+def check_lists(html, page):
+    """Fails if an item has become ordinary text, or if the numbers of a list begin again in its middle."""
+    markers = LIST_ITEM.findall(SAMPLE_OR_LINK.sub("", page.markdown))
+    if (html.count("<li>"), html.count("<ol>")) != (len(markers), markers.count("1.")):
+        raise PluginError(f"The lists of {page.file.src_uri} differ from those in its source")
 
 
 def site_path(path):
