@@ -83,6 +83,10 @@ class TimelineChoiceTests extends BackupFixture {
 		put(server, "k", "old");
 		Path file = server.saveSnapshot(newFile()).file();
 		write(server, "new");
+		assertThatExceptionOfType(HistoryConflictException.class)
+			.isThrownBy(() -> start(server("data", this.options).restore(RestoreOptions.of(file))))
+			.withMessageContaining("comes from a snapshot file")
+			.withMessageNotContaining("is ahead of");
 		KvServer restored = startDiscarding(() -> server("data", this.options).restore(RestoreOptions.of(file)));
 		assertThat(get(restored, "k")).isEqualTo("old");
 		assertThat(put(restored, "k", "third")).isGreaterThan(3);
@@ -207,7 +211,7 @@ class TimelineChoiceTests extends BackupFixture {
 		write(start(server("blue", null)), "blue");
 		write(restoring("green"), "green");
 		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("blue"))
-			.withMessageContaining("too. To keep both, give this server its own 'kv.backup.location'");
+			.withMessageContaining("file. To keep both, give this server its own 'kv.backup.location'");
 		assertThat(
 				get(start(server("blue", BackupOptions.builder(BackupLocation.of("file:" + newFile())).build())), "k"))
 			.isEqualTo("blue");

@@ -97,9 +97,9 @@ public sealed interface StartAdmission {
 
 	private static StartAdmission behind(EpochHistory own, Instant lastWrite, BackupLocationView.Owner owner) {
 		EpochHistory theirs = owner.head().history();
-		String problem = "The backup has writes that this server lacks: " + owner.describe()
-				+ (own.isBlank() ? ", and this server has no data"
-						: " is ahead of the data here " + own.describe(lastWrite, "not serving"));
+		String lacked = "The backup has writes that this server lacks: " + owner.describe();
+		String here = "data here " + own.describe(lastWrite, "not serving");
+		String problem = lacked + (own.isBlank() ? ", and this server has no data" : " is ahead of the " + here);
 		String restore = "move the data directories of all members away, remove the options that force a cluster or "
 				+ "restore a file, and set 'kv.backup.restore=if-empty' (etcd: --backup-restore)";
 		String discard = ". To give up the writes of the backup, set " + discardOption(theirs.branch(own));
@@ -109,8 +109,11 @@ public sealed interface StartAdmission {
 					keepBoth + ". To continue with the backup, restore that timeline by hand" + discard);
 		}
 		if (theirs.lacksClientWritesOf(own)) {
-			return new Refused(problem + ". The backup lacks writes of this server, too",
-					keepBoth + ". To give up the writes of this server, " + restore + discard);
+			// A file in etcd's format does not say which writes it has.
+			return new Refused(
+					lacked + ". The " + here + " is not known to be a part of that backup: it has other writes, "
+							+ "or it comes from a snapshot file",
+					keepBoth + ". To give up the data here, " + restore + discard);
 		}
 		return new Refused(problem, "To continue with the backup, which loses nothing, " + restore + discard);
 	}

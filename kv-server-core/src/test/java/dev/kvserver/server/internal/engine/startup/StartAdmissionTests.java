@@ -51,8 +51,8 @@ class StartAdmissionTests {
 	void aRefusalBeginsWithTheChoiceThatLosesNothing() {
 		assertThat(message(admit(OLD, owner(LATER, Presence.GONE)))).contains("is ahead of the data here (revision 10")
 			.containsSubsequence("which loses nothing", LATER.branch(OLD));
-		assertThat(message(admit(OTHER, owner(LATER, Presence.GONE))))
-			.containsSubsequence("lacks writes of this server", "To keep both", LATER.branch(OTHER));
+		assertThat(message(admit(OTHER, owner(LATER, Presence.GONE)))).containsSubsequence("it has other writes",
+				"To keep both", LATER.branch(OTHER));
 		assertThat(message(admit(EpochHistory.BLANK, owner(LATER, Presence.GONE)))).contains("has no data");
 	}
 
