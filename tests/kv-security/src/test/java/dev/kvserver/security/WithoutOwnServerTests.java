@@ -2,6 +2,7 @@ package dev.kvserver.security;
 
 import java.util.Map;
 
+import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,15 @@ class WithoutOwnServerTests {
 				"kv.server.interceptors.exclude=security")) {
 			assertThat(call(context, Map.of())).isEqualTo("OK");
 			assertThat(output).contains(WARNING);
+		}
+	}
+
+	@Test
+	void closedPortCausesNoWarning(CapturedOutput output) {
+		try (ConfigurableApplicationContext context = Applications.start(Basic.class,
+				"kv.server.interceptors.exclude=security", "kv.server.listen.enabled=false")) {
+			assertThat(context.getBean(KvClient.class).put("a", "1")).isPositive();
+			assertThat(output).doesNotContain(WARNING);
 		}
 	}
 

@@ -74,7 +74,8 @@ public final class KvGrpcSecurityAutoConfiguration {
 			if (chain.interceptors().stream().noneMatch(AuthenticationProcessInterceptor.class::isInstance)) {
 				logger.warn("Spring Security does not guard the client port of the KV server: a SecurityFilterChain "
 						+ "only applies to the web server. Define an AuthenticationProcessInterceptor as a "
-						+ "@GlobalServerInterceptor, or declare users with 'kv.server.auth.enabled=true'");
+						+ "@GlobalServerInterceptor, or declare users with 'kv.server.auth.enabled=true'. If only this "
+						+ "application uses the store, close the port with 'kv.server.listen.enabled=false'");
 			}
 		};
 	}
