@@ -154,7 +154,8 @@ public final class KvTestControls {
 	/**
 	 * Disconnects the server from all other members of its cluster, like a network
 	 * partition, or connects it again. Clients stay connected. Does not wait, and has no
-	 * effect on a single server.
+	 * effect on a single server. With the autopilot, a server without a leader can still
+	 * pass the calls of its application to other members.
 	 * @param isolated whether to disconnect it
 	 */
 	public void isolate(boolean isolated) {

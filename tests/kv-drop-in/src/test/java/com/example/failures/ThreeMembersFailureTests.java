@@ -74,9 +74,10 @@ class ThreeMembersFailureTests extends FailureContract {
 		return members.get(1);
 	}
 
+	/** If the others kept a majority, the first instance could pass its calls to them. */
 	@Override
 	void freeze() {
-		server(0).controls().isolate(true);
+		IntStream.range(0, 3).forEach((member) -> server(member).controls().isolate(true));
 	}
 
 	@Override
