@@ -1,6 +1,10 @@
 package dev.kvserver.security;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,6 +41,7 @@ import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3electionpb.ProclaimRequest;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvGuard;
 
 import static dev.kvserver.security.Applications.as;
@@ -99,6 +104,29 @@ class GuardTests {
 				.allMatch((outcome) -> outcome.startsWith("PERMISSION_DENIED"));
 			assertThat(attempts(context, WayIn.CLIENT_PORT, "alice", "other")).containsOnly("OK");
 		}
+	}
+
+	@Test
+	@Tag("integration")
+	void thatRuleHidesTheKeysFromTheOverviewOfAVisitorWithoutALogin() throws Exception {
+		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, "kv.console.enabled=true")) {
+			HttpResponse<String> overview = inspect(context, "overview");
+			assertThat(overview.statusCode()).isEqualTo(200);
+			assertThat(overview.body()).containsPattern("\"key_count\":\"?-1").doesNotContain("\"root\"");
+			assertThat(inspect(context, "children").statusCode()).isEqualTo(401);
+		}
+	}
+
+	private static HttpResponse<String> inspect(ConfigurableApplicationContext context, String method)
+			throws IOException, InterruptedException {
+		int port = context.getBean(KvServer.class).port();
+		HttpRequest request = HttpRequest
+			.newBuilder(URI.create("http://localhost:" + port + "/console/api/inspect/" + method))
+			.version(HttpClient.Version.HTTP_1_1)
+			.header("Content-Type", "application/json")
+			.POST(HttpRequest.BodyPublishers.ofString("{}"))
+			.build();
+		return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
 	}
 
 	/** Creates, reads, changes and deletes a key below a name. */

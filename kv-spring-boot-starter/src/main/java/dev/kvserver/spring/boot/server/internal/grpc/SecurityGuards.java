@@ -13,10 +13,12 @@ import org.springframework.grpc.server.security.AuthenticationProcessInterceptor
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.access.AccessDeniedException;
 import org.springframework.security.core.Authentication;
+import org.springframework.security.core.AuthenticationException;
 import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.context.SecurityContextHolder;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
 
@@ -77,14 +79,24 @@ final class SecurityGuards {
 		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 				ServerCallHandler<Q, A> next) {
-			if (call.getMethodDescriptor().getFullMethodName().startsWith("etcdserverpb.")) {
+			String method = call.getMethodDescriptor().getFullMethodName();
+			if (method.startsWith("etcdserverpb.")) {
 				return next.startCall(call, headers);
 			}
 			return KvInterceptors.guard(withCaller((effect) -> {
-				if (effect.isAdministrative() || effect.writes("") || effect.reads("")) {
-					authorize(call, headers, effect.isReadOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getTxnMethod());
+				try {
+					if (effect.isAdministrative() || effect.writes("") || effect.reads("")) {
+						authorize(call, headers, effect.isReadOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getTxnMethod());
+					}
+					return true;
 				}
-				return true;
+				catch (AuthenticationException ex) {
+					// The overview only asks what to leave out, so it needs no login.
+					if (method.equals(InspectGrpc.getOverviewMethod().getFullMethodName())) {
+						return false;
+					}
+					throw ex;
+				}
 			})).interceptCall(call, headers, next);
 		}
 
