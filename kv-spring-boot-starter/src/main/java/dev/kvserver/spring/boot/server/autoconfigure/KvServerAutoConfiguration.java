@@ -24,6 +24,7 @@ import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ClusterLeaderPublisher;
 import dev.kvserver.spring.boot.server.internal.lifecycle.KvLivenessReporter;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
+import dev.kvserver.spring.boot.server.internal.lifecycle.StartupReport;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
@@ -145,7 +146,11 @@ public final class KvServerAutoConfiguration {
 
 	@Bean(destroyMethod = "")
 	@ConditionalOnMissingBean
-	KvServer kvServer(ManagedServer open) {
+	KvServer kvServer(ManagedServer open, KvServerProperties properties) {
+		// Otherwise, the start is logged when the port opens.
+		if (!properties.getListen().isEnabled() && !properties.getInProcess().isEnabled()) {
+			StartupReport.logWithoutPort(open.server().options());
+		}
 		return open.server();
 	}
 

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.List;
 
 import dev.kvserver.server.KvServer;
@@ -16,6 +17,7 @@ import dev.kvserver.spring.boot.server.internal.lifecycle.KvServerDrainLifecycle
 import dev.kvserver.spring.boot.server.internal.lifecycle.KvServerStartStopLifecycle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -115,6 +117,15 @@ class KvServerTransportAutoConfigurationTests {
 			.run((context) -> assertThat(context).hasSingleBean(KvServer.class)
 				.doesNotHaveBean(KvServerStartStopLifecycle.class)
 				.doesNotHaveBean(KvServerDrainLifecycle.class));
+	}
+
+	@Test
+	void startWithoutAPortIsLoggedWithItsWarnings(@TempDir Path data, CapturedOutput output) {
+		this.contextRunner
+			.withPropertyValues("kv.server.listen.enabled=false", "kv.server.store.data-dir=" + data,
+					"kv.server.store.fsync=never")
+			.run((context) -> assertThat(output).containsOnlyOnce("KV server started")
+				.contains("started without a client port, store rocksdb:", "fsync=never"));
 	}
 
 	@Test

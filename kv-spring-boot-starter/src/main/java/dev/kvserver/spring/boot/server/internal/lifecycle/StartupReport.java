@@ -28,6 +28,13 @@ public record StartupReport(KvServerOptions options, List<String> interceptors, 
 
 	private static final Log logger = LogFactory.getLog(StartupReport.class);
 
+	/** Logs the start of a server that accepts no connections. */
+	public static void logWithoutPort(KvServerOptions options) {
+		StartupReport report = new StartupReport(options, List.of(), null);
+		logger.info("KV server started without a client port, " + report.role());
+		report.logStoreWarnings();
+	}
+
 	/**
 	 * Logs the start.
 	 * @param bound the configured addresses, in their order, with the actual ports
@@ -44,6 +51,10 @@ public record StartupReport(KvServerOptions options, List<String> interceptors, 
 			logger.warn("The KV server accepts connections from other machines on " + String.join(", ", exposed)
 					+ " without encryption");
 		}
+		logStoreWarnings();
+	}
+
+	private void logStoreWarnings() {
 		if (this.options.store().database() != null
 				&& this.options.cluster().token().equals(ServerOptionsMapper.UNNAMED)) {
 			logger.warn("Set 'spring.application.name': every application without a name that uses this database "
