@@ -445,6 +445,13 @@ public final class Autopilot implements AutoCloseable {
 				}
 			}
 			Autopilot.this.routes.update(targets);
+			if (leader != null) {
+				Autopilot.this.routed.leaderFound(leader.getTerm(),
+						view.others()
+							.filter((each) -> each.getLeaderId() == leader.getMemberId())
+							.flatMap((each) -> Stream.ofNullable(Autopilot.this.poller.of(each)))
+							.toList());
+			}
 			Autopilot.this.targetHasSpace = !serving.isEmpty() && SpaceRule.hasSpace(serving.get(0));
 			Autopilot.this.leaving = !ClusterView.wantsToVote(view.self())
 					&& serving.stream().anyMatch(ClusterView::wantsToVote);

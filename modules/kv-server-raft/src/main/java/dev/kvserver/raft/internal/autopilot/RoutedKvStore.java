@@ -1,7 +1,10 @@
 package dev.kvserver.raft.internal.autopilot;
 
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -11,6 +14,8 @@ import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
@@ -31,13 +36,47 @@ final class RoutedKvStore extends ForwardingKvStore {
 
 	private static final Executor LATER = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
 
+	/** The time that a member has to follow a new leader. */
+	private static final long FOLLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
 	private final Supplier<@Nullable Engine> engine;
 
 	private final MemberRouter routes;
 
+	/** The responses that other members still owe. */
+	private final Map<CompletableFuture<?>, Sent> awaited = new ConcurrentHashMap<>();
+
+	/** The term of the last leader that a poll has found. */
+	private volatile long term;
+
+	private volatile long termSinceNanos;
+
 	RoutedKvStore(Supplier<@Nullable Engine> engine, MemberRouter routes) {
 		this.engine = engine;
 		this.routes = routes;
+	}
+
+	/**
+	 * Gives up the responses of members that a new leader has left behind. Such a member,
+	 * often the former leader, cannot complete its calls, and would hold them until they
+	 * time out. Called after each poll that has found a leader.
+	 * @param leaderTerm the term of that leader
+	 * @param following the members that have named it as their leader, including itself
+	 */
+	void leaderFound(long leaderTerm, List<ReplicaClient> following) {
+		if (leaderTerm != this.term) {
+			this.term = leaderTerm;
+			this.termSinceNanos = System.nanoTime();
+		}
+		else if (System.nanoTime() - this.termSinceNanos >= FOLLOW_NANOS) {
+			this.awaited.forEach((response, sent) -> {
+				if (sent.term != leaderTerm && !following.contains(sent.route.replicaClient())) {
+					// The application's code must not run on the thread of the polls.
+					DaemonThreads.ASYNC.execute(() -> response.completeExceptionally(
+							new KvUnavailableException("The leader has changed before there was a response", null)));
+				}
+			});
+		}
 	}
 
 	@Override
@@ -59,6 +98,10 @@ final class RoutedKvStore extends ForwardingKvStore {
 		listener.onEnded((this.routes.isClosed() ? EtcdError.STOPPED : EtcdError.NO_LEADER).exception());
 		return () -> {
 		};
+	}
+
+	/** Where a call has gone, and in which term. */
+	private record Sent(Route route, long term) {
 	}
 
 	/** A call and its attempts. */
@@ -83,11 +126,14 @@ final class RoutedKvStore extends ForwardingKvStore {
 			return this.result;
 		}
 
+		@SuppressWarnings("CollectionUndefinedEquality") // futures are keys by identity
 		private void attempt() {
 			if (this.result.isDone()) {
 				// The call was failed because the majority is lost.
 				return;
 			}
+			// Read first, so that it is not newer than the route.
+			long sentTerm = RoutedKvStore.this.term;
 			Route route = RoutedKvStore.this.routes.find(MemberRouter.ANY);
 			Engine own = RoutedKvStore.this.engine.get();
 			if (RoutedKvStore.this.routes.isClosed()) {
@@ -97,8 +143,12 @@ final class RoutedKvStore extends ForwardingKvStore {
 				this.result.completeExceptionally(EtcdError.NO_LEADER.exception());
 			}
 			else if (route != null) {
-				Futures.detached(() -> this.send.apply(route.link().store()))
-					.whenComplete((response, failure) -> respond(route, response, failure));
+				CompletableFuture<T> pending = Futures.detached(() -> this.send.apply(route.link().store()));
+				RoutedKvStore.this.awaited.put(pending, new Sent(route, sentTerm));
+				pending.whenComplete((response, failure) -> {
+					RoutedKvStore.this.awaited.remove(pending);
+					respond(route, response, failure);
+				});
 			}
 			else if (own != null && own.hasCaughtUp()) {
 				this.send.apply(own.embedded())
