@@ -386,6 +386,8 @@ class RaftMemberTests {
 		former.isolate(true);
 		answers.forEach(CompletableFuture::join);
 		former.isolate(false);
+		// That cuts all connections, which would lose a proposal that is sent now.
+		this.cluster.awaitSameState();
 		this.cluster.proposeAll(follower, 1);
 		this.cluster.awaitSameState();
 		assertThat(follower.applied().numbers()).doesNotHaveDuplicates().hasSize(this.cluster.proposed());
