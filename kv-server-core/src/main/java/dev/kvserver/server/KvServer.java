@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ServerInterceptor;
@@ -97,6 +98,9 @@ public final class KvServer implements AutoCloseable {
 
 	/** The services for gRPC servers of the application. */
 	private final List<AttachedServices> grpcServices = new CopyOnWriteArrayList<>();
+
+	/** The client URLs of those servers. Written under the lock. */
+	private volatile List<String> otherUrls = List.of();
 
 	/** The metrics of a replica that is not a member. */
 	private final MetricRegistry replicaMetrics = new MetricRegistry();
@@ -242,7 +246,7 @@ public final class KvServer implements AutoCloseable {
 		ListenAddresses before = this.bound;
 		PortOptions port = this.options.port();
 		ClientPort next = new ClientPort(this.options, (before != null) ? before.in(port) : port, added,
-				(urls) -> this.engine.topology().backend(this.options, on, added, urls));
+				(urls) -> this.engine.topology().backend(this.options, on, added, () -> withOtherUrls(urls.get())));
 		next.open();
 		this.bound = new ListenAddresses(next.addresses(Serves.ALL), next.addresses(Serves.HTTP),
 				next.addresses(Serves.METRICS));
@@ -296,6 +300,22 @@ public final class KvServer implements AutoCloseable {
 		synchronized (this.lock) {
 			this.grpcServices.remove(services);
 			services.close();
+		}
+	}
+
+	/**
+	 * Sets the URLs at which other gRPC servers offer the {@link #grpcServices services}.
+	 * The list of members has them after the client URLs of this server's own port.
+	 * @param urls the URLs, which replace those of an earlier call; empty for none
+	 */
+	@KvSpi
+	public void advertiseOtherServers(List<String> urls) {
+		synchronized (this.lock) {
+			this.otherUrls = List.copyOf(urls);
+			if (this.port != null) {
+				this.port.advertise();
+			}
+			this.grpcServices.forEach(AttachedServices::advertise);
 		}
 	}
 
@@ -524,7 +544,11 @@ public final class KvServer implements AutoCloseable {
 
 	private List<String> clientUrls() {
 		ClientPort current = this.port;
-		return (current != null) ? current.advertisedUrls() : this.options.advertisedUrls();
+		return withOtherUrls((current != null) ? current.advertisedUrls() : this.options.advertisedUrls());
+	}
+
+	private List<String> withOtherUrls(List<String> own) {
+		return Stream.concat(own.stream(), this.otherUrls.stream()).toList();
 	}
 
 	/**

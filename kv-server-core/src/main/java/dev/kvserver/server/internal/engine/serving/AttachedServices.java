@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.transport.port.InProcessPort;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -14,6 +12,9 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.transport.port.InProcessPort;
 
 import static java.util.Objects.requireNonNull;
 
@@ -134,7 +135,8 @@ public class AttachedServices {
 		advertise();
 	}
 
-	private void advertise() {
+	/** Updates the client URLs in the list of members, if they are advertised yet. */
+	public synchronized void advertise() {
 		Running now = this.running;
 		if (this.advertised && now != null) {
 			now.services.advertise();

@@ -229,6 +229,11 @@ public final class ClientPort implements AutoCloseable {
 		if (this.inProcess != null) {
 			this.inProcess.start();
 		}
+		advertise();
+	}
+
+	/** Updates the client URLs in the list of members. The port must be open. */
+	public void advertise() {
 		this.backend.advertise();
 	}
 
