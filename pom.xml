@@ -96,6 +96,7 @@
 		<disruptor.version>4.0.0</disruptor.version>
 		<errorprone.version>2.42.0</errorprone.version>
 		<grpc-java.version>1.84.1</grpc-java.version>
+		<grpc-servlet.version>1.81.0</grpc-servlet.version>
 		<jacoco.version>0.8.16</jacoco.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<jmh.version>1.37</jmh.version>

@@ -20,6 +20,7 @@
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<maven.install.skip>true</maven.install.skip>
 		<archunit.version>1.4.1</archunit.version>
+		<grpc-servlet.version>1.81.0</grpc-servlet.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<shedlock.version>7.10.1</shedlock.version>
 	</properties>
@@ -41,6 +42,12 @@
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
 			<version>${project.version}</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.grpc</groupId>
+			<artifactId>grpc-servlet-jakarta</artifactId>
+			<version>${grpc-servlet.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -2,14 +2,15 @@ package dev.kvserver.security;
 
 import java.util.Map;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -93,6 +94,14 @@ class WithoutOwnServerTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(classes = { Basic.class, Unguarded.class })
+	void applicationsServerGetsTheSameWarning(Class<?> application, CapturedOutput output) {
+		Applications.start(application, Applications.EXPOSE, "kv.server.listen.enabled=false").close();
+		assertThat(output.getAll().contains("does not guard etcd's services on Spring Boot's gRPC server"))
+			.isEqualTo(application == Unguarded.class);
+	}
+
 	private static String call(ConfigurableApplicationContext context, Map<String, String> headers) {
 		return WayIn.CLIENT_PORT.call(context, KVGrpc.getPutMethod(), put("a"), headers);
 	}
@@ -135,6 +144,12 @@ class WithoutOwnServerTests {
 				return Jwt.withTokenValue(token).header("alg", "none").subject("alice").build();
 			};
 		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	static class Unguarded {
 
 	}
 

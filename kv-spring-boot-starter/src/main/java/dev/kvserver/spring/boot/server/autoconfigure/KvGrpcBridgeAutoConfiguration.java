@@ -1,112 +1,73 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
-import dev.kvserver.proto.etcdserverpb.AuthGrpc;
-import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
-import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
-import dev.kvserver.proto.etcdserverpb.WatchGrpc;
-import dev.kvserver.proto.v3electionpb.ElectionGrpc;
-import dev.kvserver.proto.v3lockpb.LockGrpc;
-import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServer;
 import dev.kvserver.spring.boot.server.internal.grpc.BridgeLoginLimit;
-import dev.kvserver.spring.boot.server.internal.grpc.BridgedService;
+import dev.kvserver.spring.boot.server.internal.grpc.DevhGrpcServer;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdService;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
+import dev.kvserver.spring.boot.server.internal.grpc.ExposedServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
-import dev.kvserver.spring.boot.server.internal.grpc.KvGrpcBridgeStreams;
+import dev.kvserver.spring.boot.server.internal.grpc.ServletGrpcServer;
+import dev.kvserver.spring.boot.server.internal.grpc.SpringGrpcServer;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} that also registers etcd's services
- * with Spring Boot's gRPC server if {@code kv.server.grpc.expose-on-application-server}
- * is enabled. That server has its own health and reflection services. Its
- * auto-configuration comes after this one, since it requires a service.
+ * {@link EnableAutoConfiguration Auto-configuration} that serves etcd's services on the
+ * application's gRPC server if {@code kv.server.grpc.expose-on-application-server} is
+ * enabled. That is the server of Spring Boot's gRPC starter or of {@code net.devh}'s. It
+ * has its own health and reflection services. Spring Boot's auto-configuration comes
+ * after this one, since it requires a service.
  */
 @AutoConfiguration(after = KvServerAutoConfiguration.class,
 		beforeName = { "org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration",
 				"org.springframework.boot.grpc.server.autoconfigure.GrpcServerServicesAutoConfiguration",
 				"org.springframework.boot.grpc.server.autoconfigure.health.GrpcServerHealthAutoConfiguration" })
-@ConditionalOnBooleanProperty("kv.server.grpc.expose-on-application-server")
+@ConditionalOnBooleanProperty(EtcdServices.EXPOSE)
 @ConditionalOnBean(KvServer.class)
+@Import({ KvGrpcBridgeAutoConfiguration.DefaultCandidates.class, SpringGrpcServer.class, ServletGrpcServer.class,
+		DevhGrpcServer.class })
 public final class KvGrpcBridgeAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	KvGrpcServices kvGrpcServices(KvServer server, InterceptorChain chain) {
-		return server.grpcServices(BridgeLoginLimit.following(chain), chain.authenticator());
+	ExposedServices kvExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
+			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
+		return new ExposedServices(server, services, addresses, protection, servers);
 	}
 
 	@Bean
 	@GlobalServerInterceptor
 	@ConditionalOnMissingBean
-	BridgeLoginLimit kvApplicationServerLimit(InterceptorChain chain, KvGrpcServices services) {
-		return new BridgeLoginLimit(chain, services);
+	BridgeLoginLimit kvApplicationServerLimit(InterceptorChain chain) {
+		return new BridgeLoginLimit(chain);
 	}
 
-	@Bean
-	@ConditionalOnMissingBean
-	KvGrpcBridgeStreams kvGrpcBridgeStreams(KvGrpcServices services) {
-		return new KvGrpcBridgeStreams(services);
-	}
+	/** Makes the services ordinary beans, for which Spring Boot starts its server. */
+	static final class DefaultCandidates implements ImportBeanDefinitionRegistrar {
 
-	// Services that cannot be disabled.
+		@Override
+		public void registerBeanDefinitions(AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+			for (String name : ((ListableBeanFactory) registry).getBeanNamesForType(EtcdService.class, true, false)) {
+				((AbstractBeanDefinition) registry.getBeanDefinition(name)).setDefaultCandidate(true);
+			}
+		}
 
-	@Bean
-	@ConditionalOnMissingBean(name = "kvKvService")
-	BridgedService kvKvService(KvGrpcServices services) {
-		return new BridgedService(services, KVGrpc.SERVICE_NAME);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvWatchService")
-	BridgedService kvWatchService(KvGrpcServices services) {
-		return new BridgedService(services, WatchGrpc.SERVICE_NAME);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvLeaseService")
-	BridgedService kvLeaseService(KvGrpcServices services) {
-		return new BridgedService(services, LeaseGrpc.SERVICE_NAME);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvAuthService")
-	BridgedService kvAuthService(KvGrpcServices services) {
-		return new BridgedService(services, AuthGrpc.SERVICE_NAME);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvMaintenanceService")
-	BridgedService kvMaintenanceService(KvGrpcServices services) {
-		return new BridgedService(services, MaintenanceGrpc.SERVICE_NAME);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean(name = "kvClusterService")
-	BridgedService kvClusterService(KvGrpcServices services) {
-		return new BridgedService(services, ClusterGrpc.SERVICE_NAME);
-	}
-
-	// Services that can be disabled, as on the client port.
-
-	@Bean
-	@ConditionalOnBooleanProperty(name = "kv.server.election.enabled", matchIfMissing = true)
-	@ConditionalOnMissingBean(name = "kvElectionService")
-	BridgedService kvElectionService(KvGrpcServices services) {
-		return new BridgedService(services, ElectionGrpc.SERVICE_NAME);
-	}
-
-	@Bean
-	@ConditionalOnBooleanProperty(name = "kv.server.lock.enabled", matchIfMissing = true)
-	@ConditionalOnMissingBean(name = "kvLockService")
-	BridgedService kvLockService(KvGrpcServices services) {
-		return new BridgedService(services, LockGrpc.SERVICE_NAME);
 	}
 
 }

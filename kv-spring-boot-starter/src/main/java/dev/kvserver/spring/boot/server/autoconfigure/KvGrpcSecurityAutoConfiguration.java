@@ -2,12 +2,16 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.util.List;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServer;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.properties.AuthProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -21,7 +25,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.grpc.server.security.SecurityGrpcExceptionHandler;
 import org.springframework.security.config.ObjectPostProcessor;
@@ -71,13 +74,30 @@ public final class KvGrpcSecurityAutoConfiguration {
 	@ConditionalOnMissingBean(name = "kvUnguardedPortWarning")
 	SmartInitializingSingleton kvUnguardedPortWarning(InterceptorChain chain) {
 		return () -> {
-			if (chain.interceptors().stream().noneMatch(AuthenticationProcessInterceptor.class::isInstance)) {
-				logger.warn("Spring Security does not guard the client port of the KV server: a SecurityFilterChain "
-						+ "only applies to the web server. Define an AuthenticationProcessInterceptor as a "
-						+ "@GlobalServerInterceptor, or declare users with 'kv.server.auth.enabled=true'. If only this "
+			if (!chain.authenticates()) {
+				logger.warn(unguarded("the client port of the KV server") + ". If only this "
 						+ "application uses the store, close the port with 'kv.server.listen.enabled=false'");
 			}
 		};
+	}
+
+	/** Gives the same warning for the application's gRPC server. */
+	@Bean
+	@ConditionalOnBean(KvServer.class)
+	@ConditionalOnBooleanProperty(EtcdServices.EXPOSE)
+	@ConditionalOnBooleanProperty(name = "kv.server.auth.enabled", havingValue = false, matchIfMissing = true)
+	@ConditionalOnMissingBean(name = "kvUnguardedServerWarning")
+	SmartInitializingSingleton kvUnguardedServerWarning(InterceptorChain chain,
+			ObjectProvider<ApplicationServer> servers) {
+		return () -> servers.stream()
+			.filter((server) -> server.listens() && !server.authenticates() && !chain.authenticates())
+			.forEach((server) -> logger.warn(unguarded("etcd's services on " + server.name())));
+	}
+
+	private static String unguarded(String what) {
+		return "Spring Security does not guard " + what + ": a SecurityFilterChain only applies to the web server. "
+				+ "Define an AuthenticationProcessInterceptor as a @GlobalServerInterceptor, or declare users with "
+				+ "'kv.server.auth.enabled=true'";
 	}
 
 	/** Only warns, since clients can add users and enable authentication later. */

@@ -2,6 +2,9 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.util.List;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
@@ -20,23 +23,25 @@ import dev.kvserver.spring.boot.server.internal.embedded.InProcessRedirect;
 import dev.kvserver.spring.boot.server.internal.embedded.MajorityWait;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServices;
 import dev.kvserver.spring.boot.server.internal.grpc.BuiltInInterceptors;
+import dev.kvserver.spring.boot.server.internal.grpc.EtcdServiceBeans;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ClusterLeaderPublisher;
 import dev.kvserver.spring.boot.server.internal.lifecycle.KvLivenessReporter;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
 import dev.kvserver.spring.boot.server.internal.lifecycle.StartupReport;
+import dev.kvserver.spring.boot.server.internal.lifecycle.UnusedSettings;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.internal.options.SslBundleReloader;
 import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
+import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -64,7 +69,7 @@ import org.springframework.context.annotation.Lazy;
 @Conditional(EmbeddedServerCondition.class)
 @EnableConfigurationProperties({ KvServerProperties.class, KvClusterProperties.class, KvBackupProperties.class })
 @ImportRuntimeHints(ServerRuntimeHints.class)
-@Import(BuiltInInterceptors.class)
+@Import({ BuiltInInterceptors.class, EtcdServiceBeans.class })
 public final class KvServerAutoConfiguration {
 
 	private static final Log logger = LogFactory.getLog(KvServerAutoConfiguration.class);
@@ -146,12 +151,38 @@ public final class KvServerAutoConfiguration {
 
 	@Bean(destroyMethod = "")
 	@ConditionalOnMissingBean
-	KvServer kvServer(ManagedServer open, KvServerProperties properties) {
-		// Otherwise, the start is logged when the port opens.
-		if (!properties.getListen().isEnabled() && !properties.getInProcess().isEnabled()) {
-			StartupReport.logWithoutPort(open.server().options());
-		}
+	KvServer kvServer(ManagedServer open) {
 		return open.server();
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	ServedAddresses kvServedAddresses(KvServer server, KvServerProperties properties, KvClusterProperties cluster) {
+		return new ServedAddresses(server, properties, cluster);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	ProtectionCheck kvProtectionCheck(KvServer server, KvServerProperties properties) {
+		return new ProtectionCheck(server.options().port(), properties.isAllowLessProtectedPorts());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	StartupReport kvStartupReport(KvServer server, ServedAddresses addresses, ApplicationContext context) {
+		return new StartupReport(server.options(), addresses, context);
+	}
+
+	/** Silent in tests, which close ports and leave servers out on purpose. */
+	@Bean
+	@ConditionalOnMissingBean(name = "kvUnusedSettingsWarning")
+	SmartInitializingSingleton kvUnusedSettingsWarning(KvServerProperties properties,
+			ConfigurableApplicationContext context) {
+		return () -> {
+			if (!IsolationDefaults.appliesTo(context.getEnvironment())) {
+				new UnusedSettings(context).log(properties);
+			}
+		};
 	}
 
 	@Bean(destroyMethod = "")

@@ -13,9 +13,9 @@ import dev.kvserver.spring.boot.server.internal.lifecycle.KvServerStartStopLifec
 import dev.kvserver.spring.boot.server.internal.lifecycle.StartupReport;
 import dev.kvserver.spring.boot.server.internal.lifecycle.V2Setup;
 import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import dev.kvserver.spring.boot.server.properties.KvConsoleProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -67,7 +67,8 @@ public final class KvServerTransportAutoConfiguration {
 	@ConditionalOnMissingBean(name = START_STOP)
 	KvServerStartStopLifecycle kvServerStartStopLifecycle(KvServerProperties properties, KvServer server,
 			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, InterceptorChain chain,
-			KvConsoleProperties consoleProperties, V2Setup v2) {
+			KvConsoleProperties consoleProperties, V2Setup v2, StartupReport report, ProtectionCheck protection) {
+		protection.checkHttpAddresses();
 		ApplicationServices services = new ApplicationServices(context, properties.getGrpc().getServices(),
 				properties.getInterceptors());
 		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context);
@@ -84,7 +85,7 @@ public final class KvServerTransportAutoConfiguration {
 			.starting(false)
 			.build();
 		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, context,
-				new StartupReport(server.options(), chain.names(), console), properties.getLifecycle().getPhase());
+				() -> report.clientPortOpened(console), properties.getLifecycle().getPhase());
 		lifecycle.open(first);
 		return lifecycle;
 	}

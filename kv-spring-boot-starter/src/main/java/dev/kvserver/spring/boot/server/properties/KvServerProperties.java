@@ -3,13 +3,13 @@ package dev.kvserver.spring.boot.server.properties;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.properties.KvPropertyGroup;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -56,6 +56,14 @@ public class KvServerProperties implements KvPropertyGroup {
 	 * heap size.
 	 */
 	private @Nullable DataSize memory;
+
+	/**
+	 * Whether the store may be served at ports that are less protected than
+	 * 'kv.server.tls' demands of the client port, as behind a service mesh. This concerns
+	 * the application's gRPC server, 'kv.server.listen.http-addresses', and the
+	 * Actuator's endpoints 'kvsnapshot' and 'kvadmin'.
+	 */
+	private boolean allowLessProtectedPorts;
 
 	@NestedConfigurationProperty
 	private final ListenProperties listen = new ListenProperties();
@@ -139,6 +147,14 @@ public class KvServerProperties implements KvPropertyGroup {
 
 	public void setMemory(@Nullable DataSize memory) {
 		this.memory = memory;
+	}
+
+	public boolean isAllowLessProtectedPorts() {
+		return this.allowLessProtectedPorts;
+	}
+
+	public void setAllowLessProtectedPorts(boolean allowLessProtectedPorts) {
+		this.allowLessProtectedPorts = allowLessProtectedPorts;
 	}
 
 	public ListenProperties getListen() {

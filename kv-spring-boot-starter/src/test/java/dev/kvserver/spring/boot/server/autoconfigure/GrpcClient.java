@@ -7,7 +7,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -15,11 +23,6 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.StreamObserver;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -53,6 +56,15 @@ public final class GrpcClient implements AutoCloseable {
 		RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
 		RangeResponse response = kv().range(request);
 		return (response.getKvsCount() == 0) ? null : response.getKvs(0).getValue().toStringUtf8();
+	}
+
+	/** Returns the client URLs of the first member in the list of members. */
+	public List<String> clientUrls() {
+		return ClusterGrpc.newBlockingStub(this.channel)
+			.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+			.memberList(MemberListRequest.getDefaultInstance())
+			.getMembers(0)
+			.getClientURLsList();
 	}
 
 	/** Opens a watch for a key, and waits until it is created. */

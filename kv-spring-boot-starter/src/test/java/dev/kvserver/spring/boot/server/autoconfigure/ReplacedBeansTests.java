@@ -1,10 +1,6 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +28,7 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
-
+import dev.kvserver.testing.Pings;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -58,10 +54,6 @@ class ReplacedBeansTests {
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private static final String WRAPPER_WARNING = "only sees the application's own calls";
-
-	private static final int PING = 6;
-
-	private static final int GOAWAY = 7;
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(
@@ -170,28 +162,8 @@ class ReplacedBeansTests {
 			.run((context) -> assertThat(answerToPings(context)).endsWith("too_many_pings"));
 	}
 
-	/** Writes the frames itself, since grpc-java waits ten seconds between its pings. */
 	private static String answerToPings(ApplicationContext context) throws IOException {
-		int pings = 10;
-		try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), context.getBean(KvServer.class).port())) {
-			socket.setSoTimeout((int) TIMEOUT.toMillis());
-			String settings = "\0\0\0\4\0\0\0\0\0";
-			String ping = "\0\0\10\6\0\0\0\0\0any-data";
-			socket.getOutputStream()
-				.write(("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + settings + ping.repeat(pings))
-					.getBytes(StandardCharsets.US_ASCII));
-			DataInputStream input = new DataInputStream(socket.getInputStream());
-			while (pings > 0) {
-				int lengthAndType = input.readInt();
-				input.skipNBytes(5);
-				String payload = new String(input.readNBytes(lengthAndType >>> 8), StandardCharsets.US_ASCII);
-				if ((lengthAndType & 0xff) == GOAWAY) {
-					return payload;
-				}
-				pings -= ((lengthAndType & 0xff) == PING) ? 1 : 0;
-			}
-			return "all are acknowledged";
-		}
+		return Pings.answerOf(context.getBean(KvServer.class).port());
 	}
 
 	@Test

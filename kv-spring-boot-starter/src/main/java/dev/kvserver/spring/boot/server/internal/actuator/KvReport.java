@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Locale;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
@@ -23,7 +25,7 @@ import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationReport;
 import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
 
 /**
  * The response of the endpoint {@code kv}. IDs are hexadecimal, as in etcd's tools. It
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param coordination locks, roles and services of this instance, {@code null} without a
  * client
  * @param refusedConfiguration configuration in the store that this instance does not use
+ * @param addresses where clients reach the store on this instance
  * @param interceptors names of the interceptors of the client port, in their order
  * @param store where the data is kept
  * @param keepalive the keepalive policy of the client port
@@ -50,7 +53,8 @@ import org.jspecify.annotations.Nullable;
 public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel, KvBuild build,
 		List<MemberRow> members, List<Alarm> alarms, int leases, Watches watches, Space space, KvMemoryStatus memory,
 		@Nullable KvBackupStatus backup, @Nullable CoordinationReport coordination,
-		List<KvConfigRefusal> refusedConfiguration, List<String> interceptors, Store store, Keepalive keepalive) {
+		List<KvConfigRefusal> refusedConfiguration, List<Address> addresses, List<String> interceptors, Store store,
+		Keepalive keepalive) {
 
 	private static final int KEY_CHARACTERS_MAX = 100;
 
@@ -61,7 +65,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 				status.members().stream().map((member) -> MemberRow.of(member, status, cluster, formats)).toList(),
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
 				server.memory(), server.backupStatus(), application.coordination(), application.refusals(),
-				application.interceptors(), Store.of(server.options().store()),
+				application.addresses(), application.interceptors(), Store.of(server.options().store()),
 				Keepalive.of(server.options().port().keepalive()));
 	}
 
@@ -78,7 +82,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 		return new KvReport(status, Cluster.of(cluster), formats.level(), formats.build(),
 				members.stream().map((member) -> MemberRow.of(member, leaderId, formats)).toList(), List.of(), 0,
 				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), server.memory(), null,
-				application.coordination(), application.refusals(), application.interceptors(),
+				application.coordination(), application.refusals(), application.addresses(), application.interceptors(),
 				Store.of(server.options().store()), Keepalive.of(server.options().port().keepalive()));
 	}
 
@@ -88,7 +92,22 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 
 	/** The parts of a report that do not come from the server. */
 	record Application(@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals,
-			List<String> interceptors) {
+			List<String> interceptors, List<Address> addresses) {
+	}
+
+	/**
+	 * An address at which clients reach the store.
+	 *
+	 * @param address the host and the port, with {@code *} for all interfaces
+	 * @param server the server that listens there
+	 * @param protocols {@code grpc}, {@code http} or {@code grpc+http}
+	 * @param security {@code tls}, {@code insecure}, or {@code tls and insecure}
+	 */
+	public record Address(String address, String server, String protocols, String security) {
+
+		static Address of(ServedAddress served) {
+			return new Address(served.text(), served.server(), served.protocols(), served.security());
+		}
 
 	}
 

@@ -6,6 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;
@@ -13,7 +15,7 @@ import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
 import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
 import dev.kvserver.spring.boot.server.internal.actuator.KvReport.Application;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -37,7 +39,11 @@ public final class KvServerEndpoint {
 
 	private final Supplier<List<String>> interceptors;
 
-	public KvServerEndpoint(KvServer server, KvClientEndpoint client, Supplier<List<String>> interceptors) {
+	private final Supplier<List<ServedAddress>> addresses;
+
+	public KvServerEndpoint(KvServer server, KvClientEndpoint client, Supplier<List<String>> interceptors,
+			Supplier<List<ServedAddress>> addresses) {
+		this.addresses = addresses;
 		this.interceptors = interceptors;
 		this.server = server;
 		this.client = client;
@@ -56,7 +62,7 @@ public final class KvServerEndpoint {
 		KvServerStatus status = health.readable() ? status() : null;
 		KvClientEndpoint.ClientReport own = this.client.kv();
 		Application application = new Application(own.coordination(), own.refusedConfiguration(),
-				this.interceptors.get());
+				this.interceptors.get(), this.addresses.get().stream().map(KvReport.Address::of).toList());
 		return (status != null) ? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()),
 				this.server, application) : KvReport.withoutData(this.server, health, cluster, application);
 	}

@@ -7,6 +7,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -17,13 +25,6 @@ import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
-import io.grpc.BindableService;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
-import io.grpc.health.v1.HealthGrpc;
-import io.grpc.reflection.v1.ServerReflectionGrpc;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.service.DefaultGrpcServiceConfigurer;
 import org.springframework.grpc.server.service.DefaultGrpcServiceDiscoverer;
@@ -77,7 +78,7 @@ public record ApplicationServices(ApplicationContext context, List<String> wante
 		List<String> own = ownServices().map(ServiceDescriptor::getName).toList();
 		Map<String, GrpcServiceSpec> found = new LinkedHashMap<>();
 		this.context.getBeansOfType(BindableService.class).forEach((name, bean) -> {
-			if (!own.contains(bean.bindService().getServiceDescriptor().getName())) {
+			if (!(bean instanceof EtcdService) && !own.contains(bean.bindService().getServiceDescriptor().getName())) {
 				specs.stream().filter((spec) -> spec.service().equals(bean)).forEach((spec) -> found.put(name, spec));
 			}
 		});

@@ -2,8 +2,6 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -11,10 +9,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.Ordered;
-
-import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.extension.KvLoginLimit;
+import org.springframework.core.Ordered;
 
 /**
  * Limits guesses of passwords at etcd's services on the application's gRPC server. That
@@ -25,20 +21,13 @@ public final class BridgeLoginLimit implements ServerInterceptor, Ordered {
 
 	private final @Nullable ServerInterceptor before;
 
-	private final Set<String> services;
-
 	/**
 	 * Creates the interceptor.
 	 * @param chain has the limit
-	 * @param services etcd's services, with {@link #following} as their interceptors
 	 */
-	public BridgeLoginLimit(InterceptorChain chain, KvGrpcServices services) {
+	public BridgeLoginLimit(InterceptorChain chain) {
 		KvLoginLimit logins = chain.logins();
 		this.before = (logins != null) ? logins.before() : null;
-		this.services = services.definitions()
-			.stream()
-			.map((service) -> service.getServiceDescriptor().getName())
-			.collect(Collectors.toSet());
 	}
 
 	/**
@@ -63,7 +52,7 @@ public final class BridgeLoginLimit implements ServerInterceptor, Ordered {
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		return (this.before != null && this.services.contains(call.getMethodDescriptor().getServiceName()))
+		return (this.before != null && EtcdServices.NAMES.contains(call.getMethodDescriptor().getServiceName()))
 				? this.before.interceptCall(call, headers, next) : next.startCall(call, headers);
 	}
 

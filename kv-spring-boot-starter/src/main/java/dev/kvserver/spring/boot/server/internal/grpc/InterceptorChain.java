@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
 import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
@@ -193,6 +194,22 @@ public final class InterceptorChain {
 		interceptors.add(this.exceptions.get());
 		interceptors.addAll(this.excludedRules.get());
 		return interceptors;
+	}
+
+	/**
+	 * Returns the interceptors for etcd's services on a server of another gRPC starter.
+	 * @param global the global interceptors of that starter
+	 * @return those, and then the rest of the chain
+	 */
+	public List<ServerInterceptor> precededBy(List<ServerInterceptor> global) {
+		Stream<Link> first = global.stream().map((each) -> new Link(each.getClass().getName(), each, Kind.GLOBAL));
+		Stream<Link> rest = this.links.stream().filter((link) -> !global.contains(link.interceptor()));
+		return withExceptionHandling(Stream.concat(first, rest).toList());
+	}
+
+	/** Whether Spring Security authenticates the calls that pass the chain. */
+	public boolean authenticates() {
+		return !this.methodRules.isEmpty();
 	}
 
 	/**

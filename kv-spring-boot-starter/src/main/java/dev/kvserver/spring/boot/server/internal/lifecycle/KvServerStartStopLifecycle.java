@@ -8,7 +8,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
-
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -30,7 +29,7 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 
 	private final ApplicationContext context;
 
-	private final StartupReport report;
+	private final Runnable report;
 
 	private final Supplier<KvServerExtensions> extensions;
 
@@ -46,7 +45,7 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 	 * @param phase when to start and stop
 	 */
 	public KvServerStartStopLifecycle(KvServer server, Supplier<KvServerExtensions> extensions,
-			ApplicationContext context, StartupReport report, int phase) {
+			ApplicationContext context, Runnable report, int phase) {
 		super(phase);
 		this.server = server;
 		this.extensions = extensions;
@@ -67,7 +66,7 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 		if (!this.server.addresses().isEmpty()) {
 			publishPort();
 		}
-		this.report.log(this.server.addresses());
+		this.report.run();
 	}
 
 	/**

@@ -1,52 +1,84 @@
 package dev.kvserver.spring.boot.server.internal.lifecycle;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.StringJoiner;
 
-import dev.kvserver.server.options.KvDatabase;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.options.PortAddress;
-import dev.kvserver.server.options.PortAddress.Serves;
-import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.SyncPolicy;
-import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.options.KvDatabase;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.spring.boot.server.internal.grpc.ExposedServices;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextRefreshedEvent;
+
 /**
- * Logs the start of the server in one line, followed by the address of the console and
- * warnings about the configuration.
+ * Logs the start of the server in one line, followed by warnings about the configuration.
+ * That happens when the client port opens. Without that port, or if the application's
+ * gRPC server also serves the store, it happens when the application's servers have
+ * started.
  */
-public record StartupReport(KvServerOptions options, List<String> interceptors, @Nullable ConsoleSetup console) {
+public final class StartupReport implements ApplicationListener<ContextRefreshedEvent> {
 
 	private static final Log logger = LogFactory.getLog(StartupReport.class);
 
-	/** Logs the start of a server that accepts no connections. */
-	public static void logWithoutPort(KvServerOptions options) {
-		StartupReport report = new StartupReport(options, List.of(), null);
-		logger.info("KV server started without a client port, " + report.role());
-		report.logStoreWarnings();
+	private final KvServerOptions options;
+
+	private final ServedAddresses addresses;
+
+	private final ApplicationContext context;
+
+	private volatile boolean logged;
+
+	public StartupReport(KvServerOptions options, ServedAddresses addresses, ApplicationContext context) {
+		this.options = options;
+		this.addresses = addresses;
+		this.context = context;
 	}
 
 	/**
-	 * Logs the start.
-	 * @param bound the configured addresses, in their order, with the actual ports
+	 * Notes that the client port is open.
+	 * @param console the console on that port, {@code null} for none
 	 */
-	void log(List<InetSocketAddress> bound) {
-		logger
-			.info("KV server started" + listenAddresses(bound) + ", " + role() + ", interceptors " + this.interceptors);
-		if (this.console != null) {
-			logger.info(this.console.announcement().get());
+	public void clientPortOpened(@Nullable ConsoleSetup console) {
+		this.addresses.clientPortOpened();
+		if (this.context.getBeanNamesForType(ExposedServices.class, false, false).length == 0) {
+			log();
 		}
-		List<String> exposed = texts(bound,
-				(address) -> this.options.port().acceptsPlaintext(address) && !ip(address).isLoopbackAddress());
+		if (console != null) {
+			logger.info(console.announcement().get());
+		}
+	}
+
+	@Override
+	public void onApplicationEvent(ContextRefreshedEvent event) {
+		if (!this.logged && event.getApplicationContext().equals(this.context)) {
+			log();
+		}
+	}
+
+	private void log() {
+		this.logged = true;
+		List<ServedAddress> served = this.addresses.all();
+		if (served.isEmpty() && this.options.inProcessName() == null) {
+			logger.info("KV server started without a client port, " + role());
+		}
+		else {
+			logger.info("KV server started" + describe(served) + ", " + role() + ", interceptors "
+					+ this.context.getBean(InterceptorChain.class).names());
+		}
+		List<String> exposed = served.stream().filter(ServedAddress::isExposed).map(ServedAddress::text).toList();
 		if (!exposed.isEmpty()) {
 			logger.warn("The KV server accepts connections from other machines on " + String.join(", ", exposed)
 					+ " without encryption");
@@ -70,29 +102,20 @@ public record StartupReport(KvServerOptions options, List<String> interceptors, 
 		}
 	}
 
-	private String listenAddresses(List<InetSocketAddress> bound) {
-		PortOptions port = this.options.port();
-		List<String> texts = texts(bound, (address) -> true);
-		port.listenAddresses()
-			.stream()
-			.filter((address) -> address.address() instanceof UnixDomainSocketAddress)
-			.forEach((address) -> texts.add("unix:" + address.address()));
-		boolean http = port.http() && port.listenAddresses(Serves.HTTP).isEmpty();
-		String network = texts.isEmpty() ? ""
-				: " on " + String.join(", ", texts) + " (" + (http ? "grpc+http, " : "grpc, ") + security() + ")";
+	/** Addresses with the same details share them: {@code a:1, b:1 (grpc, tls)}. */
+	private String describe(List<ServedAddress> served) {
+		Map<String, String> byDetails = new LinkedHashMap<>();
+		served.forEach(
+				(address) -> byDetails.merge(details(address), address.text(), (one, other) -> one + ", " + other));
+		StringJoiner network = new StringJoiner(", ", " on ", "").setEmptyValue("");
+		byDetails.forEach((details, texts) -> network.add(texts + " (" + details + ")"));
 		String name = this.options.inProcessName();
-		return (name != null) ? network + ", in-process '" + name + "'" : network;
+		return network + ((name != null) ? ", in-process '" + name + "'" : "");
 	}
 
-	private String security() {
-		PortOptions port = this.options.port();
-		boolean insecure = port.listenAddresses(Serves.ALL).stream().anyMatch(port::acceptsPlaintext);
-		boolean tls = port.listenAddresses(Serves.ALL).stream().anyMatch(port::acceptsTls);
-		return !tls ? "insecure" : insecure ? "tls and insecure" : "tls";
-	}
-
-	private static InetAddress ip(PortAddress address) {
-		return ((InetSocketAddress) address.address()).getAddress();
+	private static String details(ServedAddress address) {
+		boolean own = address.server().equals(ServedAddress.CLIENT_PORT);
+		return (own ? address.protocols() : address.server()) + ", " + address.security();
 	}
 
 	private String role() {
@@ -111,18 +134,6 @@ public record StartupReport(KvServerOptions options, List<String> interceptors, 
 		}
 		Path directory = this.options.store().dataDirectory();
 		return (directory != null) ? "rocksdb:" + directory : "memory";
-	}
-
-	private List<String> texts(List<InetSocketAddress> bound, Predicate<PortAddress> filter) {
-		List<String> texts = new ArrayList<>();
-		List<PortAddress> addresses = this.options.port().listenAddresses(Serves.ALL);
-		for (int i = 0; i < bound.size(); i++) {
-			if (filter.test(addresses.get(i))) {
-				String host = ip(addresses.get(i)).isAnyLocalAddress() ? "*" : bound.get(i).getHostString();
-				texts.add(host + ":" + bound.get(i).getPort());
-			}
-		}
-		return texts;
 	}
 
 }

@@ -3,15 +3,15 @@ package dev.kvserver.spring.boot.server.internal.options;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import io.netty.util.NetUtil;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -22,10 +22,6 @@ import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
-import io.netty.util.NetUtil;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
@@ -100,7 +96,8 @@ public final class PeerSecurity {
 		}
 		for (X509Certificate ofMembers : authorities(members)) {
 			if (authorities(clients).stream()
-				.anyMatch((ofClients) -> includes(ofMembers, ofClients) || includes(ofClients, ofMembers))) {
+				.anyMatch((ofClients) -> Authorities.includes(ofMembers, ofClients)
+						|| Authorities.includes(ofClients, ofMembers))) {
 				throw new InvalidPropertiesException(
 						"Both 'kv.cluster.tls.bundle' and 'kv.server.tls.bundle' trust the CA '"
 								+ ofMembers.getSubjectX500Principal()
@@ -113,24 +110,8 @@ public final class PeerSecurity {
 
 	/** Returns the CAs of a bundle. Loading a self-signed source would generate it. */
 	private static List<X509Certificate> authorities(TlsOptions options) {
-		TrustManagerFactory trust = (options.source() instanceof SslBundleTlsSource bundle) ? bundle.load().trust()
-				: null;
-		return (trust == null) ? List.of()
-				: Stream.of(trust.getTrustManagers())
-					.filter(X509TrustManager.class::isInstance)
-					.flatMap((manager) -> Stream.of(((X509TrustManager) manager).getAcceptedIssuers()))
-					.toList();
-	}
-
-	/** Whether the other authority is the same, or is issued by this one. */
-	private static boolean includes(X509Certificate authority, X509Certificate other) {
-		try {
-			other.verify(authority.getPublicKey());
-			return true;
-		}
-		catch (GeneralSecurityException ex) {
-			return other.getPublicKey().equals(authority.getPublicKey());
-		}
+		return (options.source() instanceof SslBundleTlsSource bundle) ? Authorities.of(bundle.load().trust())
+				: List.of();
 	}
 
 	/** Whether {@code https} URLs can be used. */

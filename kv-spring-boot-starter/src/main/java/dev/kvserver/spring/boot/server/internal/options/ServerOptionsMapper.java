@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -21,9 +24,6 @@ import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
@@ -130,10 +130,10 @@ public final class ServerOptionsMapper {
 	 * @return the client URLs, none if the name of a pod leads to no fixed port
 	 */
 	private static List<String> urlsOfPod(KvServerOptions known, KvClusterProperties cluster, boolean tls) {
-		if (!StringUtils.hasText(cluster.getService()) || cluster.usesOtherPods()) {
+		String host = podHost(known, cluster);
+		if (host == null) {
 			return List.of();
 		}
-		String host = known.name() + "." + cluster.getService();
 		List<String> urls = new ArrayList<>();
 		for (PortAddress each : known.port().listenAddresses(Serves.ALL)) {
 			if (each.address() instanceof InetSocketAddress address && address.getPort() != 0
@@ -144,6 +144,12 @@ public final class ServerOptionsMapper {
 			}
 		}
 		return urls.stream().distinct().toList();
+	}
+
+	/** Returns the DNS name of this pod in a StatefulSet, or {@code null}. */
+	public static @Nullable String podHost(KvServerOptions options, KvClusterProperties cluster) {
+		return (StringUtils.hasText(cluster.getService()) && !cluster.usesOtherPods())
+				? options.name() + "." + cluster.getService() : null;
 	}
 
 	private static ClusterOptions cluster(KvClusterProperties cluster, KvServerOptions known,

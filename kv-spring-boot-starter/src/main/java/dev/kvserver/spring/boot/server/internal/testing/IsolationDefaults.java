@@ -9,7 +9,6 @@ import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.internal.support.ServerMode;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
-
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.env.DefaultPropertiesPropertySource;
@@ -124,9 +123,14 @@ public final class IsolationDefaults {
 		}
 	}
 
+	/** Whether an environment is that of a test with these defaults. */
+	public static boolean appliesTo(ConfigurableEnvironment environment) {
+		return environment.getPropertySources().contains(ISOLATION);
+	}
+
 	/** Puts the data of a bean where the properties of the test say, like any other. */
 	static StoreOptions isolate(StoreOptions bean, ConfigurableEnvironment environment) {
-		if (!environment.getPropertySources().contains(ISOLATION)) {
+		if (!appliesTo(environment)) {
 			return bean;
 		}
 		StoreProperties properties = Binder.get(environment).bindOrCreate("kv.server.store", StoreProperties.class);

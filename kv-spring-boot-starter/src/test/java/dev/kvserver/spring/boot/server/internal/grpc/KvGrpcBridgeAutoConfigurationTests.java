@@ -1,21 +1,41 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
-import dev.kvserver.server.KvGrpcServices;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
-import dev.kvserver.spring.boot.server.autoconfigure.KvGrpcBridgeAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import dev.kvserver.spring.boot.server.autoconfigure.KvGrpcBridgeAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
+import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
+import dev.kvserver.testing.Pings;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration;
@@ -23,16 +43,24 @@ import org.springframework.boot.grpc.server.autoconfigure.GrpcServerServicesAuto
 import org.springframework.boot.grpc.server.autoconfigure.health.GrpcServerHealthAutoConfiguration;
 import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.GrpcServerFactory;
+import org.springframework.grpc.server.ServerBuilderCustomizer;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+import org.springframework.grpc.server.service.GrpcServiceDiscoverer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The services on Spring Boot's gRPC server, and next to it. */
 @Timeout(120)
+@ExtendWith(OutputCaptureExtension.class)
 class KvGrpcBridgeAutoConfigurationTests {
 
 	private static final String EXPOSE = "kv.server.grpc.expose-on-application-server=true";
@@ -43,15 +71,140 @@ class KvGrpcBridgeAutoConfigurationTests {
 						KvGrpcBridgeAutoConfiguration.class, HealthContributorRegistryAutoConfiguration.class,
 						SslAutoConfiguration.class, GrpcServerAutoConfiguration.class,
 						GrpcServerServicesAutoConfiguration.class, GrpcServerHealthAutoConfiguration.class))
-		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "spring.grpc.server.port=0",
-				"spring.grpc.server.shutdown.grace-period=30m");
+		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "spring.grpc.server.address=127.0.0.1",
+				"spring.grpc.server.port=0", "spring.grpc.server.shutdown.grace-period=30m");
 
 	@Test
-	void noOtherServerIsStartedByDefault() {
-		this.contextRunner.run((context) -> assertThat(context).hasNotFailed()
-			.doesNotHaveBean(BindableService.class)
-			.doesNotHaveBean(GrpcServerFactory.class)
-			.doesNotHaveBean(KvGrpcServices.class));
+	void servicesAreBeansButStartNoOtherServerByDefault() {
+		this.contextRunner.run((context) -> {
+			assertThat(context).doesNotHaveBean(GrpcServerFactory.class);
+			assertThat(names(List.copyOf(context.getBeansOfType(BindableService.class).values())))
+				.containsExactlyInAnyOrderElementsOf(EtcdServices.NAMES);
+		});
+	}
+
+	@Test
+	void beanBringsItsInterceptorsAndGuardsToAnyServer() {
+		this.contextRunner.withUserConfiguration(HandMadeServer.class, CountedCalls.class)
+			.withBean(KvGuard.class, () -> (effect) -> effect.isWithin("open/"))
+			.run((context) -> {
+				try (GrpcClient client = new GrpcClient(context.getBean(Server.class).getPort())) {
+					client.put("open/a", "1");
+					assertThatThrownBy(() -> client.put("a", "1")).hasMessageEndingWith("permission denied");
+					assertThat(context.getBean(CountedCalls.class).calls).hasValue(2);
+					assertThatThrownBy(client::clientUrls).hasMessageStartingWith("UNIMPLEMENTED");
+				}
+			});
+	}
+
+	@Test
+	void beanBringsItsLoginsToAnyServer() {
+		this.contextRunner.withUserConfiguration(HandMadeServer.class)
+			.withPropertyValues("kv.server.auth.enabled=true", "kv.server.auth.bcrypt-cost=4",
+					"kv.server.auth.users.root.password=secret", "kv.server.auth.users.root.roles=root")
+			.run((context) -> {
+				try (GrpcClient client = new GrpcClient(context.getBean(Server.class).getPort())) {
+					assertThatThrownBy(() -> client.get("a")).hasMessageEndingWith("user name is empty");
+				}
+			});
+	}
+
+	@Test
+	void globalInterceptorSeesEachCallOnce() {
+		this.contextRunner.withPropertyValues(EXPOSE).withUserConfiguration(CountedCalls.class).run((context) -> {
+			try (GrpcClient client = new GrpcClient(port(context))) {
+				client.put("a", "1");
+			}
+			assertThat(context.getBean(CountedCalls.class).calls).hasValue(1);
+		});
+	}
+
+	@Test
+	void eachAddressIsNamedEverywhere(CapturedOutput output) {
+		this.contextRunner.withPropertyValues(EXPOSE, "management.endpoints.web.exposure.include=kv")
+			.withConfiguration(AutoConfigurations.of(KvServerEndpointAutoConfiguration.class))
+			.run((context) -> {
+				int ownPort = context.getBean(KvServer.class).port();
+				String own = "127.0.0.1:" + ownPort;
+				String other = "127.0.0.1:" + port(context);
+				assertThat(output).containsOnlyOnce("KV server started")
+					.contains(
+							"on " + own + " (grpc+http, insecure), " + other + " (Spring Boot's gRPC server, insecure)")
+					.doesNotContain(" WARN ");
+				assertThat(context.getBean(KvServerEndpoint.class).kv().addresses())
+					.extracting(KvReport.Address::address)
+					.containsExactly(own, other);
+				for (int port : List.of(ownPort, port(context))) {
+					try (GrpcClient client = new GrpcClient(port)) {
+						assertThat(client.clientUrls()).containsExactly("http://" + own, "http://" + other);
+					}
+				}
+			});
+	}
+
+	@Test
+	void serverOnAllInterfacesGetsTheWarningOfTheClientPort(CapturedOutput output) {
+		this.contextRunner
+			.withPropertyValues(EXPOSE, "kv.server.listen.enabled=false", "spring.grpc.server.address=0.0.0.0")
+			.run((context) -> assertThat(output).contains("KV server started on *:" + port(context) + " (Spring",
+					"from other machines on *:" + port(context) + " without encryption"));
+	}
+
+	@Test
+	void advertisedUrlsAreTheWholeList() {
+		this.contextRunner.withPropertyValues(EXPOSE, "kv.server.listen.advertise=https://kv.example:443")
+			.run((context) -> {
+				try (GrpcClient client = new GrpcClient(port(context))) {
+					assertThat(client.clientUrls()).containsExactly("https://kv.example:443");
+				}
+			});
+	}
+
+	@Test
+	void keepaliveBeanSuppliesThePermittedPings() {
+		permittingAllPings().withPropertyValues(EXPOSE)
+			.run((context) -> assertThat(Pings.answerOf(port(context))).isEqualTo("all are acknowledged"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "spring.grpc.server.keepalive.permit.time=5m",
+			"spring.grpc.server.keepalive.permit.without-calls=false",
+			"kv.server.grpc.expose-on-application-server=false" })
+	void settingsOfTheApplicationWinOverTheKeepaliveBean(String setting) {
+		permittingAllPings().withPropertyValues(EXPOSE, setting)
+			.withUserConfiguration(OwnService.class)
+			.run((context) -> assertThat(Pings.answerOf(port(context))).endsWith("too_many_pings"));
+	}
+
+	@Test
+	void customizerWinsOverTheKeepaliveBean() {
+		ServerBuilderCustomizer<NettyServerBuilder> strict = (builder) -> builder.permitKeepAliveWithoutCalls(false);
+		permittingAllPings().withPropertyValues(EXPOSE)
+			.withBean(ServerBuilderCustomizer.class, () -> strict)
+			.run((context) -> assertThat(Pings.answerOf(port(context))).endsWith("too_many_pings"));
+	}
+
+	private ApplicationContextRunner permittingAllPings() {
+		return this.contextRunner.withBean(KeepaliveOptions.class,
+				() -> KeepaliveOptions.builder().minTime(Duration.ZERO).build());
+	}
+
+	@Test
+	void settingsOfAServerThatIsOffAreReportedOnce(CapturedOutput output) {
+		this.contextRunner.withPropertyValues("kv.server.listen.enabled=false", "kv.server.http.pprof=true")
+			.run((context) -> assertThat(output).containsOnlyOnce("'spring.grpc.server.port'")
+				.contains("have no effect now, since Spring Boot's gRPC server is off",
+						"'kv.server.http.pprof', 'kv.server.listen.addresses' have no effect now"));
+	}
+
+	@Test
+	void exposingWithoutAServerIsReported(CapturedOutput output) {
+		this.contextRunner.withPropertyValues(EXPOSE, "spring.grpc.server.factory.enabled=false")
+			.run((context) -> assertThat(output).containsOnlyOnce("expose-on-application-server' has no effect"));
+	}
+
+	private static int port(ApplicationContext context) {
+		return context.getBean(GrpcServerLifecycle.class).getPort();
 	}
 
 	@Test
@@ -127,14 +280,16 @@ class KvGrpcBridgeAutoConfigurationTests {
 	@Test
 	void servicesNeedAServer() {
 		this.contextRunner.withPropertyValues(EXPOSE, "kv.server.mode=external")
-			.run((context) -> assertThat(context).doesNotHaveBean(KvGrpcServices.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(BindableService.class));
 	}
 
 	@Test
 	void servicesOfTheUserAreTaken() {
 		this.contextRunner.withPropertyValues(EXPOSE)
-			.withUserConfiguration(OwnServices.class)
-			.run((context) -> assertThat(context).hasSingleBean(KvGrpcServices.class).hasBean("ownServices"));
+			.withBean("kvClusterService", BindableServiceOfTheUser.class, BindableServiceOfTheUser::new)
+			.run((context) -> assertThat(context.getBean(GrpcServiceDiscoverer.class).listServiceNames())
+				.contains("app.Own", "etcdserverpb.KV")
+				.doesNotContain("etcdserverpb.Cluster"));
 	}
 
 	private static List<String> names(List<BindableService> services) {
@@ -162,11 +317,28 @@ class KvGrpcBridgeAutoConfigurationTests {
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	static class OwnServices {
+	static class HandMadeServer {
 
-		@Bean
-		KvGrpcServices ownServices(KvServer server) {
-			return server.grpcServices(List.of(), null);
+		@Bean(initMethod = "start", destroyMethod = "shutdownNow")
+		Server server(@Qualifier("kvKvService") BindableService kv, List<BindableService> ofTheApplication) {
+			NettyServerBuilder builder = NettyServerBuilder
+				.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+			ofTheApplication.forEach(builder::addService);
+			return builder.addService(kv).build();
+		}
+
+	}
+
+	@GlobalServerInterceptor
+	static class CountedCalls implements ServerInterceptor {
+
+		private final AtomicInteger calls = new AtomicInteger();
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			this.calls.incrementAndGet();
+			return next.startCall(call, headers);
 		}
 
 	}

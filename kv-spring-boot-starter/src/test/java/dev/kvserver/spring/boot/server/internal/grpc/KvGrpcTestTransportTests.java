@@ -1,8 +1,9 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
-import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -13,9 +14,10 @@ import org.springframework.grpc.client.GrpcChannelFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The services with Spring Boot's transport for tests. */
+/** The services with Spring Boot's transport for tests, which needs no TLS. */
 @SpringBootTest(webEnvironment = WebEnvironment.NONE,
-		properties = { "kv.server.listen.enabled=false", "kv.server.grpc.expose-on-application-server=true" })
+		properties = { "kv.server.tls.auto=true", "kv.server.listen.enabled=false",
+				"kv.server.grpc.expose-on-application-server=true" })
 @AutoConfigureTestGrpcTransport
 @Tag("integration")
 class KvGrpcTestTransportTests {

@@ -14,6 +14,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
@@ -29,11 +35,6 @@ import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.spring.boot.server.autoconfigure.MetadataJson;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
@@ -49,16 +50,16 @@ class ServerOptionsMapperTests {
 	 */
 	private static final Set<String> TESTED_ELSEWHERE = Set.of("kv.server.mode", "kv.server.listen.enabled",
 			"kv.server.devtools.keep-store", "kv.server.grpc.expose-on-application-server", "kv.server.grpc.services",
-			"kv.server.auth.principals", "management.endpoint.kv.access", "management.endpoint.kv.cache.time-to-live",
-			"management.endpoint.kvsnapshot.access", "management.endpoint.kvsnapshot.cache.time-to-live",
-			"management.endpoint.kvadmin.access", "management.endpoint.kvadmin.cache.time-to-live",
-			"management.info.kv.enabled", "kv.server.store.type", "kv.server.lifecycle.phase",
-			"kv.server.lifecycle.drain-phase", "management.health.kv.enabled", "kv.server.tls.enabled",
-			"kv.server.tls.bundle", "kv.server.tls.provider", "kv.server.tls.client-auth", "kv.server.tls.allowed-cn",
-			"kv.server.tls.allowed-hostnames", "kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port",
-			"kv.server.tls.min-version", "kv.server.tls.max-version", "kv.server.tls.ciphers",
-			"kv.cluster.start-timeout", "kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name",
-			"kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
+			"kv.server.allow-less-protected-ports", "kv.server.auth.principals", "management.endpoint.kv.access",
+			"management.endpoint.kv.cache.time-to-live", "management.endpoint.kvsnapshot.access",
+			"management.endpoint.kvsnapshot.cache.time-to-live", "management.endpoint.kvadmin.access",
+			"management.endpoint.kvadmin.cache.time-to-live", "management.info.kv.enabled", "kv.server.store.type",
+			"kv.server.lifecycle.phase", "kv.server.lifecycle.drain-phase", "management.health.kv.enabled",
+			"kv.server.tls.enabled", "kv.server.tls.bundle", "kv.server.tls.provider", "kv.server.tls.client-auth",
+			"kv.server.tls.allowed-cn", "kv.server.tls.allowed-hostnames", "kv.server.tls.crl",
+			"kv.server.tls.plaintext-on-same-port", "kv.server.tls.min-version", "kv.server.tls.max-version",
+			"kv.server.tls.ciphers", "kv.cluster.start-timeout", "kv.cluster.discovery-srv",
+			"kv.cluster.discovery-srv-name", "kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
 			"kv.cluster.tls.skip-client-san-verification", "kv.server.auth.enabled", "kv.server.auth.users",
 			"kv.server.auth.roles", "kv.server.v2.enabled", "kv.server.v2.prefix");
 

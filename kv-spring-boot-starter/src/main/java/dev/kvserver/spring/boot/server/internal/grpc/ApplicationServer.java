@@ -1,0 +1,33 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+
+/**
+ * A kind of gRPC server that an application can have. An implementation also tells
+ * {@link ExposedServices} when its server starts and stops.
+ */
+public interface ApplicationServer {
+
+	/** Returns the name of the server in a sentence. */
+	String name();
+
+	/** Whether the application has such a server, if only within its process. */
+	boolean exists();
+
+	/** Whether it exists, and other processes will be able to connect to it. */
+	boolean listens();
+
+	/** Returns how its port is protected. Only called if it listens. */
+	PortProtection protection();
+
+	/**
+	 * Permits the pings that a policy permits, unless the application has settings for
+	 * them. Called before the server is built, and only if it listens.
+	 */
+	void permitPings(KeepaliveOptions policy);
+
+	/** Whether Spring Security authenticates its calls before they reach the chain. */
+	boolean authenticates();
+
+}

@@ -1,0 +1,143 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+
+import io.grpc.ServerInterceptor;
+import net.devh.boot.grpc.common.security.KeyStoreUtils;
+import net.devh.boot.grpc.server.config.ClientAuth;
+import net.devh.boot.grpc.server.config.GrpcServerProperties;
+import net.devh.boot.grpc.server.config.GrpcServerProperties.Security;
+import net.devh.boot.grpc.server.event.GrpcServerShutdownEvent;
+import net.devh.boot.grpc.server.event.GrpcServerStartedEvent;
+import net.devh.boot.grpc.server.interceptor.GlobalServerInterceptorRegistry;
+import net.devh.boot.grpc.server.security.interceptors.AuthenticatingServerInterceptor;
+import net.devh.boot.grpc.server.serverfactory.GrpcServerConfigurer;
+import net.devh.boot.grpc.server.serverfactory.GrpcServerFactory;
+import net.devh.boot.grpc.server.serverfactory.InProcessGrpcServerFactory;
+
+import dev.kvserver.server.KvGrpcServices;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.spring.boot.server.internal.options.Authorities;
+import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.ssl.pem.PemContent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+
+/**
+ * The server of {@code net.devh}'s gRPC starter. That starter only finds services with
+ * its own annotation, so etcd's are added to the builder of the server.
+ */
+@ConditionalOnClass(GrpcServerConfigurer.class)
+public final class DevhGrpcServer implements ApplicationServer {
+
+	private static final String REMEDY = "Set 'grpc.server.security.enabled=true' with a key and a certificate. For "
+			+ "client certificates, set 'grpc.server.security.client-auth=require', and "
+			+ "'grpc.server.security.trust-cert-collection' to the CAs of the client port.";
+
+	private final ApplicationContext context;
+
+	private final ExposedServices exposed;
+
+	DevhGrpcServer(ApplicationContext context, ExposedServices exposed) {
+		this.context = context;
+		this.exposed = exposed;
+	}
+
+	@Bean
+	GrpcServerConfigurer kvServicesConfigurer(EtcdServices services) {
+		Supplier<KvGrpcServices> intercepted = services.with((chain) -> chain.precededBy(globalInterceptors()));
+		return (builder) -> this.context.getBeansOfType(EtcdService.class)
+			.values()
+			.forEach((service) -> builder.addService(service.from(intercepted)));
+	}
+
+	private List<ServerInterceptor> globalInterceptors() {
+		return this.context.getBean(GlobalServerInterceptorRegistry.class).getServerInterceptors();
+	}
+
+	@Override
+	public String name() {
+		return "net.devh's gRPC server";
+	}
+
+	@Override
+	public boolean exists() {
+		return !factories().isEmpty();
+	}
+
+	@Override
+	public boolean listens() {
+		return !factories().stream().allMatch(InProcessGrpcServerFactory.class::isInstance);
+	}
+
+	private Collection<GrpcServerFactory> factories() {
+		return this.context.getBeansOfType(GrpcServerFactory.class).values();
+	}
+
+	@Override
+	public PortProtection protection() {
+		Security security = this.context.getBean(GrpcServerProperties.class).getSecurity();
+		if (!security.isEnabled()) {
+			return PortProtection.none(REMEDY);
+		}
+		return new PortProtection(true,
+				(security.getProtocols() != null) ? List.of(security.getProtocols()) : List.of(),
+				(security.getClientAuth() == ClientAuth.REQUIRE) ? authorities(security) : List.of(), REMEDY);
+	}
+
+	/** Returns none for the JDK's public CAs, from which anybody gets a certificate. */
+	private static List<X509Certificate> authorities(Security security) {
+		try {
+			if (security.getTrustCertCollection() != null) {
+				try (InputStream pem = security.getTrustCertCollection().getInputStream()) {
+					return PemContent.load(pem).getCertificates();
+				}
+			}
+			return (security.getTrustStore() != null)
+					? Authorities.of(KeyStoreUtils.loadTrustManagerFactory(security.getTrustStoreFormat(),
+							security.getTrustStore(), security.getTrustStorePassword()))
+					: List.of();
+		}
+		catch (IOException | GeneralSecurityException ex) {
+			throw new IllegalStateException("The trusted CAs of 'grpc.server.security' cannot be read", ex);
+		}
+	}
+
+	/** Changes the properties, after which the starter applies all configurers. */
+	@Override
+	public void permitPings(KeepaliveOptions policy) {
+		Environment environment = this.context.getEnvironment();
+		GrpcServerProperties properties = this.context.getBean(GrpcServerProperties.class);
+		if (!environment.containsProperty("grpc.server.permit-keep-alive-time")) {
+			properties.setPermitKeepAliveTime(policy.minTime());
+		}
+		if (!environment.containsProperty("grpc.server.permit-keep-alive-without-calls")) {
+			properties.setPermitKeepAliveWithoutCalls(policy.permitWithoutStream());
+		}
+	}
+
+	@Override
+	public boolean authenticates() {
+		return globalInterceptors().stream().anyMatch(AuthenticatingServerInterceptor.class::isInstance);
+	}
+
+	@EventListener
+	void started(GrpcServerStartedEvent event) {
+		this.exposed.started(this, event.getSource(), event.getServer());
+	}
+
+	@EventListener
+	void stopping(GrpcServerShutdownEvent event) {
+		this.exposed.stopping(event.getServer());
+	}
+
+}

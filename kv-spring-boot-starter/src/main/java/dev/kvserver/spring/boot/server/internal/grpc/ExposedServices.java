@@ -1,0 +1,105 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.function.Supplier;
+
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessSocketAddress;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
+import dev.kvserver.server.KvGrpcServices;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/**
+ * etcd's services on the gRPC servers of the application. Prepares each
+ * {@link ApplicationServer} before it opens its port, and follows its start and its stop.
+ * There is only such a bean if {@value EtcdServices#EXPOSE} is set.
+ */
+public final class ExposedServices implements SmartInitializingSingleton {
+
+	private static final Log logger = LogFactory.getLog(ExposedServices.class);
+
+	private final KvServer server;
+
+	private final EtcdServices services;
+
+	private final Supplier<KvGrpcServices> withoutGlobalInterceptors;
+
+	private final ServedAddresses addresses;
+
+	private final ProtectionCheck protection;
+
+	private final ObjectProvider<ApplicationServer> servers;
+
+	public ExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
+			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
+		this.server = server;
+		this.services = services;
+		this.withoutGlobalInterceptors = services.with(BridgeLoginLimit::following);
+		this.addresses = addresses;
+		this.protection = protection;
+		this.servers = servers;
+	}
+
+	/** Returns a service for Spring gRPC, which adds its global interceptors. */
+	EtcdService withoutGlobalInterceptors(EtcdService service) {
+		return service.from(this.withoutGlobalInterceptors);
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		this.server.requireMember();
+		if (this.servers.stream().noneMatch(ApplicationServer::exists)) {
+			logger.warn("'" + EtcdServices.EXPOSE + "' has no effect now, since neither the gRPC server of Spring Boot "
+					+ "nor that of net.devh is on. For another server, see docs/embed/grpc-server.md");
+		}
+		this.servers.stream().filter(ApplicationServer::listens).forEach((each) -> {
+			this.protection.check(each.name(), each::protection);
+			each.permitPings(this.server.options().port().keepalive());
+		});
+	}
+
+	/**
+	 * Notes the start of a server, unless it has none of etcd's services.
+	 * @param lifecycle the object that starts this server, and its successors
+	 */
+	void started(ApplicationServer kind, Object lifecycle, Server started) {
+		if (servesEtcd(started)) {
+			this.services.start();
+			listening(kind, lifecycle, started.getListenSockets());
+		}
+	}
+
+	/** Adds the addresses of a server to those of the store. */
+	void listening(ApplicationServer kind, Object owner, List<? extends SocketAddress> sockets) {
+		if (kind.listens()) {
+			boolean tls = kind.protection().tls();
+			this.addresses.serverStarted(owner,
+					sockets.stream()
+						.filter((socket) -> !(socket instanceof InProcessSocketAddress))
+						.map((socket) -> new ServedAddress(socket, kind.name(), "grpc", tls, !tls))
+						.toList());
+		}
+	}
+
+	/** Ends the streams, for which a server that stops would wait. */
+	void stopping(Server stopping) {
+		if (servesEtcd(stopping)) {
+			this.services.stop();
+		}
+	}
+
+	private static boolean servesEtcd(Server server) {
+		return server.getServices()
+			.stream()
+			.anyMatch((service) -> EtcdServices.NAMES.contains(service.getServiceDescriptor().getName()));
+	}
+
+}

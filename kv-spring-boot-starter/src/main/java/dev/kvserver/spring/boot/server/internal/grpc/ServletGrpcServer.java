@@ -1,0 +1,82 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+import dev.kvserver.spring.boot.server.internal.ports.WebPorts;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.grpc.server.GrpcServletRegistration;
+import org.springframework.boot.web.server.context.WebServerInitializedEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.util.ClassUtils;
+
+/** The server of Spring Boot's gRPC starter if it runs in a servlet container. */
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnClass(WebServerInitializedEvent.class)
+public final class ServletGrpcServer implements ApplicationServer {
+
+	private final ApplicationContext context;
+
+	private final ExposedServices exposed;
+
+	ServletGrpcServer(ApplicationContext context, ExposedServices exposed) {
+		this.context = context;
+		this.exposed = exposed;
+	}
+
+	/** Whether an application has this server, with or without etcd's services. */
+	public static boolean existsIn(ApplicationContext context) {
+		return ClassUtils.isPresent("io.grpc.servlet.jakarta.GrpcServlet", context.getClassLoader())
+				&& ClassUtils.isPresent("jakarta.servlet.Servlet", context.getClassLoader())
+				&& context.getBeanNamesForType(GrpcServletRegistration.class).length > 0;
+	}
+
+	@Override
+	public String name() {
+		return "the web server";
+	}
+
+	@Override
+	public boolean exists() {
+		return existsIn(this.context);
+	}
+
+	@Override
+	public boolean listens() {
+		return exists();
+	}
+
+	@Override
+	public PortProtection protection() {
+		return WebPorts.ofServer(this.context);
+	}
+
+	@Override
+	public void permitPings(KeepaliveOptions policy) {
+		// The container answers pings, and gRPC's policy does not apply to it.
+	}
+
+	/** The calls pass the {@code SecurityFilterChain}, as all requests do. */
+	@Override
+	public boolean authenticates() {
+		return true;
+	}
+
+	@EventListener
+	void started(WebServerInitializedEvent event) {
+		int port = event.getWebServer().getPort();
+		if (event.getApplicationContext().equals(this.context) && port > 0) {
+			InetAddress host = Binder.get(this.context.getEnvironment())
+				.bind("server.address", InetAddress.class)
+				.orElse(null);
+			this.exposed.listening(this, this, List.of(new InetSocketAddress(host, port)));
+		}
+	}
+
+}

@@ -1,0 +1,121 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.grpc.TlsServerCredentials.ClientAuth;
+import io.grpc.inprocess.InProcessServerBuilder;
+
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.spring.boot.server.internal.options.Authorities;
+import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+import org.springframework.boot.grpc.server.autoconfigure.GrpcServerProperties;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.env.Environment;
+import org.springframework.grpc.server.DefaultGrpcServerFactory;
+import org.springframework.grpc.server.GrpcServerFactory;
+import org.springframework.grpc.server.lifecycle.GrpcServerShutdownEvent;
+import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
+
+/** The server of Spring Boot's gRPC starter, unless it runs in a servlet container. */
+public final class SpringGrpcServer implements ApplicationServer {
+
+	private static final String PERMIT = "spring.grpc.server.keepalive.permit.";
+
+	private static final String REMEDY = "Set 'spring.grpc.server.ssl.bundle' to the bundle of the client port, and "
+			+ "for client certificates 'spring.grpc.server.ssl.client-auth=require'.";
+
+	private final ApplicationContext context;
+
+	private final ExposedServices exposed;
+
+	SpringGrpcServer(ApplicationContext context, ExposedServices exposed) {
+		this.context = context;
+		this.exposed = exposed;
+	}
+
+	/** Whether an application has this server, with or without etcd's services. */
+	public static boolean existsIn(ApplicationContext context) {
+		return context.getBeanNamesForType(GrpcServerFactory.class).length > 0;
+	}
+
+	@Override
+	public String name() {
+		return "Spring Boot's gRPC server";
+	}
+
+	@Override
+	public boolean exists() {
+		return existsIn(this.context);
+	}
+
+	@Override
+	public boolean listens() {
+		ResolvableType inProcess = ResolvableType.forClassWithGenerics(DefaultGrpcServerFactory.class,
+				InProcessServerBuilder.class);
+		return !this.context.getBeansOfType(GrpcServerFactory.class)
+			.values()
+			.stream()
+			.allMatch((factory) -> inProcess.isAssignableFrom(ResolvableType.forInstance(factory)));
+	}
+
+	@Override
+	public PortProtection protection() {
+		if (properties().getNetty().getDomainSocketPath() != null) {
+			return PortProtection
+				.none("Remove 'spring.grpc.server.netty.domain-socket-path', which has no TLS. " + REMEDY);
+		}
+		GrpcServerProperties.Ssl ssl = properties().getSsl();
+		if (ssl.getBundle() == null || Boolean.FALSE.equals(ssl.getEnabled())) {
+			return PortProtection.none(REMEDY);
+		}
+		if (!ssl.isSecure()) {
+			return new PortProtection(true, List.of(), List.of(),
+					"Remove 'spring.grpc.server.ssl.secure=false'. " + REMEDY);
+		}
+		SslBundle bundle = this.context.getBean(SslBundles.class).getBundle(ssl.getBundle());
+		List<X509Certificate> authorities = (ssl.getClientAuth() == ClientAuth.REQUIRE)
+				? Authorities.of(bundle.getManagers().getTrustManagerFactory()) : List.of();
+		return new PortProtection(true, List.of(), authorities, REMEDY);
+	}
+
+	/** Changes the properties, after which Spring Boot applies all customizers. */
+	@Override
+	public void permitPings(KeepaliveOptions policy) {
+		Environment environment = this.context.getEnvironment();
+		GrpcServerProperties.Keepalive.Permit permit = properties().getKeepalive().getPermit();
+		if (!environment.containsProperty(PERMIT + "time")) {
+			permit.setTime(policy.minTime());
+		}
+		if (!environment.containsProperty(PERMIT + "without-calls")) {
+			permit.setWithoutCalls(policy.permitWithoutStream());
+		}
+	}
+
+	private GrpcServerProperties properties() {
+		return this.context.getBeanProvider(GrpcServerProperties.class).getIfAvailable(GrpcServerProperties::new);
+	}
+
+	@Override
+	public boolean authenticates() {
+		return Stream.of(this.context.getBeanNamesForType(AuthenticationProcessInterceptor.class))
+			.anyMatch(new InterceptorBeans(this.context)::isGlobal);
+	}
+
+	@EventListener
+	void started(GrpcServerStartedEvent event) {
+		this.exposed.started(this, event.getSource(), event.getServer());
+	}
+
+	@EventListener
+	void stopping(GrpcServerShutdownEvent event) {
+		this.exposed.stopping(event.getServer());
+	}
+
+}

@@ -1,0 +1,22 @@
+package dev.kvserver.spring.boot.server.internal.ports;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/**
+ * How a port of the application is protected, according to its properties.
+ *
+ * @param tls whether it only accepts connections with TLS
+ * @param protocols the JDK's names of the versions of TLS, empty for the defaults
+ * @param authorities the issuers that it trusts, if each client needs a verified
+ * certificate; otherwise empty
+ * @param remedy says which properties protect the port, in whole sentences
+ */
+public record PortProtection(boolean tls, List<String> protocols, List<X509Certificate> authorities, String remedy) {
+
+	/** Describes a port without TLS. */
+	public static PortProtection none(String remedy) {
+		return new PortProtection(false, List.of(), List.of(), remedy);
+	}
+
+}

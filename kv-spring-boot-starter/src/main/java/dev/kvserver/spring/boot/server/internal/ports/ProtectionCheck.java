@@ -1,0 +1,131 @@
+package dev.kvserver.spring.boot.server.internal.ports;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.server.tls.TlsVersion;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.internal.options.Authorities;
+import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
+
+/**
+ * Fails the start if a client that the TLS settings keep from the client port could reach
+ * the store at another port. The port for other members has a rule of its own in
+ * {@link PeerSecurity}. Immutable.
+ */
+public final class ProtectionCheck {
+
+	private static final String PROPERTY = "kv.server.allow-less-protected-ports";
+
+	private static final Log logger = LogFactory.getLog(ProtectionCheck.class);
+
+	private final PortOptions clientPort;
+
+	private final boolean lessProtectedAllowed;
+
+	public ProtectionCheck(PortOptions clientPort, boolean lessProtectedAllowed) {
+		this.clientPort = clientPort;
+		this.lessProtectedAllowed = lessProtectedAllowed;
+	}
+
+	/** Checks the separate addresses of the JSON gateway, the console and the v2 API. */
+	public void checkHttpAddresses() {
+		if (this.clientPort.listenAddresses(Serves.HTTP).stream().anyMatch(this.clientPort::acceptsPlaintext)) {
+			check("an address in 'kv.server.listen.http-addresses'",
+					() -> PortProtection.none("Remove 'http://' from that address."));
+		}
+	}
+
+	/**
+	 * Checks another way to the store.
+	 * @param name what serves the store, for the message
+	 * @param protection is only asked if the client port demands TLS
+	 * @throws InvalidPropertiesException if it is less protected, and that is not allowed
+	 */
+	public void check(String name, Supplier<PortProtection> protection) {
+		TlsOptions demanded = demandedTls();
+		if (demanded == null) {
+			return;
+		}
+		PortProtection actual = protection.get();
+		String gap = gap(demanded, actual);
+		if (gap != null) {
+			refuse(name, gap, actual.remedy());
+			return;
+		}
+		String restriction = restriction(demanded);
+		if (restriction != null) {
+			refuse(name, "does not apply '" + restriction + "'",
+					"Only the client port can apply that property. "
+							+ "Serve the store only there, or remove the property and give the allowed clients "
+							+ "a CA of their own.");
+		}
+	}
+
+	/** The settings also count while the client port is closed, and has no address. */
+	private @Nullable TlsOptions demandedTls() {
+		TlsOptions tls = this.clientPort.tls();
+		List<PortAddress> addresses = this.clientPort.listenAddresses(Serves.ALL);
+		boolean allPlaintext = !addresses.isEmpty() && addresses.stream().allMatch(this.clientPort::acceptsPlaintext);
+		return (tls == null || tls.plaintextToo() || allPlaintext) ? null : tls;
+	}
+
+	/** Returns what the other port lacks, or {@code null}. */
+	private static @Nullable String gap(TlsOptions demanded, PortProtection actual) {
+		if (!actual.tls()) {
+			return "accepts connections without TLS";
+		}
+		if (demanded.minVersion() == TlsVersion.TLS1_3
+				&& !actual.protocols().equals(List.of(TlsVersion.TLS1_3.protocol()))) {
+			return "accepts versions of TLS below 'kv.server.tls.min-version'";
+		}
+		if (demanded.clientAuth() != ClientAuthentication.REQUIRE) {
+			return null;
+		}
+		if (actual.authorities().isEmpty()) {
+			return "accepts clients without a trusted certificate";
+		}
+		List<X509Certificate> trusted = Authorities.of(demanded.source().load().trust());
+		for (X509Certificate other : actual.authorities()) {
+			if (trusted.stream().noneMatch((authority) -> Authorities.includes(authority, other))) {
+				return "also trusts the CA '" + other.getSubjectX500Principal() + "'";
+			}
+		}
+		return null;
+	}
+
+	/** Returns a property that keeps some clients with a trusted certificate out. */
+	private static @Nullable String restriction(TlsOptions demanded) {
+		if (demanded.clientAuth() != ClientAuthentication.REQUIRE) {
+			return null;
+		}
+		if (!demanded.allowedCommonNames().isEmpty()) {
+			return "kv.server.tls.allowed-cn";
+		}
+		if (!demanded.allowedHostnames().isEmpty()) {
+			return "kv.server.tls.allowed-hostnames";
+		}
+		return (demanded.revocationList() != null) ? "kv.server.tls.crl" : null;
+	}
+
+	private void refuse(String name, String gap, String remedy) {
+		String problem = "Clients can reach the KV store through " + name
+				+ ", which is less protected than 'kv.server.tls' demands: it " + gap + ".";
+		if (!this.lessProtectedAllowed) {
+			throw new InvalidPropertiesException(problem,
+					remedy + " If something else protects it, such as a service mesh, set '" + PROPERTY + "=true'.");
+		}
+		logger.info(problem + " '" + PROPERTY + "' allows that");
+	}
+
+}

@@ -1,0 +1,150 @@
+package dev.kvserver.spring.boot.server.internal.ports;
+
+import io.grpc.Grpc;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.netty.pkitesting.X509Bundle;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import dev.kvserver.spring.boot.server.autoconfigure.KvGrpcBridgeAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.testing.Certificates;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/**
+ * No other port may let in a client that the TLS settings of the client port keep out.
+ */
+class ProtectionCheckTests {
+
+	private static final Certificates OURS = new Certificates();
+
+	private static final Certificates OTHERS = new Certificates();
+
+	private static final X509Bundle SERVER = OURS.issue("CN=server");
+
+	private static final String ALLOW = "kv.server.allow-less-protected-ports=true";
+
+	private final WebApplicationContextRunner withCertificates = new WebApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, KvServerAutoConfiguration.class,
+				KvServerTransportAutoConfiguration.class, KvServerEndpointAutoConfiguration.class,
+				KvGrpcBridgeAutoConfiguration.class, GrpcServerAutoConfiguration.class))
+		.withPropertyValues(bundle("kv", OURS))
+		.withPropertyValues(bundle("other", OTHERS))
+		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.tls.bundle=kv",
+				"kv.server.tls.client-auth=require");
+
+	private final WebApplicationContextRunner exposed = this.withCertificates.withPropertyValues(
+			"kv.server.grpc.expose-on-application-server=true", "spring.grpc.server.servlet.enabled=false",
+			"spring.grpc.server.address=127.0.0.1", "spring.grpc.server.port=0");
+
+	private final WebApplicationContextRunner asAdvised = this.exposed
+		.withPropertyValues("spring.grpc.server.ssl.bundle=kv", "spring.grpc.server.ssl.client-auth=require");
+
+	private static String[] bundle(String name, Certificates trusted) {
+		String prefix = "spring.ssl.bundle.pem." + name;
+		return new String[] { prefix + ".keystore.certificate=" + SERVER.getCertificatePathPEM(),
+				prefix + ".keystore.private-key=" + SERVER.getPrivateKeyPEM(),
+				prefix + ".truststore.certificate=" + trusted.authority() };
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void grpcServerWithoutTlsFailsTheStart(boolean clientPortOpen) {
+		assertRefused(this.exposed.withPropertyValues("kv.server.listen.enabled=" + clientPortOpen),
+				"Spring Boot's gRPC server", "without TLS", "'spring.grpc.server.ssl.bundle'",
+				"'spring.grpc.server.ssl.client-auth=require'", ALLOW);
+	}
+
+	@Test
+	void adviceLeadsToAServerThatDemandsCertificates() {
+		this.asAdvised.run((context) -> {
+			int port = context.getBean(GrpcServerLifecycle.class).getPort();
+			try (GrpcClient known = client(port, OURS.issue("CN=a"));
+					GrpcClient stranger = client(port, OTHERS.issue("CN=a"))) {
+				assertThat(known.clientUrls()).contains("https://127.0.0.1:" + port);
+				assertThatThrownBy(() -> stranger.get("a")).isInstanceOf(StatusRuntimeException.class);
+			}
+		});
+	}
+
+	private static GrpcClient client(int port, X509Bundle own) throws Exception {
+		return new GrpcClient(Grpc
+			.newChannelBuilderForAddress("localhost", port,
+					TlsChannelCredentials.newBuilder()
+						.trustManager(OURS.trust())
+						.keyManager(own.toKeyManagerFactory().getKeyManagers())
+						.build())
+			.build());
+	}
+
+	@ParameterizedTest
+	@Tag("integration")
+	@CsvSource({ "spring.grpc.server.ssl.enabled=false, without TLS",
+			"spring.grpc.server.ssl.client-auth=optional, without a trusted certificate",
+			"spring.grpc.server.ssl.secure=false, without a trusted certificate",
+			"spring.grpc.server.ssl.bundle=other, also trusts the CA", "kv.server.tls.allowed-cn=a, tls.allowed-cn",
+			"kv.server.tls.allowed-hostnames=a, tls.allowed-hostnames",
+			"kv.server.tls.min-version=TLS1.3, tls.min-version" })
+	void eachGapIsNamed(String setting, String gap) {
+		assertRefused(this.asAdvised.withPropertyValues(setting), gap);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { ALLOW, "kv.server.tls.plaintext-on-same-port=true" })
+	void plaintextCanBeAcceptedOnPurpose(String setting) {
+		this.exposed.withPropertyValues(setting).run((context) -> {
+			try (GrpcClient client = new GrpcClient(context.getBean(GrpcServerLifecycle.class).getPort())) {
+				assertThat(client.get("a")).isNull();
+			}
+		});
+	}
+
+	@Test
+	void addressForHttpNeedsTlsButOneForMetricsDoesNot() {
+		assertRefused(this.withCertificates.withPropertyValues("kv.server.listen.http-addresses=http://127.0.0.1:0"),
+				"'kv.server.listen.http-addresses'", "Remove 'http://'");
+		assertStarts(this.withCertificates.withPropertyValues("kv.server.listen.http-addresses=127.0.0.1:0",
+				"kv.server.listen.metrics-addresses=http://127.0.0.1:0",
+				"management.endpoints.web.exposure.include=*"));
+	}
+
+	@ParameterizedTest
+	@Tag("integration")
+	@ValueSource(strings = { "kvsnapshot", "kvadmin" })
+	void endpointsNeedAProtectedWebPort(String id) {
+		WebApplicationContextRunner open = this.withCertificates.withPropertyValues(
+				"management.endpoints.web.exposure.include=" + id,
+				"management.endpoint." + id + ".access=UNRESTRICTED");
+		assertRefused(open, "'" + id + "'", "'server.ssl.bundle'", "'server.ssl.client-auth=need'");
+		assertStarts(open.withPropertyValues("management.server.port=-1"));
+		WebApplicationContextRunner secured = open.withPropertyValues("server.ssl.bundle=kv",
+				"server.ssl.client-auth=need");
+		assertStarts(secured);
+		assertStarts(secured.withPropertyValues("management.server.port=0"));
+		assertRefused(secured.withPropertyValues("management.server.port=0", "management.server.ssl.enabled=false"),
+				"'management.server.ssl.bundle'");
+	}
+
+	private static void assertStarts(WebApplicationContextRunner runner) {
+		runner.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	private static void assertRefused(WebApplicationContextRunner runner, String... parts) {
+		runner.run((context) -> assertThat(context).getFailure().hasMessageContainingAll(parts));
+	}
+
+}
