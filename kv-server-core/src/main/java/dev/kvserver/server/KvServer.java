@@ -7,6 +7,7 @@ import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,7 @@ import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.MetricListener;
 import dev.kvserver.server.report.SlowWatcher;
 import dev.kvserver.server.tls.TlsOptions;
 
@@ -102,8 +104,11 @@ public final class KvServer implements AutoCloseable {
 	/** The client URLs of those servers. Written under the lock. */
 	private volatile List<String> otherUrls = List.of();
 
-	/** The metrics of a replica that is not a member. */
+	/** The metrics of a replica that is not a member, while its port is closed. */
 	private final MetricRegistry replicaMetrics = new MetricRegistry();
+
+	/** Guarded by the lock. */
+	private final List<MetricListener> metricListeners = new ArrayList<>();
 
 	/** Incomplete while the port is only closed for a new engine. Guarded by the lock. */
 	private CompletableFuture<Boolean> reopened = CompletableFuture.completedFuture(true);
@@ -247,6 +252,7 @@ public final class KvServer implements AutoCloseable {
 		PortOptions port = this.options.port();
 		ClientPort next = new ClientPort(this.options, (before != null) ? before.in(port) : port, added,
 				(urls) -> this.engine.topology().backend(this.options, on, added, () -> withOtherUrls(urls.get())));
+		replicaMetrics(next).setListeners(this.metricListeners);
 		next.open();
 		this.bound = new ListenAddresses(next.addresses(Serves.ALL), next.addresses(Serves.HTTP),
 				next.addresses(Serves.METRICS));
@@ -489,7 +495,33 @@ public final class KvServer implements AutoCloseable {
 	public @Nullable MetricFamily metric(String name) {
 		Optional<MetricFamily> family = this.engine
 			.read((current) -> Optional.ofNullable(current.metrics().registry().gather(name)), Optional.empty());
-		return (family.isEmpty() && health().readable()) ? this.replicaMetrics.gather(name) : family.orElse(null);
+		return (family.isEmpty() && health().readable()) ? replicaMetrics(this.port).gather(name) : family.orElse(null);
+	}
+
+	private MetricRegistry replicaMetrics(@Nullable ClientPort open) {
+		MetricRegistry ofPort = (open != null) ? open.ownMetrics() : null;
+		return (ofPort != null) ? ofPort : this.replicaMetrics;
+	}
+
+	/**
+	 * Passes each duration and size that is measured from now on to a listener, also
+	 * after the server was reopened.
+	 * @param listener the listener
+	 * @return a function that removes the listener
+	 */
+	@KvSpi
+	public Runnable addMetricListener(MetricListener listener) {
+		changeMetricListeners(() -> this.metricListeners.add(listener));
+		return () -> changeMetricListeners(() -> this.metricListeners.remove(listener));
+	}
+
+	private void changeMetricListeners(Runnable change) {
+		synchronized (this.lock) {
+			change.run();
+			Engine current = this.engine.get();
+			MetricRegistry metrics = (current != null) ? current.metrics().registry() : replicaMetrics(this.port);
+			metrics.setListeners(this.metricListeners);
+		}
 	}
 
 	/**
@@ -656,6 +688,9 @@ public final class KvServer implements AutoCloseable {
 
 		@Override
 		public void attach(@Nullable Engine next) {
+			if (next != null) {
+				next.metrics().registry().setListeners(KvServer.this.metricListeners);
+			}
 			if (KvServer.this.extensions != null) {
 				openPort(next, KvServer.this.extensions);
 			}

@@ -25,6 +25,7 @@ import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
 import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.transport.gateway.ApiRoutes;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
 import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
@@ -248,6 +249,11 @@ public final class ClientPort implements AutoCloseable {
 			.mapToObj((i) -> AdvertisedUrls.of(this.options.port().acceptsTls(configured.get(i)) ? "https" : "http",
 					bound.get(i)))
 			.toList();
+	}
+
+	/** Returns the metrics, or {@code null} if they are those of an engine. */
+	public @Nullable MetricRegistry ownMetrics() {
+		return this.backend.ownMetrics();
 	}
 
 	KvPort.Usage usage() {

@@ -6,9 +6,11 @@ import java.util.function.BooleanSupplier;
 import dev.kvserver.server.internal.engine.Workers;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link ClientPort} serves: an engine, or other servers. */
 public interface PortBackend extends AutoCloseable {
@@ -32,6 +34,11 @@ public interface PortBackend extends AutoCloseable {
 	List<HttpRoute> routes(BooleanSupplier starting);
 
 	CallMetrics calls();
+
+	/** Returns the metrics, or {@code null} if they are those of an engine. */
+	default @Nullable MetricRegistry ownMetrics() {
+		return null;
+	}
 
 	MemoryBudget memory();
 

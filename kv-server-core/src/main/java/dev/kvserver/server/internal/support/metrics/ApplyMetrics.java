@@ -2,8 +2,6 @@ package dev.kvserver.server.internal.support.metrics;
 
 import java.util.List;
 
-import dev.kvserver.server.report.MetricType;
-
 /**
  * Metrics of applying committed requests.
  *
@@ -43,9 +41,9 @@ public record ApplyMetrics(OutcomeHistograms operations, List<String> kinds, Slo
 	}
 
 	void register(MetricRegistry registry, StoreMetrics store) {
-		registry.add("etcd_server_apply_duration_seconds", MetricType.HISTOGRAM,
-				"The latency distributions of v2 apply called by backend.", (sink) -> this.operations.forEach((name,
-						success, histogram) -> sink.add(histogram, "op", name, "success", success, "version", "v3")));
+		registry.histograms("etcd_server_apply_duration_seconds",
+				"The latency distributions of v2 apply called by backend.",
+				(name, success) -> new String[] { "op", name, "success", success, "version", "v3" }, this.operations);
 		registry.counter("etcd_server_slow_apply_total",
 				"The total number of slow apply requests (likely overloaded from slow disk).",
 				() -> this.slow.count() + store.slowReads().count());

@@ -28,7 +28,11 @@ public final class CallMetrics {
 
 	private static final byte[] OTHER = "other".getBytes(StandardCharsets.US_ASCII);
 
+	private static final String HANDLING = "grpc_server_handling_seconds";
+
 	private final boolean timed;
+
+	private final ValueFeed values = new ValueFeed();
 
 	/** By full name. */
 	private final Map<String, MethodMetrics> methods = new ConcurrentSkipListMap<>();
@@ -61,8 +65,11 @@ public final class CallMetrics {
 	 * @return the metrics
 	 */
 	public MethodMetrics method(String service, String method, String type, boolean always) {
-		return this.methods.computeIfAbsent(service + '/' + method,
-				(name) -> new MethodMetrics(service, method, type, always, this.timed));
+		return this.methods.computeIfAbsent(service + '/' + method, (name) -> {
+			MethodMetrics created = new MethodMetrics(service, method, type, always, this.timed);
+			created.feedHandling(this.values, HANDLING);
+			return created;
+		});
 	}
 
 	/**
@@ -142,7 +149,8 @@ public final class CallMetrics {
 					addFailures(sink, "etcdserverpb.Lease/LeaseKeepAlive", "lease-keepalive");
 				});
 		if (this.timed) {
-			registry.add("grpc_server_handling_seconds", MetricType.HISTOGRAM,
+			registry.include(this.values);
+			registry.add(HANDLING, MetricType.HISTOGRAM,
 					"Histogram of response latency (seconds) of gRPC that had been application-level handled by "
 							+ "the server.",
 					(sink) -> this.methods.values().forEach((method) -> method.addHandling(sink)));

@@ -24,6 +24,8 @@ public final class ClusterMetrics {
 
 	private final Map<Long, Peer> peers = new ConcurrentSkipListMap<>(Long::compareUnsigned);
 
+	private final ValueFeed values = new ValueFeed();
+
 	private final Counter lateHeartbeats = new Counter();
 
 	private final Counter slowReads = new Counter();
@@ -48,7 +50,18 @@ public final class ClusterMetrics {
 	 */
 	public Peer peer(long memberId) {
 		// A member connects to its own address to find duplicates, which is not counted.
-		return (memberId == this.memberId) ? new Peer() : this.peers.computeIfAbsent(memberId, (id) -> new Peer());
+		return (memberId == this.memberId) ? new Peer() : this.peers.computeIfAbsent(memberId, this::createPeer);
+	}
+
+	private Peer createPeer(long id) {
+		Peer peer = new Peer();
+		String label = Long.toHexString(id);
+		this.values.add(peer.sentBytes, NETWORK + "peer_sent_bytes_total", "To", label);
+		this.values.add(peer.receivedBytes, NETWORK + "peer_received_bytes_total", "From", label);
+		this.values.add(peer.roundTrips, NETWORK + "peer_round_trip_time_seconds", "To", label);
+		this.values.add(peer.sent.durations, NETWORK + "snapshot_send_total_duration_seconds", "To", label);
+		this.values.add(peer.received.durations, NETWORK + "snapshot_receive_total_duration_seconds", "From", label);
+		return peer;
 	}
 
 	/** The number of heartbeats that the leader has sent too late. */
@@ -88,6 +101,7 @@ public final class ClusterMetrics {
 		registry.counter("etcd_server_slow_read_indexes_total",
 				"The total number of pending read indexes not in sync with leader's or timed out read index requests.",
 				this.slowReads);
+		registry.include(this.values);
 		connections(registry);
 		messages(registry);
 		transfers(registry, "send", "sends", "To", Peer::sent);
@@ -156,11 +170,8 @@ public final class ClusterMetrics {
 
 	private void measure(MetricRegistry registry, String name, String help, String label,
 			Function<Peer, Histogram> histogram) {
-		registry.add(name, HISTOGRAM, help, (sink) -> this.peers.forEach((id, peer) -> {
-			if (histogram.apply(peer).count() > 0) {
-				sink.add(histogram.apply(peer), label, Long.toHexString(id));
-			}
-		}));
+		registry.add(name, HISTOGRAM, help, (sink) -> this.peers
+			.forEach((id, peer) -> sink.addIfObserved(histogram.apply(peer), label, Long.toHexString(id))));
 	}
 
 	/**

@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts events or sizes. Thread-safe; never blocks. */
-public final class Counter {
+public final class Counter extends ValueSource {
 
 	private final LongAdder value = new LongAdder();
 
@@ -18,6 +18,7 @@ public final class Counter {
 	 */
 	public void add(long count) {
 		this.value.add(count);
+		publish(count, 1);
 	}
 
 	/**

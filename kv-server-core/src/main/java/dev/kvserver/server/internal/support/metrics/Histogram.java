@@ -9,7 +9,7 @@ import java.util.stream.DoubleStream;
  * a larger one, such as seconds. Thread-safe; observing needs neither locks nor
  * allocations.
  */
-public final class Histogram {
+public final class Histogram extends ValueSource {
 
 	private static final double NANOS_PER_SECOND = 1e9;
 
@@ -91,6 +91,7 @@ public final class Histogram {
 			long value = Math.max(0, raw);
 			this.counts[bucket(value)].add(times);
 			this.sum.add(value * times);
+			publish(value, times);
 		}
 	}
 

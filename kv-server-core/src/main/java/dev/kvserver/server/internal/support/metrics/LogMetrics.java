@@ -22,7 +22,7 @@ public record LogMetrics(Histogram writes, Histogram syncs, Counter bytes) {
 				this.syncs);
 		registry.histogram("etcd_disk_wal_write_duration_seconds", "The latency distributions of write called by WAL.",
 				this.writes);
-		registry.gauge("etcd_disk_wal_write_bytes_total", "Total number of bytes written in WAL.", this.bytes::value);
+		registry.sizes("etcd_disk_wal_write_bytes_total", "Total number of bytes written in WAL.", this.bytes);
 	}
 
 }

@@ -104,7 +104,7 @@ public final class MethodMetrics {
 
 	private void add(SampleSink sink, long count) {
 		if (this.always || count > 0) {
-			sink.add(count, "grpc_method", this.method, "grpc_service", this.service, "grpc_type", this.type);
+			sink.add(count, labels());
 		}
 	}
 
@@ -120,8 +120,18 @@ public final class MethodMetrics {
 
 	void addHandling(SampleSink sink) {
 		if (this.handling != null && (this.always || this.handling.count() > 0)) {
-			sink.add(this.handling, "grpc_method", this.method, "grpc_service", this.service, "grpc_type", this.type);
+			sink.add(this.handling, labels());
 		}
+	}
+
+	void feedHandling(ValueFeed feed, String family) {
+		if (this.handling != null) {
+			feed.add(this.handling, family, labels());
+		}
+	}
+
+	private String[] labels() {
+		return new String[] { "grpc_method", this.method, "grpc_service", this.service, "grpc_type", this.type };
 	}
 
 }

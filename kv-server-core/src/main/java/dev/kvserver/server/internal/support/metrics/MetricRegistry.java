@@ -2,13 +2,18 @@ package dev.kvserver.server.internal.support.metrics;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.MetricListener;
 import dev.kvserver.server.report.MetricType;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +26,10 @@ public final class MetricRegistry {
 	private final ConcurrentSkipListMap<String, Source> families = new ConcurrentSkipListMap<>();
 
 	private final Instant since = Instant.now();
+
+	private final ValueFeed values = new ValueFeed();
+
+	private final List<ValueFeed> feeds = new CopyOnWriteArrayList<>(List.of(this.values));
 
 	/**
 	 * Adds a metric family.
@@ -73,6 +82,40 @@ public final class MetricRegistry {
 
 	void histogram(String name, String help, Histogram histogram) {
 		add(name, MetricType.HISTOGRAM, help, (sink) -> sink.add(histogram));
+		this.values.add(histogram, name);
+	}
+
+	/**
+	 * Adds a family of histograms, which are only reported once they have values.
+	 * @param labels returns the labels for a name and an outcome
+	 */
+	void histograms(String name, String help, BiFunction<String, String, String[]> labels,
+			OutcomeHistograms... groups) {
+		Map<Histogram, String[]> series = new LinkedHashMap<>();
+		for (OutcomeHistograms group : groups) {
+			group.forEach((kind, success, histogram) -> series.put(histogram, labels.apply(kind, success)));
+		}
+		add(name, MetricType.HISTOGRAM, help, (sink) -> series.forEach(sink::addIfObserved));
+		series.forEach((histogram, itsLabels) -> this.values.add(histogram, name, itsLabels));
+	}
+
+	/** Adds a total of bytes, which is a gauge in etcd. Listeners get each size. */
+	void sizes(String name, String help, Counter bytes) {
+		gauge(name, help, bytes::value);
+		this.values.add(bytes, name);
+	}
+
+	/** Adds the feed of a part that creates series later. Precedes the listeners. */
+	void include(ValueFeed feed) {
+		this.feeds.add(feed);
+	}
+
+	/**
+	 * Replaces the listeners for single values.
+	 * @param listeners get the values from now on
+	 */
+	public void setListeners(List<MetricListener> listeners) {
+		this.feeds.forEach((feed) -> feed.setListeners(listeners));
 	}
 
 	/**

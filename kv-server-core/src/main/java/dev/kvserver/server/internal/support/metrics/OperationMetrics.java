@@ -21,8 +21,8 @@ public record OperationMetrics(Counter ranges, Counter puts, Counter deletes, Co
 		registry.counter("etcd_mvcc_put_total", "Total number of puts seen by this member.", this.puts);
 		registry.counter("etcd_mvcc_delete_total", "Total number of deletes seen by this member.", this.deletes);
 		registry.counter("etcd_mvcc_txn_total", "Total number of txns seen by this member.", this.txns);
-		registry.gauge("etcd_debugging_mvcc_total_put_size_in_bytes",
-				"The total size of put kv pairs seen by this member.", this.putBytes::value);
+		registry.sizes("etcd_debugging_mvcc_total_put_size_in_bytes",
+				"The total size of put kv pairs seen by this member.", this.putBytes);
 	}
 
 }

@@ -35,17 +35,11 @@ public final class OutcomeHistograms {
 		return success ? this.succeeded[name] : this.failed[name];
 	}
 
-	/** Passes each histogram with values to a consumer, with its name and outcome. */
+	/** Passes each histogram to a consumer, with its name and outcome. */
 	void forEach(HistogramConsumer each) {
 		for (int i = 0; i < this.succeeded.length; i++) {
-			pass(each, i, this.failed[i], "false");
-			pass(each, i, this.succeeded[i], "true");
-		}
-	}
-
-	private void pass(HistogramConsumer each, int name, Histogram histogram, String success) {
-		if (histogram.count() > 0) {
-			each.take(this.names.get(name), success, histogram);
+			each.take(this.names.get(i), "false", this.failed[i]);
+			each.take(this.names.get(i), "true", this.succeeded[i]);
 		}
 	}
 

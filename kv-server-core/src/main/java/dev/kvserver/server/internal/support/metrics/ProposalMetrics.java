@@ -2,8 +2,6 @@ package dev.kvserver.server.internal.support.metrics;
 
 import java.util.List;
 
-import dev.kvserver.server.report.MetricType;
-
 /**
  * Metrics of requests that are logged.
  *
@@ -23,13 +21,9 @@ public record ProposalMetrics(OutcomeHistograms requests, Counter pending, Count
 	}
 
 	void register(MetricRegistry registry, StoreMetrics store) {
-		registry.add("etcd_server_request_duration_seconds", MetricType.HISTOGRAM,
-				"Response latency distribution in seconds for each type.", (sink) -> {
-					OutcomeHistograms.HistogramConsumer each = (name, success, histogram) -> sink.add(histogram,
-							"success", success, "type", name);
-					this.requests.forEach(each);
-					store.reads().forEach(each);
-				});
+		registry.histograms("etcd_server_request_duration_seconds",
+				"Response latency distribution in seconds for each type.",
+				(name, success) -> new String[] { "success", success, "type", name }, this.requests, store.reads());
 		registry.gauge("etcd_server_proposals_pending", "The current number of pending proposals to commit.",
 				this.pending::value);
 		registry.counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.",

@@ -38,6 +38,13 @@ public final class SampleSink {
 		}
 	}
 
+	/** Adds a histogram that has no samples before its first value, as in etcd. */
+	void addIfObserved(Histogram histogram, String... labels) {
+		if (histogram.count() > 0) {
+			add(histogram, labels);
+		}
+	}
+
 	/**
 	 * Adds a histogram.
 	 * @param histogram the histogram

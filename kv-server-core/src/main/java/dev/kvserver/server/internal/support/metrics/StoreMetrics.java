@@ -2,8 +2,6 @@ package dev.kvserver.server.internal.support.metrics;
 
 import java.util.List;
 
-import dev.kvserver.server.report.MetricType;
-
 /**
  * Metrics of the store, by etcd's rules (etcd-contract section 5.1): reads and writes
  * include those in transactions and internal ones of requests; deletes are counted by
@@ -56,9 +54,8 @@ public record StoreMetrics(OperationMetrics operations, OutcomeHistograms reads,
 
 	void register(MetricRegistry registry, WatchMetrics watches) {
 		this.operations.register(registry, watches);
-		registry.add("etcd_server_range_duration_seconds", MetricType.HISTOGRAM,
-				"The latency distributions of txn.Range",
-				(sink) -> this.ranges.forEach((name, success, histogram) -> sink.add(histogram, "success", success)));
+		registry.histograms("etcd_server_range_duration_seconds", "The latency distributions of txn.Range",
+				(name, success) -> new String[] { "success", success }, this.ranges);
 		registry.histogram("etcd_disk_backend_commit_duration_seconds",
 				"The latency distributions of commit called by backend.", this.commits);
 		registry.histogram("etcd_debugging_disk_backend_commit_write_duration_seconds",

@@ -68,6 +68,12 @@ public final class ReplicaBackend implements PortBackend {
 
 	private final CallMetrics calls;
 
+	private final HealthMetrics checks = new HealthMetrics();
+
+	private final ScrapeMetrics scrapes = ScrapeMetrics.create();
+
+	private final MetricRegistry metrics = new MetricRegistry();
+
 	private final MemoryBudget memory;
 
 	private final Workers workers;
@@ -82,6 +88,9 @@ public final class ReplicaBackend implements PortBackend {
 		this.memory = autopilot.responses();
 		this.workers = new Workers(MemoryPlan.of(options), this.memory);
 		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
+		ServerMetrics.register(this.metrics, this.calls, this.checks, this.scrapes);
+		autopilot.register(this.metrics);
+		FormatMetrics.register(this.metrics, autopilot::formats);
 		this.added = added.interceptors();
 		this.forwarder = new Forwarder(options, autopilot, autopilot::responses, added.interceptors(),
 				added.authenticator());
@@ -111,24 +120,18 @@ public final class ReplicaBackend implements PortBackend {
 	@Override
 	public List<HttpRoute> routes(BooleanSupplier starting) {
 		HttpEndpoints wanted = this.options.endpoints();
-		HealthMetrics checks = new HealthMetrics();
 		List<HttpRoute> routes = new ArrayList<>();
 		if (wanted.version()) {
 			routes.add(HttpRoute.get("/version", (query) -> versions().thenApply(Versions::reply)));
 		}
 		if (wanted.health()) {
 			HealthCheck health = new Health(this.autopilot, starting);
-			routes.addAll(ProbeRoutes.of(health, checks));
-			routes.add(HealthRoute.of(health, checks));
+			routes.addAll(ProbeRoutes.of(health, this.checks));
+			routes.add(HealthRoute.of(health, this.checks));
 			routes.add(toleranceRoute(this.autopilot));
 		}
 		if (wanted.metrics()) {
-			MetricRegistry registry = new MetricRegistry();
-			ScrapeMetrics scrapes = ScrapeMetrics.create();
-			ServerMetrics.register(registry, this.calls, checks, scrapes);
-			this.autopilot.register(registry);
-			FormatMetrics.register(registry, this.autopilot::formats);
-			routes.add(MetricsRoute.of(registry, scrapes, wanted.openMetrics(), this.workers.scrapes()));
+			routes.add(MetricsRoute.of(this.metrics, this.scrapes, wanted.openMetrics(), this.workers.scrapes()));
 		}
 		if (wanted.pprof()) {
 			routes.addAll(ProfileRoutes.of(this.workers.readers()));
@@ -171,6 +174,11 @@ public final class ReplicaBackend implements PortBackend {
 	@Override
 	public CallMetrics calls() {
 		return this.calls;
+	}
+
+	@Override
+	public MetricRegistry ownMetrics() {
+		return this.metrics;
 	}
 
 	@Override
