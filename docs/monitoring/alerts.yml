@@ -91,7 +91,7 @@ groups:
           description: Look for slow disks, a slow network, long garbage collections and throttled processors.
 
       - alert: KvSlowPeer
-        expr: histogram_quantile(0.99, sum by (job, instance, peer, le) (rate(kv_peers_roundtrips_buckets_total[5m]))) > 0.15
+        expr: histogram_quantile(0.99, sum by (job, instance, peer, le) (rate(kv_peers_roundtrips_seconds_bucket[5m]))) > 0.15
         for: 10m
         labels:
           severity: warning
@@ -135,7 +135,7 @@ groups:
           description: The tag 'status' of kv.grpc.calls.handled shows the errors.
 
       - alert: KvSlowRequests
-        expr: histogram_quantile(0.99, sum by (job, instance, type, le) (rate(kv_requests_buckets_total[5m]))) > 0.15
+        expr: histogram_quantile(0.99, sum by (job, instance, type, le) (rate(kv_requests_seconds_bucket[5m]))) > 0.15
         for: 10m
         labels:
           severity: critical
@@ -144,13 +144,28 @@ groups:
           description: One in a hundred takes {{ $value | humanizeDuration }} or longer.
 
       - alert: KvSlowApplies
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_applies_buckets_total[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_applies_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} applies requests slowly, and all other writes wait for them.'
           description: One in a hundred takes {{ $value | humanizeDuration }} or longer. Look for large transactions and deletes.
+
+      - alert: KvHistogramsMissing
+        expr: |
+          count by (job) (
+            (kv_requests_seconds_count unless on (job, instance) kv_requests_seconds_bucket)
+            or (kv_applies_seconds_count unless on (job, instance) kv_applies_seconds_bucket)
+            or (kv_log_syncs_seconds_count unless on (job, instance) kv_log_syncs_seconds_bucket)
+            or (kv_store_commits_seconds_count unless on (job, instance) kv_store_commits_seconds_bucket)
+            or (kv_peers_roundtrips_seconds_count unless on (job, instance) kv_peers_roundtrips_seconds_bucket))
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Timers of {{ $labels.job }} have no histograms, so the alerts about slowness cannot fire.
+          description: Set management.metrics.distribution.slo, as the page Monitoring of the manual shows.
 
   - name: kv-server-store
     rules:
@@ -166,7 +181,7 @@ groups:
             So does the alarm NOSPACE of instances that share a database.
 
       - alert: KvSlowSyncs
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_log_syncs_buckets_total[5m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_log_syncs_seconds_bucket[5m]))) > 0.5
         for: 10m
         labels:
           severity: warning
@@ -175,7 +190,7 @@ groups:
           description: One sync of the log in a hundred takes {{ $value | humanizeDuration }} or longer.
 
       - alert: KvVerySlowSyncs
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_log_syncs_buckets_total[5m]))) > 1
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_log_syncs_seconds_bucket[5m]))) > 1
         for: 10m
         labels:
           severity: critical
@@ -184,7 +199,7 @@ groups:
           description: One sync of the log in a hundred takes {{ $value | humanizeDuration }} or longer.
 
       - alert: KvSlowCommits
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_store_commits_buckets_total[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_store_commits_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels:
           severity: warning

@@ -24,6 +24,14 @@ server:
   port: 8080                          # the web application
 
 management:
+  metrics:
+    distribution:
+      slo:                            # the histograms that the alerts and the dashboard need
+        kv.requests: &buckets 1ms,5ms,10ms,25ms,50ms,100ms,150ms,250ms,500ms,1s,5s
+        kv.applies: *buckets
+        kv.log.syncs: *buckets
+        kv.store.commits: *buckets
+        kv.peers.roundtrips: *buckets
   endpoints:
     web:
       exposure:

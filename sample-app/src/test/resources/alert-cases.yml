@@ -202,12 +202,12 @@ tests:
   - name: a member responds slowly
     interval: 1m
     input_series:
-      - { series: 'kv_peers_roundtrips_buckets_total{job="bad", le="0.1024"}', values: '0+970x30' }
-      - { series: 'kv_peers_roundtrips_buckets_total{job="bad", le="0.2048"}', values: '0+1000x30' }
-      - { series: 'kv_peers_roundtrips_buckets_total{job="bad", le="+Inf"}', values: '0+1000x30' }
-      - { series: 'kv_peers_roundtrips_buckets_total{job="good", le="0.1024"}', values: '0+992x30' }
-      - { series: 'kv_peers_roundtrips_buckets_total{job="good", le="0.2048"}', values: '0+1000x30' }
-      - { series: 'kv_peers_roundtrips_buckets_total{job="good", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_peers_roundtrips_seconds_bucket{job="bad", le="0.1024"}', values: '0+970x30' }
+      - { series: 'kv_peers_roundtrips_seconds_bucket{job="bad", le="0.2048"}', values: '0+1000x30' }
+      - { series: 'kv_peers_roundtrips_seconds_bucket{job="bad", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_peers_roundtrips_seconds_bucket{job="good", le="0.1024"}', values: '0+992x30' }
+      - { series: 'kv_peers_roundtrips_seconds_bucket{job="good", le="0.2048"}', values: '0+1000x30' }
+      - { series: 'kv_peers_roundtrips_seconds_bucket{job="good", le="+Inf"}', values: '0+1000x30' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -217,12 +217,12 @@ tests:
   - name: requests are slow
     interval: 1m
     input_series:
-      - { series: 'kv_requests_buckets_total{job="bad", le="0.128"}', values: '0+970x30' }
-      - { series: 'kv_requests_buckets_total{job="bad", le="0.256"}', values: '0+1000x30' }
-      - { series: 'kv_requests_buckets_total{job="bad", le="+Inf"}', values: '0+1000x30' }
-      - { series: 'kv_requests_buckets_total{job="good", le="0.128"}', values: '0+992x30' }
-      - { series: 'kv_requests_buckets_total{job="good", le="0.256"}', values: '0+1000x30' }
-      - { series: 'kv_requests_buckets_total{job="good", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_requests_seconds_bucket{job="bad", le="0.128"}', values: '0+970x30' }
+      - { series: 'kv_requests_seconds_bucket{job="bad", le="0.256"}', values: '0+1000x30' }
+      - { series: 'kv_requests_seconds_bucket{job="bad", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_requests_seconds_bucket{job="good", le="0.128"}', values: '0+992x30' }
+      - { series: 'kv_requests_seconds_bucket{job="good", le="0.256"}', values: '0+1000x30' }
+      - { series: 'kv_requests_seconds_bucket{job="good", le="+Inf"}', values: '0+1000x30' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -232,12 +232,12 @@ tests:
   - name: applies are slow
     interval: 1m
     input_series:
-      - { series: 'kv_applies_buckets_total{job="bad", le="0.0512"}', values: '0+970x30' }
-      - { series: 'kv_applies_buckets_total{job="bad", le="0.2048"}', values: '0+1000x30' }
-      - { series: 'kv_applies_buckets_total{job="bad", le="+Inf"}', values: '0+1000x30' }
-      - { series: 'kv_applies_buckets_total{job="good", le="0.0512"}', values: '0+992x30' }
-      - { series: 'kv_applies_buckets_total{job="good", le="0.2048"}', values: '0+1000x30' }
-      - { series: 'kv_applies_buckets_total{job="good", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_applies_seconds_bucket{job="bad", le="0.0512"}', values: '0+970x30' }
+      - { series: 'kv_applies_seconds_bucket{job="bad", le="0.2048"}', values: '0+1000x30' }
+      - { series: 'kv_applies_seconds_bucket{job="bad", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_applies_seconds_bucket{job="good", le="0.0512"}', values: '0+992x30' }
+      - { series: 'kv_applies_seconds_bucket{job="good", le="0.2048"}', values: '0+1000x30' }
+      - { series: 'kv_applies_seconds_bucket{job="good", le="+Inf"}', values: '0+1000x30' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -247,12 +247,12 @@ tests:
   - name: syncs are slow
     interval: 1m
     input_series:
-      - { series: 'kv_log_syncs_buckets_total{job="bad", le="0.256"}', values: '0+970x30' }
-      - { series: 'kv_log_syncs_buckets_total{job="bad", le="1.024"}', values: '0+1000x30' }
-      - { series: 'kv_log_syncs_buckets_total{job="bad", le="+Inf"}', values: '0+1000x30' }
-      - { series: 'kv_log_syncs_buckets_total{job="good", le="0.256"}', values: '0+992x30' }
-      - { series: 'kv_log_syncs_buckets_total{job="good", le="1.024"}', values: '0+1000x30' }
-      - { series: 'kv_log_syncs_buckets_total{job="good", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="bad", le="0.256"}', values: '0+970x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="bad", le="1.024"}', values: '0+1000x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="bad", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="good", le="0.256"}', values: '0+992x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="good", le="1.024"}', values: '0+1000x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="good", le="+Inf"}', values: '0+1000x30' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -262,12 +262,12 @@ tests:
   - name: commits are slow
     interval: 1m
     input_series:
-      - { series: 'kv_store_commits_buckets_total{job="bad", le="0.128"}', values: '0+970x30' }
-      - { series: 'kv_store_commits_buckets_total{job="bad", le="0.512"}', values: '0+1000x30' }
-      - { series: 'kv_store_commits_buckets_total{job="bad", le="+Inf"}', values: '0+1000x30' }
-      - { series: 'kv_store_commits_buckets_total{job="good", le="0.128"}', values: '0+992x30' }
-      - { series: 'kv_store_commits_buckets_total{job="good", le="0.512"}', values: '0+1000x30' }
-      - { series: 'kv_store_commits_buckets_total{job="good", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_store_commits_seconds_bucket{job="bad", le="0.128"}', values: '0+970x30' }
+      - { series: 'kv_store_commits_seconds_bucket{job="bad", le="0.512"}', values: '0+1000x30' }
+      - { series: 'kv_store_commits_seconds_bucket{job="bad", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_store_commits_seconds_bucket{job="good", le="0.128"}', values: '0+992x30' }
+      - { series: 'kv_store_commits_seconds_bucket{job="good", le="0.512"}', values: '0+1000x30' }
+      - { series: 'kv_store_commits_seconds_bucket{job="good", le="+Inf"}', values: '0+1000x30' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -277,15 +277,28 @@ tests:
   - name: syncs are very slow
     interval: 1m
     input_series:
-      - { series: 'kv_log_syncs_buckets_total{job="bad", le="0.256"}', values: '0+970x30' }
-      - { series: 'kv_log_syncs_buckets_total{job="bad", le="2.048"}', values: '0+1000x30' }
-      - { series: 'kv_log_syncs_buckets_total{job="bad", le="+Inf"}', values: '0+1000x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="bad", le="0.256"}', values: '0+970x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="bad", le="2.048"}', values: '0+1000x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="bad", le="+Inf"}', values: '0+1000x30' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples:
           - { labels: '{alertname="KvSlowSyncs", job="bad"}', value: 1 }
           - { labels: '{alertname="KvVerySlowSyncs", job="bad"}', value: 1 }
+
+  - name: a timer has no histogram
+    interval: 1m
+    input_series:
+      - { series: 'kv_log_syncs_seconds_count{job="bad"}', values: '1x30' }
+      - { series: 'kv_store_commits_seconds_count{job="bad"}', values: '1x30' }
+      - { series: 'kv_log_syncs_seconds_count{job="good"}', values: '1x30' }
+      - { series: 'kv_log_syncs_seconds_bucket{job="good", le="+Inf"}', values: '1x30' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvHistogramsMissing", job="bad"}', value: 1 }
 
   - name: an alarm is active, not disarmed
     interval: 1m

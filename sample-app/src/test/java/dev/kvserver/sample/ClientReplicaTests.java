@@ -1,6 +1,10 @@
 package dev.kvserver.sample;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,6 +160,25 @@ class ClientReplicaTests {
 		assertThat(gauge(client, "kv.cluster.failures.tolerated")).isEqualTo(-1);
 		assertThat(gauge(client, "kv.leader")).isZero();
 		assertThat(client.getBean(Application.class).leader).isEqualTo(KvClusterLeaderEvent.of(0, "", false));
+	}
+
+	@Test
+	void forwardedCallsAreMeasured() throws Exception {
+		startMember();
+		ConfigurableApplicationContext client = start("b", "--kv.server.http.metrics=extensive");
+		client.getBean(KvClient.class).put(KEY, "hello");
+		URI range = URI.create("http://127.0.0.1:" + client.getBean(KvServer.class).port() + "/v3/kv/range");
+		HttpRequest request = HttpRequest.newBuilder(range)
+			.POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
+			.build();
+		assertThat(HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+			.isEqualTo(200);
+		MeterRegistry meters = client.getBean(MeterRegistry.class);
+		await().ignoreExceptions().untilAsserted(() -> {
+			assertThat(meters.get("kv.grpc.calls.duration").tag("method", "Range").timer().count()).isOne();
+			assertThat(meters.get("kv.grpc.calls.started").tag("method", "Range").functionCounter().count()).isOne();
+		});
+		assertThat(meters.find("kv.store.keys").meters()).isEmpty();
 	}
 
 	/** The import only knows a single server, since Spring Boot reads that file later. */

@@ -4,22 +4,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
 import io.micrometer.registry.otlp.OtlpConfig;
 import io.micrometer.registry.otlp.OtlpMeterRegistry;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
 import io.opentelemetry.proto.metrics.v1.Metric;
-import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +26,6 @@ import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConf
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static dev.kvserver.testing.Waiting.await;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What a collector receives if an application exports its meters with OTLP. */
@@ -40,23 +36,35 @@ class OtlpTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "cumulative", "delta" })
-	void bucketsAndStatesArrive(String temporality, @TempDir Path directory) {
+	void distributionsAndStatesArrive(String temporality, @TempDir Path directory) {
 		OtlpMeterRegistry registry = registry(temporality);
 		new ApplicationContextRunner().withPropertyValues("kv.server.store.type=auto")
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, MetricsAutoConfiguration.class,
 					KvServerMetricsAutoConfiguration.class, KvClientMetricsAutoConfiguration.class))
 			.withBean(OtlpMeterRegistry.class, () -> registry)
-			.withPropertyValues("kv.server.store.data-dir=" + directory)
+			.withPropertyValues("kv.server.store.data-dir=" + directory,
+					"management.metrics.distribution.slo.kv.log.syncs=1h",
+					"management.metrics.distribution.slo.kv.store.written=0.5,2",
+					"management.metrics.distribution.percentiles.kv.applies=0.99",
+					"management.metrics.distribution.percentiles-histogram.kv.requests=true")
 			.run((context) -> {
 				KvServer server = context.getBean(KvServer.class);
 				server.store().put("a", ByteString.EMPTY, Duration.ofSeconds(30));
 				server.controls().alarm(AlarmType.NOSPACE, true, Duration.ofSeconds(30));
-				await().until(() -> registry.find("kv.alarms").gauge() != null);
-				NavigableMap<Double, Double> syncs = buckets(server);
+				for (String name : List.of("kv.alarms", "kv.log.syncs", "kv.store.written", "kv.requests",
+						"kv.applies")) {
+					await(name).until(() -> registry.find(name).meter() != null);
+				}
 				// Publishes the only step.
 				registry.close();
-				assertThat(syncs.lastEntry().getValue()).isGreaterThanOrEqualTo(2);
-				assertThat(receivedBuckets()).isEqualTo(syncs);
+				HistogramDataPoint syncs = histogram("kv.log.syncs");
+				assertThat(syncs.getCount()).isGreaterThanOrEqualTo(2);
+				assertThat(syncs.getExplicitBoundsList()).containsExactly(3_600_000.0);
+				assertThat(syncs.getBucketCountsList()).containsExactly(syncs.getCount(), 0L);
+				assertThat(histogram("kv.store.written").getBucketCountsList()).containsExactly(0L, 1L, 0L);
+				assertThat(histogram("kv.requests").getExplicitBoundsCount()).isGreaterThan(50);
+				assertThat(metric("kv.applies").getSummary().getDataPoints(0).getQuantileValues(0).getQuantile())
+					.isEqualTo(0.99);
 				assertThat(metric("kv.leader").getGauge().getDataPoints(0).getAsDouble()).isOne();
 				assertThat(metric("kv.alarms").getGauge().getDataPoints(0).getAsDouble()).isOne();
 			});
@@ -72,29 +80,8 @@ class OtlpTests {
 			.build();
 	}
 
-	private static NavigableMap<Double, Double> buckets(KvServer server) {
-		NavigableMap<Double, Double> buckets = new TreeMap<>();
-		for (MetricSample sample : requireNonNull(server.metric("etcd_disk_wal_fsync_duration_seconds")).samples()) {
-			if (sample.suffix().equals("_bucket")) {
-				buckets.put(bound(sample.labels().get(1)), sample.value());
-			}
-		}
-		return buckets;
-	}
-
-	private Map<Double, Double> receivedBuckets() {
-		Metric metric = metric("kv.log.syncs.buckets");
-		assertThat(metric.getSum().getIsMonotonic()).isTrue();
-		Map<Double, Double> buckets = new TreeMap<>();
-		for (NumberDataPoint point : metric.getSum().getDataPointsList()) {
-			assertThat(point.getAttributes(0).getKey()).isEqualTo("le");
-			buckets.put(bound(point.getAttributes(0).getValue().getStringValue()), point.getAsDouble());
-		}
-		return buckets;
-	}
-
-	private static double bound(String text) {
-		return Double.parseDouble(text.replace("Inf", "Infinity"));
+	private HistogramDataPoint histogram(String name) {
+		return metric(name).getHistogram().getDataPoints(0);
 	}
 
 	private Metric metric(String name) {

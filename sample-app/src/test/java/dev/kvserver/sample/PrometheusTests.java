@@ -27,6 +27,8 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
+import dev.kvserver.testing.Promtool;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +51,7 @@ class PrometheusTests {
 
 	/** The alerts about members. Others depend on the speed of this machine. */
 	private static final List<String> STATES = List.of("KvNoLeader", "KvNoMajority", "KvClusterSilent", "KvMemberDown",
-			"KvPeerUnreachable", "KvAlarm", "KvDatabaseUnavailable");
+			"KvPeerUnreachable", "KvAlarm", "KvDatabaseUnavailable", "KvHistogramsMissing");
 
 	/** The part of a name that only instances with a database have. */
 	private static final String DATABASE = "_database_";
@@ -84,6 +86,7 @@ class PrometheusTests {
 		await().ignoreExceptions().untilAsserted(() -> alarm(true));
 		awaitAlerts("KvAlarm");
 		eachNameIsExported(false);
+		promtoolAcceptsTheMeters();
 		await().ignoreExceptions().untilAsserted(() -> alarm(false));
 		// A member that is cut off keeps the alarms that it knows.
 		await().until(() -> !server(2).controls().hasAlarm(AlarmType.NOSPACE));
@@ -114,6 +117,7 @@ class PrometheusTests {
 			awaitAlerts();
 			eachQueryOfTheDashboardHasValues(true);
 			eachNameIsExported(true);
+			promtoolAcceptsTheMeters();
 			postgres.crash();
 			// They cannot leave, so the first one still lists them.
 			this.members.get(2).close();
@@ -136,6 +140,13 @@ class PrometheusTests {
 		}
 	}
 
+	private void promtoolAcceptsTheMeters() throws Exception {
+		for (ConfigurableApplicationContext member : this.members) {
+			assertThat(Promtool.complaints(member.getBean(PrometheusMeterRegistry.class).scrape()))
+				.noneMatch((complaint) -> complaint.startsWith("kv_"));
+		}
+	}
+
 	/** A query can have values although one of its names is wrong. */
 	private void eachNameIsExported(boolean ofDatabase) throws IOException {
 		Set<String> names = Stream
@@ -144,7 +155,7 @@ class PrometheusTests {
 			// The metrics of the command only have another prefix.
 			.map((name) -> name.replace("kvserver_", "kv_"))
 			.collect(Collectors.toCollection(TreeSet::new));
-		assertThat(names).contains("kv_leader", "kv_log_syncs_buckets_total", "process_files_max_files",
+		assertThat(names).contains("kv_leader", "kv_log_syncs_seconds_bucket", "process_files_max_files",
 				"kv_database_losses_total");
 		names.removeIf((name) -> name.contains(DATABASE) != ofDatabase);
 		for (String name : names) {

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.server.internal.metrics;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,25 +19,22 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
-
-import static java.util.Objects.requireNonNull;
 
 /**
- * The meters of one metric in one registry: one for each series. Thread-safe.
- * <p>
- * Micrometer only builds a histogram from single observations, and passing each one to it
- * would cost time for each request. So a histogram is a timer with the count and the sum,
- * and a counter for each bucket, which all registries can publish.
+ * The meters that one registry reads from one metric: one for each series that is in use.
+ * Thread-safe.
  * <p>
  * Counters never decrease and are never NaN. Registries that publish differences would
  * otherwise send a negative one after the server was reopened.
  */
 final class FamilyMeters {
 
-	private static final Logger logger = LoggerFactory.getLogger(FamilyMeters.class);
+	/**
+	 * The statuses that a method has from its first call on: success, and the failures
+	 * that the alerts count.
+	 */
+	private static final List<String> STATUSES = List.of("OK", "Unknown", "FailedPrecondition", "ResourceExhausted",
+			"Internal", "Unavailable", "DataLoss", "DeadlineExceeded");
 
 	/** How long the meters share one reading of the metric. */
 	private static final long READING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -47,6 +45,8 @@ final class FamilyMeters {
 
 	private final MeterRegistry registry;
 
+	private final MeterFailures failures;
+
 	private final Map<Key, Series> series = new HashMap<>();
 
 	private final Queue<Key> unregistered = new ConcurrentLinkedQueue<>();
@@ -56,13 +56,12 @@ final class FamilyMeters {
 
 	private long readNanos;
 
-	private volatile boolean failed;
-
 	/** The source returns {@code null} while the server is closed or being reopened. */
 	FamilyMeters(KvMeter meter, Supplier<@Nullable MetricFamily> source, MeterRegistry registry) {
 		this.meter = meter;
 		this.source = source;
 		this.registry = registry;
+		this.failures = new MeterFailures(meter);
 	}
 
 	/**
@@ -74,16 +73,10 @@ final class FamilyMeters {
 		try {
 			updateIfNeeded();
 			// Without the lock, since a registry can read meters under its own.
-			for (Key key = this.unregistered.peek(); key != null; key = this.unregistered.peek()) {
-				register(key);
-				this.unregistered.remove();
-			}
+			this.unregistered.removeIf(this::tryToRegister);
 		}
-		catch (RuntimeException | OutOfMemoryError ex) {
-			logger.atLevel(this.failed ? Level.DEBUG : Level.WARN)
-				.setCause(ex)
-				.log("The meters {} could not be updated", this.meter.meterName());
-			this.failed = true;
+		catch (Throwable ex) {
+			this.failures.report(ex);
 		}
 	}
 
@@ -94,10 +87,20 @@ final class FamilyMeters {
 		}
 	}
 
+	private boolean tryToRegister(Key key) {
+		try {
+			register(key);
+			return true;
+		}
+		catch (Throwable ex) {
+			this.failures.report(ex);
+			return false;
+		}
+	}
+
 	private void register(Key key) {
 		String name = this.meter.meterName();
-		boolean millis = this.meter.family().endsWith("_milliseconds");
-		Tags tags = MeterTags.of(key.labels(), millis);
+		Tags tags = MeterTags.of(key.labels());
 		if (this.meter.kind().isGauge()) {
 			Gauge.builder(name, this, key::read)
 				.tags(tags)
@@ -105,23 +108,17 @@ final class FamilyMeters {
 				.description(this.meter.description())
 				.register(this.registry);
 		}
-		else if (this.meter.kind() != Kind.TIMER) {
+		else if (this.meter.kind() != Kind.FUNCTION_TIMER) {
 			FunctionCounter.builder(name, this, key::read)
 				.tags(tags)
 				.baseUnit(this.meter.unit())
 				.description(this.meter.description())
 				.register(this.registry);
 		}
-		else if (key.suffix().equals("_bucket")) {
-			FunctionCounter.builder(name + ".buckets", this, key::read)
-				.tags(tags)
-				.description("Count of " + name + " up to the number of seconds in the tag le.")
-				.register(this.registry);
-		}
 		else if (key.suffix().equals("_count")) {
 			FunctionTimer
 				.builder(name, this, (meters) -> (long) key.read(meters), new Key("_sum", key.labels())::read,
-						millis ? TimeUnit.MILLISECONDS : TimeUnit.SECONDS)
+						TimeUnit.SECONDS)
 				.tags(tags)
 				.description(this.meter.description())
 				.register(this.registry);
@@ -130,10 +127,10 @@ final class FamilyMeters {
 
 	/**
 	 * A registry reads all meters one after the other. They share one reading, so that
-	 * the buckets fit together, and hundreds of series are not collected for each one.
+	 * their values fit together, and hundreds of series are not collected for each one.
 	 */
 	private synchronized double read(Key key) {
-		Series wanted = requireNonNull(this.series.get(key));
+		Series wanted = series(key);
 		if (!wanted.unread || System.nanoTime() - this.readNanos > READING_NANOS) {
 			update();
 			this.readNanos = System.nanoTime();
@@ -159,16 +156,26 @@ final class FamilyMeters {
 			this.series.values().forEach((each) -> each.earlier = each.value);
 		}
 		for (MetricSample sample : family.samples()) {
-			if (!isUnusedStatus(sample)) {
-				Series known = this.series.computeIfAbsent(new Key(sample.suffix(), sample.labels()), this::add);
+			if (!sample.suffix().equals("_bucket") && (sample.value() > 0 || this.meter.existsBeforeUse())) {
+				Series known = series(new Key(sample.suffix(), sample.labels()));
 				known.value = kind.isGauge() ? sample.value() : Math.max(known.value, known.earlier + sample.value());
+				if (this.meter == KvMeter.CALLS_HANDLED) {
+					addStatuses(sample.labels());
+				}
 			}
 		}
 	}
 
-	/** The metric has each status for each method: about 700 series that stay at 0. */
-	private boolean isUnusedStatus(MetricSample sample) {
-		return this.meter == KvMeter.CALLS_HANDLED && sample.value() == 0 && !sample.labels().contains("OK");
+	private void addStatuses(List<String> labels) {
+		List<String> other = new ArrayList<>(labels);
+		for (String status : STATUSES) {
+			other.set(labels.indexOf("grpc_code") + 1, status);
+			series(new Key("", List.copyOf(other)));
+		}
+	}
+
+	private Series series(Key key) {
+		return this.series.computeIfAbsent(key, this::add);
 	}
 
 	private Series add(Key key) {

@@ -3,8 +3,10 @@ package dev.kvserver.spring.boot.server.internal.metrics;
 import org.jspecify.annotations.Nullable;
 
 import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.COUNTER;
+import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.FUNCTION_TIMER;
 import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.GAUGE;
 import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.STATE;
+import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.SUMMARY;
 import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.TIMER;
 import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.TOTAL;
 
@@ -63,10 +65,10 @@ enum KvMeter {
 	PEERS_ACTIVE(STATE, "kv.peers.active", "etcd_network_active_peers", "Connections to another member."),
 	PEERS_DISCONNECTED(COUNTER, "kv.peers.disconnects", "etcd_network_disconnected_peers_total",
 			"Connections to another member that have ended."),
-	PEERS_SENT(COUNTER, "kv.peers.sent", "bytes", "etcd_network_peer_sent_bytes_total",
-			"Bytes sent to another member."),
-	PEERS_RECEIVED(COUNTER, "kv.peers.received", "bytes", "etcd_network_peer_received_bytes_total",
-			"Bytes received from another member."),
+	PEERS_SENT(SUMMARY, "kv.peers.sent", "bytes", "etcd_network_peer_sent_bytes_total",
+			"Sizes of the messages to another member."),
+	PEERS_RECEIVED(SUMMARY, "kv.peers.received", "bytes", "etcd_network_peer_received_bytes_total",
+			"Sizes of the messages from another member."),
 	PEERS_SEND_FAILURES(COUNTER, "kv.peers.send.failures", "etcd_network_peer_sent_failures_total",
 			"Messages to another member that were not sent or had no response."),
 	PEERS_RECEIVE_FAILURES(COUNTER, "kv.peers.receive.failures", "etcd_network_peer_received_failures_total",
@@ -101,7 +103,7 @@ enum KvMeter {
 	// The log.
 	SYNCS(TIMER, "kv.log.syncs", "etcd_disk_wal_fsync_duration_seconds", "Syncs of the log."),
 	WRITES(TIMER, "kv.log.writes", "etcd_disk_wal_write_duration_seconds", "Writes of the log."),
-	LOG_BYTES(GAUGE, "kv.log.written", "bytes", "etcd_disk_wal_write_bytes_total", "Bytes written to the log."),
+	LOG_BYTES(SUMMARY, "kv.log.written", "bytes", "etcd_disk_wal_write_bytes_total", "Sizes of the writes of the log."),
 	LOG_MARKS(TIMER, "kv.log.marks", "etcd_snap_fsync_duration_seconds",
 			"Writes of the index up to which the log can be truncated."),
 
@@ -115,8 +117,8 @@ enum KvMeter {
 	COMPACTED(GAUGE, "kv.store.revision.compacted", "etcd_debugging_mvcc_compact_revision",
 			"Revision of the last compaction."),
 	PUTS(COUNTER, "kv.store.puts", "etcd_mvcc_put_total", "Executed puts."),
-	PUT_BYTES(GAUGE, "kv.store.written", "bytes", "etcd_debugging_mvcc_total_put_size_in_bytes",
-			"Size of all keys and values that were put."),
+	PUT_BYTES(SUMMARY, "kv.store.written", "bytes", "etcd_debugging_mvcc_total_put_size_in_bytes",
+			"Sizes of the keys and values that a request has put."),
 	DELETES(COUNTER, "kv.store.deletes", "etcd_mvcc_delete_total", "Executed deletes."),
 	RANGES(COUNTER, "kv.store.ranges", "etcd_mvcc_range_total", "Executed range reads."),
 	TXNS(COUNTER, "kv.store.txns", "etcd_mvcc_txn_total", "Executed transactions."),
@@ -152,7 +154,8 @@ enum KvMeter {
 	LEASES_REVOKED(COUNTER, "kv.leases.revoked", "etcd_debugging_lease_revoked_total", "Revoked leases."),
 	LEASES_RENEWED(COUNTER, "kv.leases.renewed", "etcd_debugging_lease_renewed_total", "Lease renewals."),
 	LEASES_EXPIRED(COUNTER, "kv.leases.expired", "etcd_debugging_server_lease_expired_total", "Expired leases."),
-	LEASE_TTLS(TIMER, "kv.leases.ttl", "etcd_debugging_lease_ttl_total", "Times to live of granted leases."),
+	LEASE_TTLS(SUMMARY, "kv.leases.ttl", "seconds", "etcd_debugging_lease_ttl_total",
+			"Times to live of granted leases."),
 
 	// Watches.
 	STREAMS(GAUGE, "kv.watch.streams", "etcd_debugging_mvcc_watch_stream_total", "Open watch streams."),
@@ -162,9 +165,9 @@ enum KvMeter {
 	EVENTS(COUNTER, "kv.watch.events", "etcd_debugging_mvcc_events_total", "Events that were sent to watchers."),
 	EVENTS_PENDING(GAUGE, "kv.watch.revisions.pending", "etcd_debugging_mvcc_pending_events_total",
 			"Revisions that were not yet delivered to watchers."),
-	WATCH_SENDS(TIMER, "kv.watch.sends", "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
+	WATCH_SENDS(FUNCTION_TIMER, "kv.watch.sends", "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
 			"Sending of responses with events."),
-	WATCH_SENDS_PER_EVENT(TIMER, "kv.watch.sends.event",
+	WATCH_SENDS_PER_EVENT(FUNCTION_TIMER, "kv.watch.sends.event",
 			"etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
 			"Sending of responses, divided by their events."),
 	WATCH_SENDS_CONTROL(TIMER, "kv.watch.sends.control",
@@ -220,6 +223,7 @@ enum KvMeter {
 	MESSAGES_SENT(COUNTER, "kv.grpc.messages.sent", "grpc_server_msg_sent_total", "Messages to clients."),
 	STREAMS_FAILED(COUNTER, "kv.grpc.streams.failed", "etcd_network_server_stream_failures_total",
 			"Watch and keep-alive streams that an unexpected error has ended."),
+	// As summaries, these two would double what the meters cost a read.
 	RECEIVED(COUNTER, "kv.grpc.received", "bytes", "etcd_network_client_grpc_received_bytes_total",
 			"Bytes received from clients."),
 	SENT(COUNTER, "kv.grpc.sent", "bytes", "etcd_network_client_grpc_sent_bytes_total", "Bytes sent to clients."),
@@ -287,6 +291,20 @@ enum KvMeter {
 		return this.description;
 	}
 
+	/**
+	 * Whether a series that is still 0 has a meter. That holds for gauges, and for the
+	 * counters of the alerts, the dashboard and the store: a query does not see the
+	 * increase with which a series begins.
+	 */
+	boolean existsBeforeUse() {
+		return switch (this) {
+			case LEADER_CHANGES, FAILED, BACKUP_FAILURES, PUTS, DELETES, RANGES, TXNS, EVENTS, LEASES_GRANTED,
+					LEASES_RENEWED, LEASES_EXPIRED, RECEIVED, SENT ->
+				true;
+			default -> this.kind.isGauge() || this.kind == Kind.TOTAL;
+		};
+	}
+
 	/** Type of a meter. */
 	enum Kind {
 
@@ -302,8 +320,22 @@ enum KvMeter {
 		/** A counter of a metric that keeps its value when the server is reopened. */
 		TOTAL,
 
-		/** A timer, and a counter for each bucket. They continue like a counter. */
-		TIMER;
+		/** A timer that records each duration. */
+		TIMER,
+
+		/** A distribution summary that records each value. */
+		SUMMARY,
+
+		/**
+		 * Only the count and the sum of durations, where recording each one would cost
+		 * too much. They continue like a counter.
+		 */
+		FUNCTION_TIMER;
+
+		/** Whether the meter gets single values, and is not read from its metric. */
+		boolean isRecorded() {
+			return this == TIMER || this == SUMMARY;
+		}
 
 		boolean isGauge() {
 			return this == GAUGE || this == STATE;
@@ -311,7 +343,7 @@ enum KvMeter {
 
 		/** Whether the metric starts at 0 again, and the meter does not. */
 		boolean continues() {
-			return this == COUNTER || this == TIMER;
+			return this == COUNTER || this == FUNCTION_TIMER;
 		}
 
 	}

@@ -4,9 +4,11 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -20,8 +22,9 @@ import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.server.report.MetricType;
 
 /**
- * Publishes the server's metrics as Micrometer meters. They are read from the metrics of
- * {@code /metrics} on the client port, so requests are not counted a second time.
+ * Publishes the server's metrics as Micrometer meters. Gauges and counters are read from
+ * the metrics of {@code /metrics}, and timers and summaries get each value that the
+ * server measures for them.
  * <p>
  * Series appear at any time, for example with a new member or an alarm. Registries do not
  * announce when they publish, so a thread looks for new series.
@@ -33,7 +36,9 @@ public final class KvMeterBinder implements MeterBinder, AutoCloseable {
 	private final KvServer server;
 
 	/** Strong references: registries keep weak ones, and publish again on close. */
-	private final List<FamilyMeters> bound = new CopyOnWriteArrayList<>();
+	private final Map<MeterRegistry, List<FamilyMeters>> bound = new ConcurrentHashMap<>();
+
+	private final List<Runnable> listenerRemovals = new CopyOnWriteArrayList<>();
 
 	private final ScheduledExecutorService poller = DaemonThreads.timer("kv-meters");
 
@@ -42,18 +47,36 @@ public final class KvMeterBinder implements MeterBinder, AutoCloseable {
 	}
 
 	@Override
-	@SuppressWarnings("FutureReturnValueIgnored") // A poll logs its failures.
 	public void bindTo(MeterRegistry registry) {
 		List<FamilyMeters> families = Arrays.stream(KvMeter.values())
+			.filter((meter) -> !meter.kind().isRecorded())
 			.map((meter) -> new FamilyMeters(meter, () -> read(meter), registry))
 			.toList();
-		this.bound.addAll(families);
-		Runnable poll = () -> families.forEach(FamilyMeters::poll);
-		poll.run();
+		// A registry that is bound again must not get each value twice.
+		if (this.bound.putIfAbsent(registry, families) == null) {
+			recordInto(registry);
+			families.forEach(FamilyMeters::poll);
+			repeat(() -> families.forEach(FamilyMeters::poll));
+		}
+	}
+
+	private void recordInto(MeterRegistry registry) {
+		Map<String, RecordedMeters> byFamily = Arrays.stream(KvMeter.values())
+			.filter((meter) -> meter.kind().isRecorded())
+			.collect(Collectors.toMap(KvMeter::family, (meter) -> new RecordedMeters(meter, registry, this.poller)));
+		this.listenerRemovals.add(this.server.addMetricListener((family, labels) -> {
+			RecordedMeters meters = byFamily.get(family);
+			return (meters != null) ? meters.recorder(labels) : null;
+		}));
+		repeat(() -> byFamily.values().forEach(RecordedMeters::poll));
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // A poll logs its failures.
+	private void repeat(Runnable poll) {
 		this.poller.scheduleWithFixedDelay(poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
 	}
 
-	/** A replica without a member has no metrics, but knows the state of its cluster. */
+	/** A replica without a member still knows the state of its cluster. */
 	private @Nullable MetricFamily read(KvMeter meter) {
 		MetricFamily family = this.server.metric(meter.family());
 		KvClusterStatus cluster = this.server.cluster();
@@ -70,6 +93,7 @@ public final class KvMeterBinder implements MeterBinder, AutoCloseable {
 
 	@Override
 	public void close() {
+		this.listenerRemovals.forEach(Runnable::run);
 		this.poller.shutdown();
 	}
 

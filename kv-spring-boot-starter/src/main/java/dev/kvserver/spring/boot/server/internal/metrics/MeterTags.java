@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.server.internal.metrics;
 
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 
@@ -15,15 +14,13 @@ final class MeterTags {
 	/**
 	 * Returns the tags of a series.
 	 * @param labels alternating names and values
-	 * @param millis whether the bounds of buckets are in milliseconds
 	 */
-	static Tags of(List<String> labels, boolean millis) {
+	static Tags of(List<String> labels) {
 		Tags tags = Tags.empty();
 		for (int i = 0; i < labels.size(); i += 2) {
 			String label = labels.get(i);
 			String value = labels.get(i + 1);
 			tags = switch (label) {
-				case "le" -> tags.and(label, seconds(value, millis));
 				case "grpc_code" -> tags.and("status", status(value));
 				case "grpc_service", "grpc_method", "grpc_type" -> tags.and(label.substring("grpc_".length()), value);
 				case "To", "From", "Remote" -> tags.and("peer", value);
@@ -35,11 +32,6 @@ final class MeterTags {
 			};
 		}
 		return tags;
-	}
-
-	private static String seconds(String bound, boolean millis) {
-		return bound.equals("+Inf") ? bound
-				: new BigDecimal(bound).movePointLeft(millis ? 3 : 0).stripTrailingZeros().toPlainString();
 	}
 
 	/** Converts a Go status name, such as {@code DeadlineExceeded}, to Java's. */

@@ -35,9 +35,11 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import static java.util.Objects.requireNonNull;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 /**
  * Actuator endpoints over HTTP, compared with those of the client port. The tests share
@@ -108,6 +110,8 @@ class ActuatorTests {
 	@Test
 	@Order(2)
 	void metersAndMetricsHaveTheSameValues() throws Exception {
+		URI metrics = URI.create("http://127.0.0.1:" + server().port() + "/metrics");
+		Map<String, Double> familiesBefore = numbers(get(metrics).body());
 		try (GrpcClient client = new GrpcClient(server().port())) {
 			GrpcClient.OpenWatch watch = client.watch("a");
 			for (int i = 0; i < 10; i++) {
@@ -115,13 +119,16 @@ class ActuatorTests {
 				client.get("a");
 			}
 			watch.eventValues(10);
+			// Meters appear a moment after their first use.
+			await().untilAsserted(() -> assertThat(numbers(text("/actuator/prometheus")).keySet())
+				.containsAll(SAME_VALUES.stream().map((pair) -> pair.get(0)).toList()));
 			Map<String, Double> meters = numbers(text("/actuator/prometheus"));
-			Map<String, Double> families = numbers(
-					get(URI.create("http://127.0.0.1:" + server().port() + "/metrics")).body());
+			Map<String, Double> families = numbers(get(metrics).body());
 			for (List<String> pair : SAME_VALUES) {
+				// Timers lack what the server has measured while it opened.
+				double missed = pair.get(0).contains("_seconds_") ? requireNonNull(familiesBefore.get(pair.get(1))) : 0;
 				assertThat(meters.get(pair.get(0))).as(pair.toString())
-					.isNotNull()
-					.isEqualTo(families.get(pair.get(1)));
+					.isCloseTo(requireNonNull(families.get(pair.get(1))) - missed, within(1e-10));
 			}
 			assertThat(meters).containsEntry("kv_store_puts_total", 10.0);
 		}

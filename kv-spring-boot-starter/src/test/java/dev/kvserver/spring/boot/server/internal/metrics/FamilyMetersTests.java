@@ -9,11 +9,13 @@ import java.util.concurrent.TimeUnit;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.server.report.MetricType;
+import dev.kvserver.testing.Promtool;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,14 +34,14 @@ class FamilyMetersTests {
 	@Test
 	void counterContinuesEvenIfTheReopenedServerHasCountedMore() {
 		report(1, sample(2, "To", "a"), sample(5, "To", "b"));
-		bind(KvMeter.PEERS_SENT);
+		bind(KvMeter.PEERS_SEND_FAILURES);
 		this.family = null;
-		assertThat(count("kv.peers.sent", "peer", "a")).isEqualTo(2);
+		assertThat(count("kv.peers.send.failures", "peer", "a")).isEqualTo(2);
 		report(2, sample(3, "To", "a"));
-		assertThat(count("kv.peers.sent", "peer", "a")).isEqualTo(5);
-		assertThat(count("kv.peers.sent", "peer", "b")).isEqualTo(5);
+		assertThat(count("kv.peers.send.failures", "peer", "a")).isEqualTo(5);
+		assertThat(count("kv.peers.send.failures", "peer", "b")).isEqualTo(5);
 		report(2, sample(3, "To", "a"), sample(1, "To", "b"));
-		assertThat(count("kv.peers.sent", "peer", "b")).isEqualTo(6);
+		assertThat(count("kv.peers.send.failures", "peer", "b")).isEqualTo(6);
 	}
 
 	@Test
@@ -75,39 +77,63 @@ class FamilyMetersTests {
 	@Test
 	void seriesAppearAfterAFailedPoll() {
 		this.failing = true;
-		FamilyMeters meters = bind(KvMeter.PEERS_SENT);
+		FamilyMeters meters = bind(KvMeter.PEERS_SEND_FAILURES);
 		this.failing = false;
 		report(1, sample(2, "To", "a"));
 		meters.poll();
-		assertThat(count("kv.peers.sent", "peer", "a")).isEqualTo(2);
+		assertThat(count("kv.peers.send.failures", "peer", "a")).isEqualTo(2);
 	}
 
 	@Test
-	void millisecondsBecomeSeconds() {
+	void functionTimerAppearsWithItsFirstValueAndContinues() {
+		report(1, new MetricSample("_sum", List.of(), 0), new MetricSample("_count", List.of(), 0));
+		FamilyMeters meters = bind(KvMeter.WATCH_SENDS);
+		assertThat(this.registry.getMeters()).isEmpty();
 		report(1, histogram());
-		bind(KvMeter.COMPACTIONS);
-		assertThat(count("kv.compactions.buckets", "le", "0.2")).isEqualTo(2);
-		assertThat(count("kv.compactions.buckets", "le", "+Inf")).isEqualTo(3);
-		assertThat(this.registry.get("kv.compactions").functionTimer().totalTime(TimeUnit.SECONDS)).isEqualTo(1.5);
+		meters.poll();
+		report(2, histogram());
+		assertThat(this.registry.getMeters()).hasSize(1);
+		assertThat(this.registry.get("kv.watch.sends").functionTimer().count()).isEqualTo(6);
+		assertThat(this.registry.get("kv.watch.sends").functionTimer().totalTime(TimeUnit.SECONDS)).isEqualTo(3000);
 	}
 
 	/** Also for the metrics that only a cluster or a failure gives values. */
 	@Test
 	void namesDoNotCollideInPrometheus() {
+		PrometheusMeterRegistry prometheus = withEachMeter();
+		int series = Arrays.stream(KvMeter.values()).mapToInt((meter) -> switch (meter.kind()) {
+			case GAUGE, STATE, COUNTER, TOTAL -> (meter == KvMeter.CALLS_HANDLED) ? 8 : 1;
+			case FUNCTION_TIMER -> 2;
+			case TIMER, SUMMARY -> 3;
+		}).sum();
+		for (String format : List.of("text/plain", "application/openmetrics-text")) {
+			assertThat(prometheus.scrape(format).lines().filter((line) -> line.startsWith("kv_")))
+				.doesNotHaveDuplicates()
+				.hasSize(series);
+		}
+	}
+
+	@Test
+	@Tag("spring")
+	void promtoolAcceptsEachMeter() throws Exception {
+		assertThat(Promtool.complaints(withEachMeter().scrape())).isEmpty();
+	}
+
+	private PrometheusMeterRegistry withEachMeter() {
 		PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)
 			.throwExceptionOnRegistrationFailure();
 		for (KvMeter meter : KvMeter.values()) {
-			report(1, (meter.kind() == KvMeter.Kind.TIMER) ? histogram() : new MetricSample[] { sample(1) });
+			if (meter.kind().isRecorded()) {
+				new RecordedMeters(meter, prometheus, Runnable::run).recorder(List.of()).accept(1);
+				continue;
+			}
+			report(1, (meter.kind() == KvMeter.Kind.FUNCTION_TIMER) ? histogram()
+					: new MetricSample[] { sample(1, "grpc_code", "OK") });
 			MetricFamily reported = this.family;
 			this.bound.add(new FamilyMeters(meter, () -> reported, prometheus));
 		}
 		this.bound.forEach(FamilyMeters::poll);
-		long timers = Arrays.stream(KvMeter.values()).filter((meter) -> meter.kind() == KvMeter.Kind.TIMER).count();
-		for (String format : List.of("text/plain", "application/openmetrics-text")) {
-			assertThat(prometheus.scrape(format).lines().filter((line) -> line.startsWith("kv_")))
-				.doesNotHaveDuplicates()
-				.hasSize(KvMeter.values().length + 3 * (int) timers);
-		}
+		return prometheus;
 	}
 
 	private FamilyMeters bind(KvMeter meter) {

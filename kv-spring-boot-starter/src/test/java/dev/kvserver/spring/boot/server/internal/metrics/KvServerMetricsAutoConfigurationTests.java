@@ -33,9 +33,11 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import io.grpc.Status;
-import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -78,7 +80,12 @@ class KvServerMetricsAutoConfigurationTests {
 					case GAUGE, STATE -> List.of(MetricType.GAUGE);
 					case COUNTER -> List.of(MetricType.COUNTER);
 					case TOTAL -> List.of(MetricType.GAUGE, MetricType.COUNTER);
-					case TIMER -> List.of(MetricType.HISTOGRAM);
+					case TIMER, FUNCTION_TIMER -> List.of(MetricType.HISTOGRAM);
+					case SUMMARY -> List.of(switch (meter) {
+						case LEASE_TTLS -> MetricType.HISTOGRAM;
+						case LOG_BYTES, PUT_BYTES -> MetricType.GAUGE;
+						default -> MetricType.COUNTER;
+					});
 				});
 			}
 		});
@@ -92,6 +99,7 @@ class KvServerMetricsAutoConfigurationTests {
 			.run((context) -> {
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
 				KvServer server = context.getBean(KvServer.class);
+				List<MetricFamily> atStart = server.metrics();
 				try (GrpcClient client = new GrpcClient(server.port())) {
 					client.put("a", "1");
 					assertThat(client.get("a")).isEqualTo("1");
@@ -101,31 +109,49 @@ class KvServerMetricsAutoConfigurationTests {
 				await().untilAsserted(() -> OF_SINGLE_SERVER.stream()
 					.filter((meter) -> !meter.family().startsWith("process_"))
 					.forEach((meter) -> assertThat(values(registry, meter)).as(meter.meterName())
-						.containsExactlyInAnyOrderElementsOf(values(server, meter))));
+						.containsExactlyInAnyOrderElementsOf(values(server, meter, atStart))));
 				assertThat(registry.get("kv.alarms").tag("type", "NOSPACE").gauge().value()).isOne();
 				assertThat(registry.get("kv.grpc.calls.handled")
 					.tags("service", "etcdserverpb.KV", "method", "Put", "status", "INVALID_ARGUMENT")
 					.functionCounter()
 					.count()).isOne();
+				assertThat(registry.get("kv.grpc.calls.handled")
+					.tags("method", "Put", "status", "UNAVAILABLE")
+					.functionCounter()
+					.count()).isZero();
+				assertThat(registry.find("kv.grpc.calls.handled").tag("method", "Txn").meters()).isEmpty();
 			});
 	}
 
 	private static List<Double> values(MeterRegistry registry, KvMeter meter) {
 		List<Double> values = new ArrayList<>();
-		for (String name : List.of(meter.meterName(), meter.meterName() + ".buckets")) {
+		for (Meter each : registry.find(meter.meterName()).meters()) {
 			// The first measurement of a timer is its count.
-			registry.find(name).meters().forEach((each) -> values.add(each.measure().iterator().next().getValue()));
+			values.add((each instanceof DistributionSummary sizes) ? sizes.totalAmount()
+					: each.measure().iterator().next().getValue());
 		}
+		values.removeIf((value) -> meter == KvMeter.CALLS_HANDLED && value == 0);
 		return values;
 	}
 
-	private static List<Double> values(KvServer server, KvMeter meter) {
+	private static List<Double> values(KvServer server, KvMeter meter, List<MetricFamily> atStart) {
 		return requireNonNull(server.metric(meter.family())).samples()
 			.stream()
-			.filter((sample) -> !sample.suffix().equals("_sum"))
-			.filter((sample) -> meter != KvMeter.CALLS_HANDLED || sample.value() > 0 || sample.labels().contains("OK"))
-			.map(MetricSample::value)
+			.filter((sample) -> List.of("", (meter.kind() == KvMeter.Kind.SUMMARY) ? "_sum" : "_count")
+				.contains(sample.suffix()))
+			.map((sample) -> sample.value() - (meter.kind().isRecorded() ? valueIn(atStart, meter, sample) : 0))
+			.filter((value) -> value > 0 || meter.existsBeforeUse())
 			.toList();
+	}
+
+	/** A server applies its first entries while it opens, before any timer exists. */
+	private static double valueIn(List<MetricFamily> families, KvMeter meter, MetricSample series) {
+		return families.stream()
+			.filter((family) -> family.name().equals(meter.family()))
+			.flatMap((family) -> family.samples().stream())
+			.filter((sample) -> sample.suffix().equals(series.suffix()) && sample.labels().equals(series.labels()))
+			.mapToDouble(MetricSample::value)
+			.sum();
 	}
 
 	@Test
@@ -137,10 +163,11 @@ class KvServerMetricsAutoConfigurationTests {
 			.run((context) -> {
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
 				KvServer server = context.getBean(KvServer.class);
-				FunctionCounter syncs = registry.get("kv.log.syncs.buckets").tag("le", "+Inf").functionCounter();
 				server.store().put("a", ByteString.EMPTY, TIMEOUT);
 				server.store().put("a", ByteString.EMPTY, TIMEOUT);
-				double before = syncs.count();
+				await().ignoreExceptions().until(() -> registry.get("kv.log.syncs").timer().count() >= 2);
+				Timer syncs = registry.get("kv.log.syncs").timer();
+				long before = syncs.count();
 				Instant opened = server.metrics().get(0).since();
 				clock.fail(server);
 				clock.recover();
@@ -223,7 +250,7 @@ class KvServerMetricsAutoConfigurationTests {
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
 			.run((context) -> assertThat(
 					requireNonNull(context.getBean(KvServer.class).metric("grpc_server_handled_total")).samples())
-				.flatMap((sample) -> MeterTags.of(sample.labels(), false).stream().toList())
+				.flatMap((sample) -> MeterTags.of(sample.labels()).stream().toList())
 				.filteredOn((tag) -> tag.getKey().equals("status"))
 				.map(Tag::getValue)
 				.hasSameElementsAs(Arrays.stream(Status.Code.values()).map(Status.Code::name).toList()));

@@ -84,8 +84,13 @@ class MetersPageTests {
 					assertThat(requireNonNull(server.metric(family)).samples()).as(family)
 						.allMatch((sample) -> sample.value() == 0);
 				}
+				else if (meter.equals(KvMeter.LOG_MARKS.meterName())) {
+					// Only a member of a cluster has values, and with them this meter.
+					assertThat(requireNonNull(server.metric(family)).samples())
+						.isEqualTo(requireNonNull(server.metric(KvMeter.LOG_MARKS.family())).samples());
+				}
 				else {
-					assertThat(registry.find(meter).meters()).as(meter).isNotEmpty();
+					await(meter).until(() -> registry.find(meter).meter() != null);
 				}
 			});
 		});
@@ -105,7 +110,9 @@ class MetersPageTests {
 			String type = switch (meter.kind()) {
 				case GAUGE, STATE -> "gauge";
 				case COUNTER, TOTAL -> "counter";
-				case TIMER -> "histogram";
+				case TIMER -> "timer";
+				case SUMMARY -> "summary";
+				case FUNCTION_TIMER -> "function timer";
 			};
 			current.append("| `%s` | %s | `%s` | %s |\n".formatted(meter.meterName(),
 					(meter.unit() != null) ? type + ", " + meter.unit() : type, meter.family(), meter.description()));
