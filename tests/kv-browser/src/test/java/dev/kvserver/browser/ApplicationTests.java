@@ -1,6 +1,7 @@
 package dev.kvserver.browser;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +12,7 @@ import com.microsoft.playwright.Locator;
 import io.grpc.Metadata;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -150,6 +152,24 @@ class ApplicationTests {
 	}
 
 	@Test
+	void overviewShowsTheSettingsInForce(@TempDir Path directory) {
+		Locator defaults = this.tab.logIn("alice").find(".settings");
+		expect(defaults).containsText("Memory");
+		expect(defaults).containsText("Clients may ping every 5 s, also without a call.");
+		expect(defaults).containsText("The server pings after 2 h of silence, and waits 20 s for the response.");
+		try (ConfigurableApplicationContext shop = start("kv.server.store.data-dir=" + directory,
+				"kv.server.interceptors.audit=true", "kv.server.interceptors.read-only=true",
+				"kv.server.grpc.keepalive.min-time=500ms", "kv.server.grpc.keepalive.interval=0",
+				"kv.server.grpc.keepalive.permit-without-stream=false"); Tab other = open(shop)) {
+			Locator settings = other.logIn("alice").find(".settings dd");
+			expect(settings.nth(0)).hasText("RocksDB" + directory);
+			expect(settings.nth(1)).hasText(Pattern.compile("^audit → .+ → read-only$"));
+			expect(settings.nth(2))
+				.hasText("Clients may ping every 500 ms, but only during a call. The server sends no pings.");
+		}
+	}
+
+	@Test
 	void bearerTokenCoversStreamsAndDownloadsUntilItEnds() {
 		TOKENS.put("valid", "alice");
 		this.tab.mayFail("").show("live?prefix=eu/news").field("Log in with").selectOption("bearer");
@@ -179,6 +199,9 @@ class ApplicationTests {
 		expect(this.tab.row("orders")).containsText("1 item");
 		expect(this.tab.find("main button")).hasCount(0);
 		assertThat(this.tab.main().textContent()).doesNotContain("hidden", "logins");
+		assertThat(this.tab.page.waitForResponse("**/inspect/overview", () -> this.tab.show("overview")).text())
+			.contains("application")
+			.doesNotContain("interceptors", "keepalive");
 		this.tab.mayFail("").press("Log out");
 		expect(this.tab.find("kv-login")).containsText("The application asks for a login");
 		expect(this.tab.main()).hasCount(0);

@@ -126,7 +126,7 @@ class OperationTests {
 
 			Files.delete(blocker);
 			expect(root.show("maintenance").find("dt:text('Last verified') + dd")).containsText("s ago");
-			expect(root.find(".facts")).containsText("file:" + blocker);
+			expect(root.find(".card > .facts")).containsText("file:" + blocker);
 			expect(root.find(".notice")).hasCount(0);
 		}
 	}

@@ -38,8 +38,9 @@ class SharedDatabaseTests {
 			for (ConsoleServer each : List.of(first, second)) {
 				try (Tab tab = new Tab(each.url())) {
 					expect(tab.show("overview").find(".tile").first()).containsText("Instances2");
-					expect(tab.find(".facts")).containsText(POSTGRES.url(this.database) + " (kv_*)");
-					expect(tab.find(".facts")).containsText("answers");
+					expect(tab.find(".card > .facts")).containsText(POSTGRES.url(this.database) + " (kv_*)");
+					expect(tab.find(".card > .facts")).containsText("answers");
+					expect(tab.find(".settings")).containsText("Database" + POSTGRES.url(this.database));
 					expect(tab.find("tbody b")).hasText(new String[] { "first", "second" });
 					expect(tab.find(".top")).containsText("Healthy");
 					expect(tab.find(".notice")).hasCount(0);
@@ -58,12 +59,12 @@ class SharedDatabaseTests {
 			expect(tab.show("overview").find(".top")).containsText("Healthy");
 			proxy.freeze();
 			expect(tab.find(".top")).containsText("No database");
-			expect(tab.find(".facts")).containsText("unavailable");
+			expect(tab.find(".card > .facts")).containsText("unavailable");
 			expect(tab.find(".notice.warn p"))
 				.containsText("The database " + POSTGRES.url(this.database, proxy.port()));
 			expectNothingMisleading(tab, "overview");
 			proxy.thaw();
-			expect(tab.find(".facts")).containsText("answers");
+			expect(tab.find(".card > .facts")).containsText("answers");
 			expect(tab.find(".notice")).hasCount(0);
 		}
 	}

@@ -1,5 +1,6 @@
 package dev.kvserver.console.internal;
 
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import dev.kvserver.proto.inspectpb.LoadRequest;
 import dev.kvserver.proto.inspectpb.LoadResponse;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.proto.inspectpb.Resources;
+import dev.kvserver.proto.inspectpb.Settings;
 import dev.kvserver.proto.inspectpb.SlowRequest;
 import dev.kvserver.proto.inspectpb.Viewer;
 import dev.kvserver.proto.inspectpb.WatcherState;
@@ -30,6 +32,7 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.metrics.OperationMetrics;
 import dev.kvserver.server.internal.support.metrics.SlowRequests;
+import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
@@ -79,7 +82,7 @@ record MemberInspection(KvServerOptions options, Engine engine, Supplier<List<St
 			DeclarationMetadata declared = new DeclarationMetadata(this.engine.auth().store().state(),
 					this.engine.membership().ids());
 			response.addAllDeclaredUsers(declared.protectedUsers()).addAllDeclaredRoles(declared.protectedRoles());
-			response.setResources(resources(status)).setActivity(activity(status));
+			response.setResources(resources(status)).setActivity(activity(status)).setSettings(settings());
 		}
 		return response;
 	}
@@ -143,6 +146,18 @@ record MemberInspection(KvServerOptions options, Engine engine, Supplier<List<St
 			.setHeapMaxBytes(MemoryPlan.heapBytes())
 			.setLeaseCount(status.leases())
 			.setWatcherCount(status.watches().watchers())
+			.build();
+	}
+
+	private Settings settings() {
+		Path directory = this.options.store().dataDirectory();
+		KeepaliveOptions keepalive = this.options.port().keepalive();
+		return Settings.newBuilder()
+			.setDataDirectory((directory != null) ? directory.toAbsolutePath().toString() : "")
+			.setKeepaliveMinTimeMillis(keepalive.minTime().toMillis())
+			.setKeepalivePermitWithoutStream(keepalive.permitWithoutStream())
+			.setKeepaliveIntervalMillis(keepalive.interval().toMillis())
+			.setKeepaliveTimeoutMillis(keepalive.timeout().toMillis())
 			.build();
 	}
 

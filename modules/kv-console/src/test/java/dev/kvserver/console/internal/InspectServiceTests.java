@@ -120,6 +120,7 @@ class InspectServiceTests {
 				InspectServiceTests::addCache)) {
 			server.put("b", "1", 0);
 			OverviewResponse overview = server.anonymous().overview(OverviewRequest.getDefaultInstance());
+			assertThat(overview.hasSettings()).isFalse();
 			assertThat(List.of(overview.getViewer().getRoot(), overview.hasResources(), overview.hasActivity()))
 				.containsOnly(false);
 			assertThat(List.of(overview.getKeyCount(), overview.getDataBytes())).containsExactly(-1L, 0L);
@@ -143,7 +144,9 @@ class InspectServiceTests {
 		try (InspectedServer server = open(guard, InspectServiceTests::addCache)) {
 			server.put("b", "1", 0);
 			OverviewResponse overview = server.anonymous().overview(OverviewRequest.getDefaultInstance());
+			assertThat(overview.hasSettings()).isEqualTo(overview.getViewer().getRoot());
 			assertThat(overview.hasResources()).isEqualTo(overview.getViewer().getRoot());
+			assertThat(overview.getApplication().getInterceptorsList()).hasSize(overview.getViewer().getRoot() ? 1 : 0);
 			assertThat(overview.getApplication().getBudgetsList()).hasSize(overview.getViewer().getRoot() ? 1 : 0);
 			return List.of(overview.getViewer().getRoot(), overview.getKeyCount(),
 					overview.getApplication().getFeatures(0).getNamesCount());
@@ -160,7 +163,7 @@ class InspectServiceTests {
 			public void sendMessage(A message) {
 				OverviewResponse.Builder overview = ((OverviewResponse) message).toBuilder();
 				overview.getApplicationBuilder().addFeaturesBuilder().setKind("caches").addNames("salaries");
-				overview.getApplicationBuilder().addBudgetsBuilder().setKind("caches");
+				overview.getApplicationBuilder().addInterceptors("audit").addBudgetsBuilder().setKind("caches");
 				super.sendMessage((A) overview.build());
 			}
 

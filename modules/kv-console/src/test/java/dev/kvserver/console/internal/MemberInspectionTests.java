@@ -48,6 +48,7 @@ import dev.kvserver.proto.inspectpb.LoadResponse;
 import dev.kvserver.proto.inspectpb.MemberState;
 import dev.kvserver.proto.inspectpb.OverviewRequest;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
+import dev.kvserver.proto.inspectpb.Settings;
 import dev.kvserver.proto.inspectpb.SlowRequest;
 import dev.kvserver.proto.inspectpb.Viewer;
 import dev.kvserver.proto.inspectpb.WatcherState;
@@ -166,6 +167,12 @@ class MemberInspectionTests {
 		assertThat(List.of(overview.getKeyCount(), overview.getDataBytes())).containsExactly(2L, 10L);
 		assertThat(overview.getResources().getQuotaBytes()).isEqualTo(2L << 30);
 		assertThat(overview.getResources().getStoreHeapBytes()).isPositive();
+		assertThat(overview.getSettings()).isEqualTo(Settings.newBuilder()
+			.setKeepaliveMinTimeMillis(5_000)
+			.setKeepalivePermitWithoutStream(true)
+			.setKeepaliveIntervalMillis(7_200_000)
+			.setKeepaliveTimeoutMillis(20_000)
+			.build());
 		// As in etcd, the compaction also counts as a range.
 		assertThat(overview.getActivity())
 			.isEqualTo(Activity.newBuilder().setRangeCount(2).setPutCount(4).setDeleteCount(1).build());
@@ -187,6 +194,7 @@ class MemberInspectionTests {
 		assertThat(overview.getViewer().getWritableList()).containsExactly(interval("a/w/", "a/w0"));
 		assertThat(List.of(overview.getKeyCount(), overview.getDataBytes())).containsExactly(1L, 8L);
 		assertThat(overview.hasResources()).isFalse();
+		assertThat(overview.hasSettings()).isFalse();
 		assertThat(overview.hasActivity()).isFalse();
 		assertThatExceptionOfType(StatusRuntimeException.class)
 			.isThrownBy(() -> InspectGrpc.newBlockingStub(as("alice")).load(LoadRequest.getDefaultInstance()))

@@ -46,8 +46,9 @@ final class GuardedOverview<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		if (!this.administrator) {
 			overview.getViewerBuilder().clearRoot();
 			overview.clearResources().clearActivity().clearBackup().clearDeclaredUsers().clearDeclaredRoles();
+			overview.clearSettings();
 			if (overview.hasApplication()) {
-				overview.getApplicationBuilder().clearBudgets();
+				overview.getApplicationBuilder().clearBudgets().clearInterceptors();
 			}
 		}
 		if (!this.readsAllKeys) {

@@ -71,7 +71,7 @@ public final class KvServerTransportAutoConfiguration {
 		protection.checkHttpAddresses();
 		ApplicationServices services = new ApplicationServices(context, properties.getGrpc().getServices(),
 				properties.getInterceptors());
-		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context);
+		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context, chain.names());
 		KvServerExtensions first = KvServerExtensions.builder()
 			.interceptors(chain.interceptors())
 			.authenticator(chain.authenticator())

@@ -41,7 +41,10 @@ final class ApplicationOverview implements KvServerInterceptor {
 
 	private final Application settings;
 
-	ApplicationOverview(ApplicationContext context) {
+	private final List<String> interceptors;
+
+	ApplicationOverview(ApplicationContext context, List<String> interceptors) {
+		this.interceptors = interceptors;
 		this.beans = (SingletonBeanRegistry) context.getAutowireCapableBeanFactory();
 		this.clients = List.of(context.getBeanNamesForType(KvClient.class, false, false));
 		this.settings = settings(context.getEnvironment());
@@ -94,6 +97,9 @@ final class ApplicationOverview implements KvServerInterceptor {
 					addBudgets(application, KvClient.contextOf(client));
 				}
 			}
+		}
+		if (overview.getViewer().getRoot()) {
+			application.addAllInterceptors(this.interceptors);
 		}
 		return overview.toBuilder().setApplication(application).build();
 	}

@@ -27,11 +27,14 @@ public record ConsoleSetup(KvWebUi webUi, Supplier<String> announcement) {
 
 	private static final String ENABLED = "kv.console.enabled";
 
-	/** Returns the console that the properties ask for, {@code null} for none. */
-	public static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server,
-			ApplicationContext context) {
+	/**
+	 * Returns the console that the properties ask for, {@code null} for none.
+	 * @param chain the names of the interceptors of the client port, which it shows
+	 */
+	public static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server, ApplicationContext context,
+			List<String> chain) {
 		if (ClassUtils.isPresent(CONSOLE_CLASS, context.getClassLoader())) {
-			return WithModule.of(properties, server, context);
+			return WithModule.of(properties, server, context, chain);
 		}
 		if (Boolean.TRUE.equals(properties.getEnabled())) {
 			throw new InvalidConfigurationPropertyValueException(ENABLED, true,
@@ -40,19 +43,20 @@ public record ConsoleSetup(KvWebUi webUi, Supplier<String> announcement) {
 		return null;
 	}
 
-	private static KvWebUi withApplication(KvWebUi ui, ApplicationContext context) {
+	private static KvWebUi withApplication(KvWebUi ui, ApplicationContext context, List<String> chain) {
 		List<ServerInterceptor> interceptors = new ArrayList<>(ui.interceptors());
-		interceptors.add(new ApplicationOverview(context));
+		interceptors.add(new ApplicationOverview(context, chain));
 		return new KvWebUi(ui.files(), ui.methods(), interceptors);
 	}
 
 	/** Only loaded if {@code kv-console} is on the class path. */
 	private static final class WithModule {
 
-		static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server, ApplicationContext context) {
+		static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server, ApplicationContext context,
+				List<String> chain) {
 			try {
 				KvConsole console = KvConsole.of(server.options(), properties.getEnabled(), properties.getReadOnly());
-				return (console != null) ? new ConsoleSetup(withApplication(console.webUi(), context),
+				return (console != null) ? new ConsoleSetup(withApplication(console.webUi(), context, chain),
 						() -> console.announcement(server)) : null;
 			}
 			catch (IllegalArgumentException ex) {

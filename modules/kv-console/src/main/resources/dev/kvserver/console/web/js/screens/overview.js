@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { printableName } from '../core/bytes.js';
-import { count, hex, integer, latency, period, short, size } from '../core/format.js';
+import { count, duration, hex, integer, latency, period, short, size } from '../core/format.js';
 import { link } from '../core/route.js';
 import { session } from '../core/session.js';
 import { describeBudget } from '../data/budgets.js';
@@ -44,6 +44,7 @@ class Overview extends Screen {
 			</div>` : nothing}
 			${overview.database ? card('Instances', table(INSTANCE_COLUMNS, membersByName(overview).map(instanceRow)))
 				: card('Members', table(MEMBER_COLUMNS, positions(overview)))}
+			${overview.settings ? card('Settings', settingsFacts(overview)) : nothing}
 			${overview.resources ? card('Space', space(overview.resources)) : nothing}
 			${overview.application?.budgets ? card('Budgets', budgets(overview.application.budgets)) : nothing}
 			${overview.backup ? backupCard(overview) : nothing}`;
@@ -155,6 +156,37 @@ function instanceRow({ member, ...rest }) {
 function release({ build, min_level: min, target_level: target, max_level: max }) {
 	const levels = min === max ? `level ${max}` : `levels ${min} to ${max}, activates ${target}`;
 	return build ? html`${printableName(build)} <small>${levels}</small>` : '–';
+}
+
+/** Only an application has names for its interceptors. */
+function settingsFacts({ settings, database, application }) {
+	return html`<div class="settings">${facts({
+		'Store': store(database, settings.data_directory),
+		'Interceptors': application && interceptors(application.interceptors),
+		'Keepalive policy': keepalive(settings),
+	})}</div>`;
+}
+
+function store(database, directory) {
+	if (!database && !directory) {
+		return html`<b>Memory</b><p>The data ends with the process.</p>`;
+	}
+	return html`<b>${database ? 'Database' : 'RocksDB'}</b><p class="key">${printableName(database ?? directory)}</p>`;
+}
+
+function interceptors(names) {
+	return names ? html`<b>${names.map((name) => printableName(name)).join(' → ')}</b>` : 'none';
+}
+
+function keepalive({
+	keepalive_min_time_millis: minTime, keepalive_permit_without_stream: withoutCall,
+	keepalive_interval_millis: interval, keepalive_timeout_millis: timeout,
+}) {
+	const time = (millis = 0) => (millis % 1000 === 0 ? duration(millis / 1000) : `${integer(millis)} ms`);
+	return html`<p>Clients may ping <b>${minTime ? `every ${time(minTime)}` : 'at any rate'}</b>,
+			${withoutCall ? 'also without a call' : 'but only during a call'}.</p>
+		<p>${interval ? html`The server pings after <b>${time(interval)}</b> of silence, and waits
+			<b>${time(timeout)}</b> for the response.` : 'The server sends no pings.'}</p>`;
 }
 
 function space(resources) {
