@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.console.KvConsole;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.browser.Tab.expect;
@@ -87,6 +88,39 @@ class ScreenTests {
 			.containsText(new String[] { "config/orders/limits/poolSize", "config/orders,prod/limits/timeout" });
 		expect(this.tab.find("del")).hasText(new String[] { "40", "10", "5s" });
 		expect(this.tab.row("database.password")).not().containsText("hunter2");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "key-value", "yaml", "properties", "files" })
+	void hintOfAnEmptyConfigurationSetsAPropertyOfThatApplication(String format) {
+		try (ConsoleServer empty = new ConsoleServer(); Tab other = new Tab(empty.url())) {
+			other.show("configuration?application=billing&prefix=settings/&format=" + format);
+			String[] words = other.find(".empty code").textContent().split(" ", 4);
+			assertThat(words[2]).startsWith("settings/billing");
+			empty.client.put(words[2], words[3].replace("'", ""));
+			expect(other.row("greeting")).containsText("hello");
+		}
+	}
+
+	@Test
+	void hintOfALockHasThePrefixAndQuotesItForAShell() {
+		expect(this.tab.show("locks?prefix=jobs/").find(".empty code")).hasText("etcdctl lock jobs/example");
+		expect(this.tab.show("locks?prefix=$(a)'").find(".empty code")).hasText("etcdctl lock '$(a)'\\''example'");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "sample-app", "checkout-service-7d9f8b6c5d-x2x9k.eu-west-1.compute.internal" })
+	void tilesCutOffNoText(String name) {
+		try (ConsoleServer named = new ConsoleServer(KvServerOptions.builder().name(name), false);
+				Tab other = new Tab(named.url())) {
+			expect(other.show("overview").find(".tiles")).containsText(name);
+			for (int width : List.of(1360, 1220, 350)) {
+				other.page.setViewportSize(width, 800);
+				assertThat(other.find(".tile, .tile *")
+					.evaluateAll("(all) => all.filter((each) => each.scrollWidth > each.clientWidth).length"))
+					.isEqualTo(0);
+			}
+		}
 	}
 
 	@Test

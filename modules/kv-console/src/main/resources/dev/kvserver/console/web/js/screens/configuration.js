@@ -9,11 +9,17 @@ import { readConfiguration } from '../data/configuration.js';
 import { excerpt } from '../data/values.js';
 import { Screen } from '../ui/component.js';
 import {
-	badge, bytesField, card, choice, heading, keyLink, keyText, nothingFound, notice, numeric, table, tabs,
+	badge, bytesField, card, choice, heading, keyLink, keyText, nothingFound, notice, numeric, shellWord, table, tabs,
 } from '../ui/parts.js';
 import { EACH_REVISION, Query } from '../ui/query.js';
 
 const FORMATS = { 'key-value': 'key-value', yaml: 'yaml', properties: 'properties', files: 'files' };
+const EXAMPLES = {
+	'key-value': '/greeting hello',
+	yaml: "/data 'greeting: hello'",
+	properties: '/data greeting=hello',
+	files: '.properties greeting=hello',
+};
 const ROWS_MAX = 1000;
 
 class Configuration extends Screen {
@@ -53,7 +59,9 @@ class Configuration extends Screen {
 			${known.some((name) => name !== application) ? tabs(known.map(tab), 'Applications') : nothing}
 			${this.#result.render(({ sources, properties }) => html`
 				${sources.flatMap(({ errors }) => errors).map((error) => notice('bad', error))}
-				<div class="columns uneven">${propertiesCard(properties)}${sourcesCard(sources)}</div>`)}`;
+				<div class="columns uneven">
+					${propertiesCard(properties, example(prefix, application, format))}${sourcesCard(sources)}
+				</div>`)}`;
 	}
 }
 
@@ -76,13 +84,17 @@ async function applications(prefix, format, signal) {
 	return [...new Set(names)].filter((name) => name && !/^application(-|$)/.test(name));
 }
 
-function propertiesCard(properties) {
+/** A key and a value that this application would import. All applications import those of the name "application". */
+function example(prefix, application, format) {
+	return shellWord(prefix + (application || 'application')) + EXAMPLES[format];
+}
+
+function propertiesCard(properties, put) {
 	// A property has a row for each document that sets it.
 	const all = properties.slice(0, ROWS_MAX + 1).flatMap(rows);
 	const content = all.length > 0
 		? table(['Property', 'Value', 'Key'], all.slice(0, ROWS_MAX))
-		: nothingFound('Nothing would be imported',
-			html`Try <code>etcdctl put config/orders/mail/host mx.example.org</code>.`);
+		: nothingFound('Nothing would be imported', html`Try <code>etcdctl put ${put}</code>.`);
 	return card('Properties', content, all.length > ROWS_MAX ? `The first ${integer(ROWS_MAX)} rows` : nothing);
 }
 

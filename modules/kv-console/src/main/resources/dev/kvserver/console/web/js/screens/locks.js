@@ -8,7 +8,7 @@ import { excerpt } from '../data/values.js';
 import { Screen } from '../ui/component.js';
 import { confirmRevoke } from '../ui/lease.js';
 import {
-	ACTIONS, badge, button, bytesField, heading, keyText, nothingFound, numeric, pager, table,
+	ACTIONS, badge, button, bytesField, heading, keyText, nothingFound, numeric, pager, shellWord, table,
 } from '../ui/parts.js';
 import { EACH_REVISION, Query } from '../ui/query.js';
 
@@ -25,14 +25,16 @@ class Locks extends Screen {
 
 	render() {
 		const { prefix, start } = this.parameters;
-		const summary = 'The oldest key holds. Threads that wait within one application have no key yet.';
+		const summary = 'The client that asked first holds the lock or leads. '
+			+ 'Further threads that wait in the same instance are not listed.';
+		const example = shellWord(`${prefix || 'locks/'}example`);
 		return html`
 			${heading('Locks and leaders', summary,
 				bytesField('Prefix', prefix, 'all keys', (next) => go('locks', { prefix: next })))}
 			${this.#page.render(({ queues, next }) => html`<section class="card">
 				${queues.length > 0
 					? table(COLUMNS, queues.flatMap(rows))
-					: nothingFound('No locks or elections', html`Try <code>etcdctl lock orders</code>.`)}
+					: nothingFound('No locks or elections', html`Try <code>etcdctl lock ${example}</code>.`)}
 				${pager(start && link('locks', { prefix }), next && link('locks', { prefix, start: next }))}
 			</section>`)}`;
 	}

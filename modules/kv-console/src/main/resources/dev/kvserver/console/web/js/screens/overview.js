@@ -27,6 +27,9 @@ const MEMBER_COLUMNS = ['Name', 'Role', 'State', numeric('Revision'), numeric('L
 
 const INSTANCE_COLUMNS = ['Name', 'Role', 'Release', 'Clients', 'Id'];
 
+/** A longer value of a tile gets smaller letters, and wraps if that is not enough. */
+const LARGE_CHARACTERS_MAX = 8;
+
 class Overview extends Screen {
 	render() {
 		const { overview } = session;
@@ -110,7 +113,8 @@ function toleranceTile({ failures_tolerated: tolerated, members }) {
 }
 
 function tile(label, value, note, screen) {
-	const content = html`<span>${label}</span><b>${value}</b><small>${note}</small>`;
+	const kind = value.length > LARGE_CHARACTERS_MAX ? 'long' : '';
+	const content = html`<span>${label}</span><b class=${kind}>${value}</b><small>${note}</small>`;
 	return screen
 		? html`<a class="card tile" href=${link(screen)}>${content}</a>`
 		: html`<div class="card tile">${content}</div>`;

@@ -110,6 +110,12 @@ export function bar(share, tone = '') {
 	return html`<span class="bar ${tone}"><span .style=${`width: ${Math.min(100, 100 * share || 0)}%`}></span></span>`;
 }
 
+/** A key in a command that users copy. It can come from a link, so a shell must not interpret it. */
+export function shellWord(key) {
+	const text = keyText(key);
+	return /^[\w/.,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
 /** The text of a key. Very long ones are cut. */
 export function keyText(key) {
 	return printable(key.slice(0, KEY_BYTES_MAX)) + (key.length > KEY_BYTES_MAX ? '…' : '');
