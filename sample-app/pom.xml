@@ -134,12 +134,6 @@
 			<plugin>
 				<groupId>org.springframework.boot</groupId>
 				<artifactId>spring-boot-maven-plugin</artifactId>
-				<configuration>
-					<systemPropertyVariables>
-						<!-- Maven starts one instance, whose greeting replaces the warning about a store that is not shared. -->
-						<logging.level.dev.kvserver.spring.boot.internal.sharing>error</logging.level.dev.kvserver.spring.boot.internal.sharing>
-					</systemPropertyVariables>
-				</configuration>
 			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>

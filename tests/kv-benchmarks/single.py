@@ -151,7 +151,8 @@ def sample_app(java):
                f'--kv.server.listen.http-addresses={server.http_address}']
         return [*java.split(), '-jar', jar, '--server.port=0', f'--kv.server.store.data-dir={server.directory}/data',
                 '--kv.server.store.quota=8GB', f'--kv.server.listen.addresses={server.address}',
-                '--sample.coordination.enabled=false', *(tls if server.certificate else [])]
+                '--sample.coordination.enabled=false', '--kv.server.interceptors.audit=false',
+                *(tls if server.certificate else [])]
     return command
 
 

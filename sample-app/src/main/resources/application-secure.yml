@@ -7,7 +7,6 @@ kv:
         interval: 1m                  # the server pings silent clients, and closes dead connections
     interceptors:
       order: [audit, rate-limit]      # the others follow
-      audit: true
       deny:
         methods: [etcdserverpb.KV/Compact]
       rate-limit:

@@ -156,7 +156,8 @@ class SmallHeapTests {
 	private static Process start() throws IOException {
 		return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx160m",
 				"-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path"),
-				SampleApplication.class.getName(), "--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0")
+				SampleApplication.class.getName(), "--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0",
+				"--kv.server.interceptors.audit=false")
 			.redirectErrorStream(true)
 			.start();
 	}
