@@ -3,6 +3,8 @@ package dev.kvserver.sample;
 import java.util.List;
 import java.util.Map;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.internal.config.KvConfigWatch;
 import dev.kvserver.spring.boot.server.KvClusterLeaderEvent;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
@@ -90,6 +92,22 @@ class CoordinationTests {
 		this.kv.put("config/sample-app/sample/read-only", "abc");
 		await().until(() -> !configuration.refusals().isEmpty());
 		assertThat(this.flags.set("a", "1")).isPositive();
+	}
+
+	@Test
+	void lockThatWasLostCanBeTakenAgain(@Autowired LockController lock, @Autowired KvLocks locks,
+			@Autowired KvClient client) {
+		lock.take();
+		lock.take();
+		await().until(() -> !locks.held().isEmpty());
+		this.kv.delete(client.getAll("locks/deploy/").get(0).keyText());
+		await().until(lock::show, new Contest(false, List.of())::equals);
+		lock.take();
+		await().until(() -> !locks.held().isEmpty());
+		assertThat(lock.show().entrants()).extracting(Contest.Entrant::identity).containsExactly("blue");
+		lock.release();
+		lock.release();
+		await().until(lock::show, new Contest(false, List.of())::equals);
 	}
 
 	@Test

@@ -34,6 +34,8 @@ final class PageCheck implements WebSocket.Listener {
 
 	private static final Pattern SOCKET = Pattern.compile("\"webSocketDebuggerUrl\": \"([^\"]+)\"");
 
+	private static final Pattern TEXT = Pattern.compile("\"value\":\"([^\"]*)\"");
+
 	private static final HttpClient http = HttpClient.newHttpClient();
 
 	private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
@@ -56,6 +58,7 @@ final class PageCheck implements WebSocket.Listener {
 			}
 			else {
 				page.checkFlags(tab, args[2]);
+				page.checkStarter(tab);
 			}
 			tab.abort();
 		}
@@ -85,7 +88,8 @@ final class PageCheck implements WebSocket.Listener {
 		shows(tab, "three members, of which one leads and one is down",
 				"document.querySelectorAll('#members li').length === 3"
 						+ " && document.querySelectorAll('#members .unhealthy').length === 1"
-						+ " && /m\\d \\(leads\\)/.test(document.getElementById('members').textContent)");
+						+ " && /leads m\\d/.test(document.getElementById('members').textContent)");
+		checkStarter(tab);
 		ProcessHandle.of(processId).orElseThrow().destroyForcibly();
 		String outage = "document.getElementById('status').textContent === 'the cluster has no majority'";
 		shows(tab, "that the majority is lost", outage);
@@ -112,14 +116,102 @@ final class PageCheck implements WebSocket.Listener {
 				"document.getElementById('error').textContent.includes('needs a name')");
 		run("etcdctl", "del", "flags/page-rest");
 		shows(tab, "no row for a deleted flag", "!(" + row("page-rest", "two") + ")");
-		shows(tab, "the leader", "/sample-app@\\S+ \\(leads, serves this page\\)/"
-				+ ".test(document.getElementById('instances').textContent)");
+		shows(tab, "the leader",
+				"/leads sample-app@\\S+ serves this page/" + ".test(document.getElementById('instances').textContent)");
 		shows(tab, "the leader of the cluster",
 				"document.getElementById('cluster-leader').textContent === 'sample-app'");
 		evaluate(tab, "lost()");
 		run("etcdctl", "put", "flags/page-form", "4");
 		shows(tab, "changes while the connection was lost", row("page-form", "4"));
 		shows(tab, "that the stream is open again", "document.getElementById('status').textContent === 'live'");
+	}
+
+	/** The application has a data directory, and otherwise the settings of the sample. */
+	private void checkStarter(WebSocket tab) throws Exception {
+		showsText(tab, ".brand", "KV Server");
+		showsText(tab, "#store", "RocksDB.+data");
+		showsText(tab, "#interceptors dd", "^audit$");
+		showsText(tab, "#keepalive", "every 5 s.*after 2 h of silence, and waits 20 s");
+		if (command(tab, "#flag-card").waitFor() != 0) {
+			throw new IllegalStateException("The command for a flag has failed");
+		}
+		shows(tab, "the flag of its command", row("dark-mode", "on"));
+		checkLink(tab, "Console", "<html");
+		checkLink(tab, "/health", "\"health\":\"true\"");
+		checkLink(tab, "/version", "etcdserver");
+		checkLink(tab, "/metrics", "etcd_server_has_leader 1");
+		checkLink(tab, "Actuator", "/actuator/kv");
+		checkContest(tab, "#lock", "Take the lock", "holds", "Release", "An etcd client");
+		checkContest(tab, "#election", "Join the election", "leads", "Resign", "terminal");
+	}
+
+	private void checkLink(WebSocket tab, String label, String expected) throws Exception {
+		String url = text(tab,
+				"[...document.links].find((link) => !link.hidden && link.textContent === '" + label + "').href");
+		if (!request("GET", url, "").contains(expected)) {
+			throw new IllegalStateException(url + " does not contain " + expected);
+		}
+	}
+
+	/** The page and the command that it shows each wait for the other. */
+	private void checkContest(WebSocket tab, String card, String join, String wins, String giveUp, String rival)
+			throws Exception {
+		press(tab, card, join);
+		showsQueue(tab, card, wins + " This page");
+		Process etcdctl = command(tab, card);
+		try {
+			showsQueue(tab, card, wins + " This page", "waits " + rival);
+			if (etcdctl.inputReader().ready()) {
+				throw new IllegalStateException("etcdctl does not wait for " + card);
+			}
+			press(tab, card, giveUp);
+			showsQueue(tab, card, wins + " " + rival);
+			// It prints its key when it has won.
+			CompletableFuture.supplyAsync(() -> etcdctl.inputReader().lines().findFirst().orElseThrow())
+				.get(30, TimeUnit.SECONDS);
+			press(tab, card, join);
+			showsQueue(tab, card, wins + " " + rival, "waits This page");
+			press(tab, card, "Stop waiting");
+			showsQueue(tab, card, wins + " " + rival);
+			press(tab, card, join);
+			showsQueue(tab, card, wins + " " + rival, "waits This page");
+			run("sh", "-c", "kill -INT " + etcdctl.pid());
+			showsQueue(tab, card, wins + " This page");
+			press(tab, card, giveUp);
+			showsText(tab, card + " ol", "^$");
+		}
+		finally {
+			etcdctl.destroyForcibly();
+		}
+	}
+
+	/** Starts the command of a card, which must find the server by itself. */
+	private Process command(WebSocket tab, String card) throws Exception {
+		showsText(tab, card + " footer code", "^etcdctl ");
+		String line = text(tab, "document.querySelector('" + card + " footer code').textContent");
+		ProcessBuilder shell = new ProcessBuilder("sh", "-c", "exec " + line);
+		shell.environment().remove("ETCDCTL_ENDPOINTS");
+		return shell.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+	}
+
+	private void press(WebSocket tab, String card, String label) throws Exception {
+		showsText(tab, card + " header button", "^" + label + "$");
+		click(tab, card + " header button");
+	}
+
+	private void showsQueue(WebSocket tab, String card, String... rows) throws Exception {
+		String token = " fencing token \\d+";
+		showsText(tab, card + " ol", "^" + String.join(token, rows) + token + "$");
+	}
+
+	private void showsText(WebSocket tab, String selector, String pattern) throws Exception {
+		String element = "document.querySelector('" + selector + "')";
+		shows(tab, pattern + " in " + selector,
+				element + ".checkVisibility() && /" + pattern + "/.test(" + element + ".textContent)");
+	}
+
+	private String text(WebSocket tab, String expression) throws Exception {
+		return TEXT.matcher(evaluate(tab, expression)).results().findFirst().orElseThrow().group(1);
 	}
 
 	private void submit(WebSocket tab, String name, String value) throws Exception {

@@ -45,6 +45,11 @@ class SecureProfileTests {
 		assertThat(post("kv/compaction", "{\"revision\":1}", login("root", "first"))).contains("permission denied");
 	}
 
+	@Test
+	void commandsOfThePageLogIn(@Autowired ClientPortController controller) {
+		assertThat(controller.show()).isEqualTo(new ClientPortController.ClientPort(this.server.port(), false, true));
+	}
+
 	private String login(String user, String password) throws Exception {
 		return post("auth/authenticate", "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(user, password), "")
 			.replaceFirst("(?s).*\"token\":\"([^\"]+)\".*", "$1");

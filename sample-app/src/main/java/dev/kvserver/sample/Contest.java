@@ -1,0 +1,35 @@
+package dev.kvserver.sample;
+
+import java.util.Comparator;
+import java.util.List;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.KvClient;
+
+/**
+ * Who competes for a lock or in an election. Each client writes one key below the name.
+ *
+ * @param joined whether this instance competes
+ * @param entrants the holder or the leader, followed by those that wait
+ */
+record Contest(boolean joined, List<Entrant> entrants) {
+
+	static Contest read(KvClient client, String name, boolean joined) {
+		List<Entrant> entrants = client.getAll(name + "/")
+			.stream()
+			.sorted(Comparator.comparingLong(KvEntry::createRevision))
+			.map((key) -> new Entrant(key.text().replaceFirst("^holder=", ""), key.createRevision()))
+			.toList();
+		return new Contest(joined, entrants);
+	}
+
+	/**
+	 * One client.
+	 *
+	 * @param identity its name; empty for {@code etcdctl lock}, which gives none
+	 * @param token its fencing token
+	 */
+	record Entrant(String identity, long token) {
+	}
+
+}

@@ -1,0 +1,299 @@
+'use strict';
+
+// The table only shows data from the event stream, so that changes from all clients appear in all browsers.
+// All text is set as text, never as HTML.
+
+const TIMEOUT_MILLIS = 25_000; // the server sends all flags after each change, and every 10 seconds
+const RETRY_MILLIS = 2_000;
+const POLL_MILLIS = 1_000;
+const TEXT_MAX = 200;
+
+const byId = (id) => document.getElementById(id);
+const rows = new Map(); // by the flag's name
+
+// --- The table
+
+function row(name) {
+	let found = rows.get(name);
+	if (!found) {
+		found = document.createElement('tr');
+		const title = found.appendChild(document.createElement('th'));
+		title.scope = 'row';
+		title.textContent = name;
+		found.append(...Array.from({ length: 3 }, () => document.createElement('td')));
+		found.cells[3].append(button('Delete', `Delete ${name}`, () => send('DELETE', flagUrl(name))));
+		found.dataset.name = name;
+		const next = [...byId('flags').rows].find((other) => other.dataset.name > name);
+		byId('flags').insertBefore(found, next ?? null);
+		rows.set(name, found);
+	}
+	return found;
+}
+
+function button(text, label, action) {
+	const made = document.createElement('button');
+	made.type = 'button';
+	made.textContent = text;
+	made.ariaLabel = label;
+	made.addEventListener('click', action);
+	return made;
+}
+
+// Flags that are 'on' or 'off' get a switch, which stays the same element while it is used.
+function showValue(cell, { name, value }) {
+	const isSwitch = value === 'on' || value === 'off';
+	let control = cell.querySelector('button');
+	if (isSwitch && !control) {
+		control = button('', name, () => send('PUT', flagUrl(name), control.ariaChecked === 'true' ? 'off' : 'on'));
+		control.setAttribute('role', 'switch');
+		cell.replaceChildren(control);
+	}
+	if (isSwitch) {
+		control.ariaChecked = String(value === 'on');
+	}
+	(isSwitch ? control : cell).textContent = value.length > TEXT_MAX ? value.slice(0, TEXT_MAX) + '…' : value;
+}
+
+function show(flag) {
+	const changed = row(flag.name);
+	const state = JSON.stringify(flag);
+	if (changed.dataset.state !== state) {
+		changed.dataset.state = state;
+		showValue(changed.cells[1], flag);
+		changed.cells[2].textContent = flag.revision;
+		changed.classList.remove('changed');
+		void changed.offsetWidth; // restarts the animation
+		changed.classList.add('changed');
+	}
+}
+
+function remove(name) {
+	const gone = rows.get(name);
+	const hadFocus = gone?.contains(document.activeElement);
+	gone?.remove();
+	rows.delete(name);
+	if (hadFocus) {
+		byId('set').elements.name.focus();
+	}
+}
+
+// --- Event stream
+
+let stream;
+let timer;
+let connected; // undefined until the first attempt has ended
+let majority; // undefined until it is known
+
+function connect() {
+	stream?.close();
+	stream = new EventSource('api/flags');
+	stream.onopen = () => {
+		received();
+		showClientPort(); // the application may have restarted with other settings
+		showSettings();
+	};
+	stream.onerror = lost;
+	stream.onmessage = ({ data }) => {
+		received();
+		const flags = JSON.parse(data);
+		const names = new Set(flags.map((flag) => flag.name));
+		[...rows.keys()].filter((name) => !names.has(name)).forEach(remove);
+		flags.forEach(show);
+		byId('empty').hidden = rows.size > 0;
+	};
+}
+
+function received() {
+	connected = true;
+	showState();
+	clearTimeout(timer);
+	timer = setTimeout(lost, TIMEOUT_MILLIS);
+}
+
+// The browser does not reconnect after every failure, and not if the server sends nothing.
+function lost() {
+	connected = false;
+	showState();
+	stream.close();
+	clearTimeout(timer);
+	timer = setTimeout(connect, RETRY_MILLIS);
+}
+
+// Without a majority, the stream stays open, but repeats flags that may be old.
+function showState() {
+	if (connected === false) {
+		state('lost', 'connection lost, trying again');
+	}
+	else if (majority === false) {
+		state('outage', 'the cluster has no majority');
+	}
+	else if (connected && majority) {
+		state('live', 'live');
+	}
+}
+
+function state(name, text) {
+	const status = byId('status');
+	if (status.dataset.state !== name) {
+		status.dataset.state = name;
+		status.textContent = text;
+	}
+}
+
+// --- Requests
+
+// Slashes in the name are slashes in the path.
+const flagUrl = (name) => `api/flags/${name.split('/').map(encodeURIComponent).join('/')}`;
+
+const read = (url) => fetch(url).then((response) => response.ok && response.json()).catch(() => null);
+
+async function poll(action) {
+	await action();
+	setTimeout(poll, POLL_MILLIS, action);
+}
+
+async function send(method, url, value) {
+	byId('error').textContent = '';
+	try {
+		const response = await fetch(url, {
+			method, body: value, headers: value === undefined ? {} : { 'Content-Type': 'text/plain;charset=UTF-8' }
+		});
+		if (response.ok) {
+			return true;
+		}
+		const problem = await response.json().catch(() => ({}));
+		byId('error').textContent = `Failed: ${problem.detail ?? `the server responded with ${response.status}`}`;
+	}
+	catch {
+		byId('error').textContent = 'Failed: the server cannot be reached';
+	}
+	return false;
+}
+
+byId('set').addEventListener('submit', async (event) => {
+	event.preventDefault();
+	const { name, value } = event.target.elements;
+	if (await send('PUT', flagUrl(name.value.trim()), value.value)) {
+		event.target.reset();
+		name.focus();
+	}
+});
+
+// --- Instances and members
+
+let ownIdentity;
+
+function part(tag, textContent, className = '') {
+	return Object.assign(document.createElement(tag), { textContent, className });
+}
+
+function item(state, tone, name, note = '') {
+	const made = document.createElement('li');
+	made.append(part('span', state, `badge ${tone}`), ' ', part('span', name), ' ', part('small', note));
+	return made;
+}
+
+function memberItem({ name, learner, healthy }, leader) {
+	if (!healthy) {
+		return item('not ready', 'unhealthy', name, learner ? 'joins' : '');
+	}
+	return name === leader ? item('leads', 'good', name) : item(learner ? 'joins' : 'votes', '', name);
+}
+
+async function showInstances() {
+	const instances = await read('api/instances');
+	if (instances) {
+		const { self, leader, all, clusterLeader, members } = instances;
+		byId('instance-list').replaceChildren(...all.map((name) => item(
+			name === leader ? 'leads' : 'waits', name === leader ? 'good' : '',
+			name, name === self ? 'serves this page' : '')));
+		byId('members').replaceChildren(...members.map((member) => memberItem(member, clusterLeader)));
+		byId('cluster-leader').textContent = clusterLeader || 'none';
+		ownIdentity = self;
+		majority = instances.majority;
+		showState();
+	}
+	byId('instances').hidden = !instances;
+}
+
+// --- The lock and the election
+
+function contest(id, words) {
+	const control = byId(id).querySelector('header button');
+	const join = control.textContent;
+	let joined = false;
+	let latest; // a response that a later request has overtaken is not shown
+
+	async function refresh() {
+		const request = latest = read(`api/${id}`);
+		const found = await request;
+		if (found && request === latest) {
+			joined = found.joined;
+			const leave = found.entrants[0]?.identity === ownIdentity ? words.giveUp : 'Stop waiting';
+			control.textContent = joined ? leave : join;
+			control.classList.toggle('primary', !joined);
+			byId(id).querySelector('ol').replaceChildren(...found.entrants.map(({ identity, token }, place) => item(
+				place === 0 ? words.first : 'waits', place === 0 ? 'good' : '',
+				identity === ownIdentity ? 'This page' : identity || 'An etcd client', `fencing token ${token}`)));
+		}
+	}
+
+	control.addEventListener('click', () => send(joined ? 'DELETE' : 'PUT', `api/${id}`).then(refresh));
+	poll(refresh);
+}
+
+// --- Links, commands and settings
+
+async function showClientPort() {
+	const { port, tls, login } = await read('api/client-port') || {};
+	const url = `${tls ? 'https' : 'http'}://${location.hostname}:${port}`;
+	for (const link of document.querySelectorAll('[data-path]')) {
+		link.href = url + link.dataset.path;
+		link.hidden = !port;
+	}
+	const options = [port && url !== 'http://localhost:2379' && `--endpoints=${url}`, login && '--user=root'];
+	for (const code of document.querySelectorAll('[data-command]')) {
+		code.textContent = ['etcdctl', ...options.filter(Boolean), code.dataset.command].join(' ');
+	}
+}
+
+function setting(id, ...texts) {
+	byId(id).querySelectorAll('dd').forEach((line, i) => line.replaceChildren(texts[i]));
+}
+
+// Turns 'PT1M30S' into '1 min 30 s'.
+const duration = (iso) => iso.slice(2).replace('H', ' h ').replace('M', ' min ').replace('S', ' s').trim();
+
+// The Actuator reports what is in force, whether it comes from a property or from a bean.
+async function showSettings() {
+	const { store, interceptors, keepalive } = await read('actuator/kv') || {};
+	byId('settings').hidden = !store;
+	if (store) {
+		const { minTime, permitWithoutStream, interval, timeout } = keepalive;
+		setting('store', { memory: 'Memory', rocksdb: 'RocksDB', jdbc: 'Database' }[store.type],
+			store.dataDirectory ?? store.database
+				?? 'The data ends with this process. A data directory or a database would keep it.');
+		setting('interceptors', interceptors.join(' → ') || 'None', 'Each call of an etcd client passes this chain.'
+			+ (interceptors.includes('audit') ? " Look for its writes in the application's log." : ''));
+		setting('keepalive', `Clients may ping ${minTime === 'PT0S' ? 'at any rate' : `every ${duration(minTime)}`}`,
+			(permitWithoutStream ? '' : 'They must have an active call. ')
+			+ (interval === 'PT0S' ? 'The server sends no pings.'
+				: `The server pings after ${duration(interval)} of silence, `
+					+ `and waits ${duration(timeout)} for the response.`));
+	}
+}
+
+// Browsers only offer the clipboard on localhost and with TLS.
+for (const code of navigator.clipboard ? document.querySelectorAll('[data-command]') : []) {
+	code.after(button('Copy', null, async ({ target }) => {
+		await navigator.clipboard.writeText(code.textContent);
+		target.textContent = 'Copied';
+		setTimeout(() => target.replaceChildren('Copy'), 1_500);
+	}));
+}
+
+connect();
+poll(showInstances).then(() => {
+	contest('lock', { first: 'holds', giveUp: 'Release' });
+	contest('election', { first: 'leads', giveUp: 'Resign' });
+});
