@@ -3,6 +3,7 @@ package dev.kvserver.server;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import dev.kvserver.server.Loopback;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.Channel;
@@ -47,6 +48,22 @@ class ServerDescriptionTests {
 			assertThat(file.getFileDescriptorResponse().getFileDescriptorProtoList())
 				.anySatisfy((bytes) -> assertThat(FileDescriptorProto.parseFrom(bytes).getServiceList())
 					.anyMatch((service) -> service.getName().equals("KV")));
+		});
+	}
+
+	/** This is what {@code grpcurl describe} does without a symbol. */
+	@Test
+	void eachListedServiceCanBeResolved() throws Exception {
+		play((port) -> port.reflection(true), (channel) -> {
+			ServerReflectionResponse listed = reflect(channel,
+					ServerReflectionRequest.newBuilder().setListServices("").build())
+				.next();
+			assertThat(listed.getListServicesResponse().getServiceList()).isNotEmpty().allSatisfy((service) -> {
+				ServerReflectionRequest request = ServerReflectionRequest.newBuilder()
+					.setFileContainingSymbol(service.getName())
+					.build();
+				assertThat(reflect(channel, request).next().hasFileDescriptorResponse()).isTrue();
+			});
 		});
 	}
 

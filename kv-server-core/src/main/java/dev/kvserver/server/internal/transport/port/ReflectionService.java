@@ -52,6 +52,7 @@ public final class ReflectionService {
 	/** Describes services, in addition to reflection itself. */
 	public ReflectionService(List<ServerServiceDefinition> described) {
 		add(ServerReflectionRequest.getDescriptor().getFile());
+		add(io.grpc.reflection.v1alpha.ServerReflectionRequest.getDescriptor().getFile());
 		for (ServerServiceDefinition service : described) {
 			this.services.add(service.getServiceDescriptor().getName());
 			if (service.getServiceDescriptor().getSchemaDescriptor() instanceof ProtoFileDescriptorSupplier file) {
