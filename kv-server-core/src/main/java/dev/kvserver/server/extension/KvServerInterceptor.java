@@ -14,6 +14,9 @@ import io.grpc.ServerInterceptor;
  * the calls of the application's services on another gRPC server. No interceptor sees
  * what the application does through the embedded store.
  * <p>
+ * Requests and responses are the protobuf messages of their method, and the interceptor
+ * may replace them.
+ * <p>
  * An interceptor may block, since it runs on a pool of up to 200 threads and not on the
  * threads of the server. The same holds for the listener that it returns, and for a
  * {@code ServerCall} that it wraps and passes on. The events of one call are delivered

@@ -175,7 +175,7 @@ class ForwardingTests {
 			.build();
 		this.cluster.extensions = KvServerExtensions.builder()
 			.interceptors(List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant")),
-					KvInterceptors.guard(this::allows)))
+					KvInterceptors.guard(this::allows), new MessageCheck()))
 			.authenticator((call, headers) -> user(headers))
 			.webUi(EmptyWebUi.UI)
 			.build();

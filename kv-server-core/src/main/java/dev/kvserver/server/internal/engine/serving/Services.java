@@ -38,6 +38,7 @@ import dev.kvserver.server.internal.service.maintenance.MaintenanceService;
 import dev.kvserver.server.internal.service.maintenance.SnapshotStreams;
 import dev.kvserver.server.internal.service.rpc.OpenCalls;
 import dev.kvserver.server.internal.service.watch.grpc.CallWatchAuthorizer;
+import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
 import dev.kvserver.server.internal.service.watch.grpc.WatchService;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -155,11 +156,12 @@ public final class Services {
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		if (!added.isEmpty() || authenticator != null) {
 			boolean mayBlock = authenticator != null || added.stream().anyMatch(KvServerInterceptor::mayBlock);
+			List<ServerInterceptor> chain = WatchMessages.around(added);
 			interceptors.add(auth.first());
 			interceptors.add(LeaseLookup.of(engine.lessor(), engine.barrier()));
 			interceptors.add(new Choice((call, headers) -> mayBlock || LeaseLookup.isNeededBy(call),
-					new CompositeInterceptor(engine.workers().extensions().around(added)),
-					new CompositeInterceptor(added)));
+					new CompositeInterceptor(engine.workers().extensions().around(chain)),
+					new CompositeInterceptor(chain)));
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(engine.metrics().slowCalls());

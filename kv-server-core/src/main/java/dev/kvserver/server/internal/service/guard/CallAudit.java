@@ -30,6 +30,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.v3electionpb.CampaignResponse;
 import dev.kvserver.proto.v3lockpb.LockResponse;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
@@ -43,7 +44,7 @@ import dev.kvserver.server.internal.service.rpc.Statuses;
  * not logged, but logins and snapshots are. Values, passwords and tokens are never
  * logged.
  */
-public final class CallAudit implements KvServerInterceptor {
+public final class CallAudit implements KvServerInterceptor, KvBuiltInInterceptor {
 
 	/** The log category. */
 	public static final String CATEGORY = "dev.kvserver.audit";

@@ -16,6 +16,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvGuard;
@@ -25,7 +26,7 @@ import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.WatchRequests;
 
 /** Refuses requests by their effect, with etcd's "permission denied". Thread-safe. */
-public final class GuardInterceptor implements KvServerInterceptor {
+public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInterceptor {
 
 	/** Denying one of these methods also denies its operation in all other methods. */
 	private static final Map<Operation, MethodDescriptor<?, ?>> METHODS = Map.of(Operation.READ,

@@ -8,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
@@ -64,7 +65,7 @@ public final class FailedLogins implements KvLoginLimit {
 		return failed ? next.startCall(call, headers) : accept(call, headers, next);
 	}
 
-	private record NonBlocking(ServerInterceptor step) implements KvServerInterceptor {
+	private record NonBlocking(ServerInterceptor step) implements KvServerInterceptor, KvBuiltInInterceptor {
 
 		@Override
 		public boolean isNonBlocking() {

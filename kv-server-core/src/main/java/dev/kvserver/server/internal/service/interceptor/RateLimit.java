@@ -9,6 +9,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.rpc.Statuses;
@@ -22,7 +23,7 @@ import io.grpc.Status;
  * Limits how often each caller can start a call. The only state of a caller is the time
  * at which its whole burst is available again. Thread-safe.
  */
-public final class RateLimit implements KvServerInterceptor {
+public final class RateLimit implements KvServerInterceptor, KvBuiltInInterceptor {
 
 	/** Above this number, the least recently seen callers are evicted. */
 	private static final int CALLERS_MAX = 20_000;

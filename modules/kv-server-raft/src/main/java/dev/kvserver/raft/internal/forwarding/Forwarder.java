@@ -36,6 +36,7 @@ import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
+import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
@@ -123,7 +124,7 @@ public final class Forwarder implements AutoCloseable {
 		if (!added.isEmpty() || this.hasAuthenticator) {
 			interceptors.add(this.auth.first());
 			interceptors.add(new LeaseLookup(this::leaseKeys));
-			interceptors.addAll(this.threads.around(added));
+			interceptors.addAll(this.threads.around(WatchMessages.around(added)));
 			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(this.slowCalls);

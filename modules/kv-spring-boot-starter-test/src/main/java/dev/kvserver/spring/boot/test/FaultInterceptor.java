@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
@@ -16,7 +17,7 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /** Injects faults into calls over the network. */
-final class FaultInterceptor implements KvServerInterceptor {
+final class FaultInterceptor implements KvServerInterceptor, KvBuiltInInterceptor {
 
 	private final FaultScript script;
 

@@ -18,11 +18,12 @@ import io.grpc.ServiceDescriptor;
 
 /**
  * {@code etcdserverpb.Watch}. The watch loop encodes the responses, so the response type
- * of the method is {@code InputStream}.
+ * of the method is {@code InputStream}. {@link WatchMessages} hides that from the
+ * application.
  */
 public final class WatchService implements BindableService {
 
-	private static final MethodDescriptor<WatchRequest, InputStream> WATCH = MethodDescriptor
+	static final MethodDescriptor<WatchRequest, InputStream> WATCH = MethodDescriptor
 		.<WatchRequest, InputStream>newBuilder()
 		.setType(MethodDescriptor.MethodType.BIDI_STREAMING)
 		.setFullMethodName(WatchGrpc.getWatchMethod().getFullMethodName())

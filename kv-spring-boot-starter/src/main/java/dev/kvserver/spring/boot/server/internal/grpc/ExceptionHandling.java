@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ import static java.util.Objects.requireNonNull;
  * {@link GrpcExceptionHandler} beans and {@code @GrpcAdvice}. etcd's services report
  * their errors as statuses without a cause, which no handler sees.
  */
-final class ExceptionHandling implements ServerInterceptor {
+final class ExceptionHandling implements KvBuiltInInterceptor {
 
 	private static final Log logger = LogFactory.getLog(ExceptionHandling.class);
 
@@ -60,6 +61,12 @@ final class ExceptionHandling implements ServerInterceptor {
 		}
 		return new GrpcExceptionHandlerInterceptor(
 				new CompositeGrpcExceptionHandler(handlers.toArray(GrpcExceptionHandler[]::new)));
+	}
+
+	/** The application can replace the interceptor of Spring gRPC with a subclass. */
+	@Override
+	public boolean needsMessages() {
+		return this.handlers.getClass() != GrpcExceptionHandlerInterceptor.class;
 	}
 
 	@Override

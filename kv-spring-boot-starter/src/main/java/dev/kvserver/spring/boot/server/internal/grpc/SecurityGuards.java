@@ -20,6 +20,7 @@ import org.springframework.security.core.context.SecurityContextHolder;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvGuard;
 
 /** Connects guards with Spring Security, which has to be on the class path. */
@@ -55,7 +56,8 @@ final class SecurityGuards {
 	 */
 	static List<ServerInterceptor> methodRules(ServerInterceptor interceptor) {
 		return (interceptor instanceof AuthenticationProcessInterceptor)
-				? List.of(SecurityGuards::notePrincipal, new KvMethodRules(interceptor)) : List.of();
+				? List.of((KvBuiltInInterceptor) SecurityGuards::notePrincipal, new KvMethodRules(interceptor))
+				: List.of();
 	}
 
 	private static <Q, A> ServerCall.Listener<Q> notePrincipal(ServerCall<Q, A> call, Metadata headers,
@@ -74,7 +76,7 @@ final class SecurityGuards {
 	 * {@code etcdserverpb.*} does not match their methods. So their callers also need the
 	 * permission for the method of the KV service that they use.
 	 */
-	private record KvMethodRules(ServerInterceptor security) implements ServerInterceptor {
+	private record KvMethodRules(ServerInterceptor security) implements KvBuiltInInterceptor {
 
 		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

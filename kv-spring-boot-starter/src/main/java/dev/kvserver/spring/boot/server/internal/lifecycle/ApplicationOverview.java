@@ -14,6 +14,7 @@ import dev.kvserver.proto.inspectpb.Feature;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.properties.KvConfigProperties;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -30,7 +31,7 @@ import org.springframework.core.env.Environment;
  * Adds the application to the console's overview. As an interceptor, it only responds to
  * callers who have passed all checks, and also works on a replica that forwards the call.
  */
-final class ApplicationOverview implements KvServerInterceptor {
+final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterceptor {
 
 	private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 

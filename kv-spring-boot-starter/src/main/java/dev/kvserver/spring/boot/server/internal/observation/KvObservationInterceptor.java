@@ -5,6 +5,7 @@ import java.util.Set;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.server.observation.DefaultKvServerObservationConvention;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
@@ -23,7 +24,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * Creates an observation for each call, and for each write a second one for the time that
  * it waits for the log. Does nothing if there is no observation handler.
  */
-public final class KvObservationInterceptor implements KvServerInterceptor, SmartInitializingSingleton {
+public final class KvObservationInterceptor
+		implements KvServerInterceptor, KvBuiltInInterceptor, SmartInitializingSingleton {
 
 	private static final KvServerObservationConvention DEFAULT = new DefaultKvServerObservationConvention();
 

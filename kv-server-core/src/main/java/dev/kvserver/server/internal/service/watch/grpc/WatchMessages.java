@@ -1,0 +1,168 @@
+package dev.kvserver.server.internal.service.watch.grpc;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.service.rpc.CallMemory;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.service.rpc.EncodedMessages;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows the application a watch as the protocol declares it. Watch is the only method
+ * whose responses are already encoded when they leave the service, so they are parsed for
+ * the application's interceptors, and what these pass on is encoded again: <pre>
+ * transport &lt;- bytes - EncodingCall &lt;- interceptors &lt;- ParsingCall &lt;- bytes - service
+ * </pre>
+ *
+ * A message has to be in memory as a whole. So such a call takes no {@link ResponseParts
+ * parts}, and a revision that would need them cancels its watcher.
+ */
+public final class WatchMessages {
+
+	/** The estimated memory of the objects of an event, without its keys and values. */
+	private static final long EVENT_BYTES = 300;
+
+	private WatchMessages() {
+	}
+
+	/**
+	 * Returns interceptors, with the conversions around them if one of them needs
+	 * messages.
+	 * @param interceptors in the order in which a call passes them
+	 */
+	public static List<ServerInterceptor> around(List<ServerInterceptor> interceptors) {
+		if (interceptors.stream()
+			.allMatch((each) -> each instanceof KvBuiltInInterceptor own && !own.needsMessages())) {
+			return interceptors;
+		}
+		List<ServerInterceptor> all = new ArrayList<>();
+		all.add(WatchMessages::enter);
+		all.addAll(interceptors);
+		all.add(WatchMessages::leave);
+		return all;
+	}
+
+	/** Returns a service with the descriptors and the messages of the protocol. */
+	public static ServerServiceDefinition declared(ServerServiceDefinition service) {
+		ServerMethodDefinition<?, ?> watch = service.getMethod(WatchService.WATCH.getFullMethodName());
+		if (watch == null) {
+			return service;
+		}
+		@SuppressWarnings("unchecked") // these are the types of WatchService
+		var handler = (ServerCallHandler<WatchRequest, InputStream>) watch.getServerCallHandler();
+		return ServerServiceDefinition.builder(WatchGrpc.getServiceDescriptor())
+			.addMethod(WatchGrpc.getWatchMethod(), (call, headers) -> handler.startCall(new ParsingCall(call), headers))
+			.build();
+	}
+
+	@SuppressWarnings("unchecked") // leave restores the type that the service expects
+	private static <Q, A> ServerCall.Listener<Q> enter(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return next.startCall(isWatch(call)
+				? (ServerCall<Q, A>) new EncodingCall((ServerCall<WatchRequest, InputStream>) call) : call, headers);
+	}
+
+	@SuppressWarnings("unchecked") // enter has changed the type of the responses
+	private static <Q, A> ServerCall.Listener<Q> leave(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return next.startCall(isWatch(call)
+				? (ServerCall<Q, A>) new ParsingCall((ServerCall<WatchRequest, WatchResponse>) call) : call, headers);
+	}
+
+	private static boolean isWatch(ServerCall<?, ?> call) {
+		return call.getMethodDescriptor().getFullMethodName().equals(WatchService.WATCH.getFullMethodName());
+	}
+
+	/** Takes messages for a call that takes bytes. */
+	private static final class EncodingCall extends ConvertingCall<WatchResponse, InputStream> {
+
+		EncodingCall(ServerCall<WatchRequest, InputStream> call) {
+			super(call, WatchGrpc.getWatchMethod());
+		}
+
+		@Override
+		public void sendMessage(WatchResponse response) {
+			delegate().sendMessage(new ByteArrayInputStream(response.toByteArray()));
+		}
+
+	}
+
+	/** Takes bytes for a call that takes messages. */
+	private static final class ParsingCall extends ConvertingCall<InputStream, WatchResponse> {
+
+		private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
+
+		ParsingCall(ServerCall<WatchRequest, WatchResponse> call) {
+			super(call, WatchService.WATCH);
+		}
+
+		@Override
+		public Attributes getAttributes() {
+			return super.getAttributes().toBuilder()
+				.set(EncodedMessages.TAKEN, true)
+				.set(ResponseParts.TAKEN, false)
+				.build();
+		}
+
+		@Override
+		public void sendMessage(InputStream encoded) {
+			try {
+				if (encoded instanceof EncodedMessages many) {
+					sendEach(many.bytes());
+				}
+				else {
+					send(WatchResponse.parseFrom(encoded));
+				}
+			}
+			catch (IOException ex) {
+				throw new UncheckedIOException("The server cannot parse its own response of a watch", ex);
+			}
+		}
+
+		private void sendEach(byte[] bytes) throws IOException {
+			for (int at = 0; at < bytes.length;) {
+				int length = ByteBuffer.wrap(bytes).getInt(at + 1);
+				int from = at + EncodedMessages.PREFIX_BYTES;
+				send(WatchResponse.parser().parseFrom(bytes, from, length));
+				at = from + length;
+			}
+		}
+
+		/** The message is counted while interceptors have it, since they may block. */
+		private void send(WatchResponse response) {
+			long bytes = response.getSerializedSize() + EVENT_BYTES * response.getEventsCount();
+			if (this.tracker == null || bytes <= CallMemory.SMALL_BYTES) {
+				delegate().sendMessage(response);
+				return;
+			}
+			MemoryBudget budget = this.tracker.memory().responses();
+			budget.take(bytes);
+			try {
+				delegate().sendMessage(response);
+			}
+			finally {
+				budget.release(bytes);
+			}
+		}
+
+	}
+
+}
