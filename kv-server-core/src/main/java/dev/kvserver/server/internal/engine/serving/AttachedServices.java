@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.transport.port.InProcessPort;
+import dev.kvserver.server.options.KvServerOptions;
 
 import static java.util.Objects.requireNonNull;
 
@@ -48,17 +50,30 @@ public class AttachedServices {
 	private boolean advertised;
 
 	/**
-	 * Creates the services without an engine.
+	 * Creates etcd's services for a gRPC server of the application, without an engine.
+	 */
+	public AttachedServices(KvServerOptions options, Function<Engine, Services> source,
+			Function<Engine, List<ServerInterceptor>> interceptors) {
+		this(Services.descriptors(options), source, interceptors, OtherServerInterceptor.adapter(options));
+	}
+
+	/**
+	 * Creates services for a port of this server, without an engine.
 	 * @param descriptors the services to offer
 	 * @param source creates the services of an engine
 	 * @param interceptors creates the interceptors of an engine
 	 */
-	@SuppressWarnings("this-escape") // the handlers are only called later
 	public AttachedServices(List<ServiceDescriptor> descriptors, Function<Engine, Services> source,
 			Function<Engine, List<ServerInterceptor>> interceptors) {
+		this(descriptors, source, interceptors, UnaryOperator.identity());
+	}
+
+	@SuppressWarnings("this-escape") // the handlers are only called later
+	private AttachedServices(List<ServiceDescriptor> descriptors, Function<Engine, Services> source,
+			Function<Engine, List<ServerInterceptor>> interceptors, UnaryOperator<ServerServiceDefinition> adapter) {
 		this.source = source;
 		this.interceptors = interceptors;
-		this.definitions = descriptors.stream().map(this::delegating).toList();
+		this.definitions = descriptors.stream().map(this::delegating).map(adapter).toList();
 	}
 
 	/** Uses a new engine. */

@@ -122,8 +122,7 @@ public interface Topology extends AutoCloseable {
 	/** Returns the services for a gRPC server of the application. */
 	default AttachedServices services(KvServerOptions options, List<ServerInterceptor> added,
 			@Nullable KvAuthenticator authenticator, Supplier<List<String>> clientUrls) {
-		return new AttachedServices(Services.descriptors(options),
-				(engine) -> Services.forClients(options, engine, clientUrls),
+		return new AttachedServices(options, (engine) -> Services.forClients(options, engine, clientUrls),
 				(engine) -> Services.interceptors(options, engine, added, authenticator));
 	}
 

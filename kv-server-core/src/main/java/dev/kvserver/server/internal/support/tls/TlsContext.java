@@ -142,7 +142,7 @@ public final class TlsContext {
 		return (wanted == ClientAuthentication.REQUIRE) ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
 	}
 
-	private static X509TrustManager issuers(@Nullable TrustManagerFactory trust) {
+	static X509TrustManager issuers(@Nullable TrustManagerFactory trust) {
 		TrustManager[] managers = (trust != null) ? trust.getTrustManagers() : new TrustManager[0];
 		for (TrustManager manager : managers) {
 			if (manager instanceof X509TrustManager x509) {

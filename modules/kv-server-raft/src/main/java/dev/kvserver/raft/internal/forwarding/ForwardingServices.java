@@ -23,7 +23,7 @@ public final class ForwardingServices extends AttachedServices {
 
 	public ForwardingServices(KvServerOptions options, Forwarder forwarder, List<ServerInterceptor> added,
 			@Nullable KvAuthenticator authenticator, Supplier<List<String>> clientUrls) {
-		super(Services.descriptors(options), (engine) -> Services.forClients(options, engine, clientUrls),
+		super(options, (engine) -> Services.forClients(options, engine, clientUrls),
 				(engine) -> forwarder.before(added, Services.interceptors(options, engine, added, authenticator)));
 		this.forwarder = forwarder;
 	}

@@ -1,0 +1,227 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+
+import javax.net.ssl.SSLSession;
+
+import com.google.protobuf.MessageLite;
+import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
+import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.tls.CertifiedNames;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.Attributes;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does for the calls on a gRPC server of the application what the client port does for
+ * its own: it limits the size of requests and the memory of unread responses, and
+ * provides the common names of certificates. Thread-safe.
+ * <p>
+ * gRPC's API cannot discard what a client does not read. If such responses kept memory of
+ * the engine's budget, one suspended client could make the application wait for any time.
+ * So they have a budget of their own, and nothing waits for it: while it is used up, a
+ * large response ends its call with a status after which clients try again.
+ */
+final class OtherServerInterceptor implements ServerInterceptor {
+
+	/** What a stream may buffer without being counted. */
+	private static final int READY_BYTES_MAX = 128 << 10;
+
+	private static final Status UNREAD = Status.UNAVAILABLE
+		.withDescription("kvserver: the response was dropped, since clients have not read earlier ones");
+
+	private final int messageBytesMax;
+
+	private final MemoryBudget unread;
+
+	/** None unless the client port asks for certificates. */
+	private final @Nullable CertifiedNames names;
+
+	private OtherServerInterceptor(KvServerOptions options) {
+		this.messageBytesMax = options.port().maxMessageBytes();
+		this.unread = new MemoryBudget(MemoryPlan.of(options).bytes(MemoryShare.RESPONSES));
+		TlsOptions tls = options.port().tls();
+		this.names = (tls != null && tls.clientAuth() != ClientAuthentication.NONE) ? new CertifiedNames(tls) : null;
+	}
+
+	/** Returns what prepares each service for one gRPC server of the application. */
+	static UnaryOperator<ServerServiceDefinition> adapter(KvServerOptions options) {
+		List<ServerInterceptor> interceptors = List.of(new OtherServerInterceptor(options),
+				new ClosedCallInterceptor());
+		return (service) -> ServerInterceptors.interceptForward(WatchMessages.declared(service), interceptors);
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		LimitedCall<Q, A> limited = new LimitedCall<>(call, withCommonName(call.getAttributes()));
+		return new Events<>(next.startCall(limited, headers), limited);
+	}
+
+	private Attributes withCommonName(Attributes attributes) {
+		SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+		String name = (session != null && this.names != null) ? this.names.of(session) : null;
+		return (name != null) ? attributes.toBuilder().set(KvPort.COMMON_NAME, name).build() : attributes;
+	}
+
+	private static int size(Object message) {
+		return ((MessageLite) message).getSerializedSize();
+	}
+
+	/** It has a lock, since a request can end it while the service sends. */
+	private final class LimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+		private final Attributes attributes;
+
+		private final AtomicLong unreadBytes = new AtomicLong();
+
+		private volatile boolean closed;
+
+		private volatile boolean ended;
+
+		LimitedCall(ServerCall<Q, A> call, Attributes attributes) {
+			super(call);
+			this.attributes = attributes;
+		}
+
+		@Override
+		public Attributes getAttributes() {
+			return this.attributes;
+		}
+
+		@Override
+		public void setOnReadyThreshold(int bytes) {
+			super.setOnReadyThreshold(Math.min(bytes, READY_BYTES_MAX));
+		}
+
+		@Override
+		public synchronized void sendHeaders(Metadata headers) {
+			if (!this.closed) {
+				super.sendHeaders(headers);
+			}
+		}
+
+		@Override
+		public synchronized void sendMessage(A message) {
+			if (this.closed) {
+				return;
+			}
+			int bytes = size(message);
+			if (bytes <= ResponseMemory.FREE_BYTES) {
+				super.sendMessage(message);
+			}
+			else if (OtherServerInterceptor.this.unread.isUsedUp()) {
+				close(UNREAD, new Metadata());
+			}
+			else {
+				sendCounted(message, bytes);
+			}
+		}
+
+		private void sendCounted(A message, int bytes) {
+			OtherServerInterceptor.this.unread.take(bytes);
+			try {
+				super.sendMessage(message);
+			}
+			finally {
+				this.unreadBytes.addAndGet(bytes);
+				releaseIfRead();
+			}
+		}
+
+		/**
+		 * A single response is only flushed at the end, so readiness says nothing about
+		 * it.
+		 */
+		void releaseIfRead() {
+			if (this.unreadBytes.get() > 0
+					&& (this.ended || (!getMethodDescriptor().getType().serverSendsOneMessage() && isReady()))) {
+				OtherServerInterceptor.this.unread.release(this.unreadBytes.getAndSet(0));
+			}
+		}
+
+		@Override
+		public synchronized void close(Status status, Metadata trailers) {
+			if (!this.closed) {
+				super.close(status, trailers);
+				this.closed = true;
+			}
+		}
+
+		void end() {
+			this.ended = true;
+			releaseIfRead();
+		}
+
+	}
+
+	private final class Events<Q> extends SimpleForwardingServerCallListener<Q> {
+
+		private final LimitedCall<Q, ?> call;
+
+		Events(ServerCall.Listener<Q> listener, LimitedCall<Q, ?> call) {
+			super(listener);
+			this.call = call;
+		}
+
+		@Override
+		public void onMessage(Q message) {
+			int bytesMax = OtherServerInterceptor.this.messageBytesMax;
+			if (size(message) > bytesMax) {
+				this.call.close(
+						Status.RESOURCE_EXHAUSTED.withDescription(
+								"grpc: received message larger than max (" + size(message) + " vs. " + bytesMax + ")"),
+						new Metadata());
+			}
+			else if (!this.call.closed) {
+				super.onMessage(message);
+			}
+		}
+
+		@Override
+		public void onHalfClose() {
+			if (!this.call.closed) {
+				super.onHalfClose();
+			}
+		}
+
+		@Override
+		public void onReady() {
+			this.call.releaseIfRead();
+			super.onReady();
+		}
+
+		@Override
+		public void onCancel() {
+			this.call.end();
+			super.onCancel();
+		}
+
+		@Override
+		public void onComplete() {
+			this.call.end();
+			super.onComplete();
+		}
+
+	}
+
+}

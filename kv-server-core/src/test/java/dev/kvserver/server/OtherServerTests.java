@@ -1,0 +1,190 @@
+package dev.kvserver.server;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.options.AuthDeclaration;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsMaterial;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Waiting;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerCredentials;
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.TlsServerCredentials;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The limits and the users of the client port on a server of grpc-java. */
+@Timeout(120)
+@Tag("integration")
+class OtherServerTests {
+
+	private static final ByteString KEY = ByteString.copyFromUtf8("k");
+
+	private static final RangeRequest RANGE = RangeRequest.newBuilder().setKey(KEY).build();
+
+	private final Deque<Runnable> closers = new ArrayDeque<>();
+
+	@AfterEach
+	void close() {
+		this.closers.forEach(Runnable::run);
+	}
+
+	@Test
+	void requestAboveTheLimitOfThePortIsRefused() throws Exception {
+		RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[3 << 20])).build();
+		assertThat(range(withLargeValue(), request).getDescription())
+			.isEqualTo("grpc: received message larger than max (3145733 vs. 2097152)");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void unreadResponsesAreLimited(boolean watches) throws Exception {
+		Channel channel = withLargeValue();
+		List<TestCall<?, ?>> stalled = new ArrayList<>();
+		// A call is refused instead of stalling if the probe has the last memory.
+		Waiting.await("a refusal").until(() -> {
+			stalled.add(watches ? stall(channel, WatchGrpc.getWatchMethod(), watch())
+					: stall(channel, KVGrpc.getRangeMethod(), RANGE));
+			return range(channel, RANGE).getCode() == Status.Code.UNAVAILABLE;
+		});
+		assertThat(range(channel, RANGE.toBuilder().setKeysOnly(true).build()).isOk()).isTrue();
+		stalled.forEach(TestCall::cancel);
+		Waiting.await("free memory").until(() -> range(channel, RANGE).isOk());
+	}
+
+	@Test
+	void responsesThatWereReadTakeNoMemory() throws Exception {
+		Channel channel = withLargeValue();
+		for (int i = 0; i < 10; i++) {
+			assertThat(range(channel, RANGE).isOk()).isTrue();
+			var watch = TestCall.open(channel, WatchGrpc.getWatchMethod(), watch());
+			assertThat(watch.next().getCreated()).isTrue();
+			assertThat(watch.next().getEventsCount()).isOne();
+		}
+	}
+
+	@Test
+	void certificateOnlyNamesAUserIfTheClientPortAcceptsIt() throws Exception {
+		X509Bundle ca = authority();
+		TlsMaterial material = TlsMaterial.of(certificate("localhost", ca).toKeyManagerFactory(),
+				ca.toTrustManagerFactory());
+		TlsOptions tls = TlsOptions.builder(() -> material)
+			.clientAuth(ClientAuthentication.REQUIRE)
+			.allowedCommonNames(List.of("root", "alice"))
+			.build();
+		AuthOptions auth = AuthOptions.builder().bcryptCost(4).declaration(AuthDeclaration.ENABLED).build();
+		int port = serve(KvServerOptions.builder().port(PortOptions.builder().tls(tls).build()).auth(auth),
+				TlsServerCredentials.newBuilder()
+					.keyManager(material.keys().getKeyManagers())
+					.trustManager(InsecureTrustManagerFactory.INSTANCE.getTrustManagers())
+					.clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
+					.build());
+		List<Status.Code> codes = new ArrayList<>();
+		for (X509Bundle client : List.of(certificate("root", ca), certificate("alice", ca), certificate("bob", ca),
+				certificate("root", authority()))) {
+			codes.add(range(connect(port,
+					TlsChannelCredentials.newBuilder()
+						.keyManager(client.toKeyManagerFactory().getKeyManagers())
+						.trustManager(ca.toTrustManager())
+						.build()),
+					RANGE)
+				.getCode());
+		}
+		Status.Code anonymous = EtcdError.USER_EMPTY.status().getCode();
+		assertThat(codes).containsExactly(Status.Code.OK, Status.Code.PERMISSION_DENIED, anonymous, anonymous);
+	}
+
+	private static X509Bundle authority() throws Exception {
+		return new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
+	}
+
+	private static X509Bundle certificate(String name, X509Bundle ca) throws Exception {
+		return new CertificateBuilder().subject("CN=" + name).addSanDnsName(name).buildIssuedBy(ca);
+	}
+
+	private static WatchRequest watch() {
+		return WatchRequest.newBuilder()
+			.setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(1))
+			.build();
+	}
+
+	private static <Q, A> TestCall<Q, A> stall(Channel channel, MethodDescriptor<Q, A> method, Q request) {
+		TestCall<Q, A> call = new TestCall<>(channel.newCall(method, CallOptions.DEFAULT));
+		call.send(request);
+		call.halfClose();
+		return call;
+	}
+
+	private static Status range(Channel channel, RangeRequest request) {
+		return AuthServer.call(channel, KVGrpc.getRangeMethod(), request);
+	}
+
+	private Channel withLargeValue() throws IOException {
+		int port = serve(KvServerOptions.builder().port(PortOptions.builder().maxBufferedBytes(4 << 20).build()),
+				InsecureServerCredentials.create());
+		Channel channel = connect(port, InsecureChannelCredentials.create());
+		KVGrpc.newBlockingStub(channel)
+			.put(PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFrom(new byte[1 << 20])).build());
+		return channel;
+	}
+
+	private int serve(KvServerOptions.Builder options, ServerCredentials credentials) throws IOException {
+		KvServer server = KvServer.open(options.build());
+		this.closers.push(server::close);
+		Server other = NettyServerBuilder
+			.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
+			.directExecutor()
+			.addServices(server.grpcServices(List.of(), null).definitions())
+			.build()
+			.start();
+		this.closers.push(other::shutdownNow);
+		return other.getPort();
+	}
+
+	private Channel connect(int port, ChannelCredentials credentials) {
+		ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port, credentials)
+			.overrideAuthority("localhost")
+			.flowControlWindow(64 << 10)
+			.build();
+		this.closers.push(channel::shutdownNow);
+		return channel;
+	}
+
+}
