@@ -48,6 +48,12 @@ final class BothServers implements AutoCloseable {
 				Candidates.startWithTokens(token));
 	}
 
+	/** Starts the reference, and an application that serves on Spring's gRPC server. */
+	static BothServers withSpringsServer() {
+		return new BothServers(EtcdProcess.startFast(EtcdBinary.reference(), Candidates.progressFlag()),
+				Candidates.startOnSpringsServer(true));
+	}
+
 	/**
 	 * Runs a case on both servers and compares the responses.
 	 * @return the responses of the reference

@@ -53,7 +53,11 @@ class ErrorCasesTests {
 	/** The tag and the length of a field of more than 16 KiB. */
 	private static final int LARGE_FIELD_BYTES = 4;
 
-	private BothServers servers = new BothServers();
+	private final BothServers servers = start();
+
+	BothServers start() {
+		return new BothServers();
+	}
 
 	@BeforeAll
 	void write() {
@@ -78,7 +82,11 @@ class ErrorCasesTests {
 		assertThat(last.outcome().text()).as(what).isEqualTo(text);
 	}
 
-	static Stream<Arguments> cases() {
+	Stream<Arguments> cases() {
+		return Stream.concat(ofServices(), unknownMethods());
+	}
+
+	static Stream<Arguments> ofServices() {
 		return Stream.of(emptyKeys(), puts(), txns(), revisions(), sizes(), streams()).flatMap((some) -> some);
 	}
 
@@ -211,7 +219,12 @@ class ErrorCasesTests {
 						Code.UNIMPLEMENTED, "RangeStream does not support custom sort orders"),
 				arguments("filtered stream",
 						ask(KVGrpc.getRangeStreamMethod(), range.toBuilder().setMinModRevision(1).build()),
-						Code.UNIMPLEMENTED, "RangeStream does not support revision filters"),
+						Code.UNIMPLEMENTED, "RangeStream does not support revision filters"));
+	}
+
+	private static Stream<Arguments> unknownMethods() {
+		RangeRequest range = RangeRequest.newBuilder().setKey(KEY).build();
+		return Stream.of(
 				arguments("unknown method", ask(renamed("etcdserverpb.KV/Nothing"), range), Code.UNIMPLEMENTED,
 						"unknown method Nothing for service etcdserverpb.KV"),
 				arguments("unknown service", ask(renamed("etcdserverpb.Nothing/Range"), range), Code.UNIMPLEMENTED,

@@ -32,7 +32,11 @@ class WatchCasesTests {
 
 	private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
-	private final BothServers servers = new BothServers();
+	private final BothServers servers = start();
+
+	BothServers start() {
+		return new BothServers();
+	}
 
 	@AfterAll
 	void close() {

@@ -1,12 +1,14 @@
 package dev.kvserver.conformance.coordination;
 
 import java.util.Map;
+import java.util.function.Supplier;
 
 import dev.kvserver.conformance.process.Candidates;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.ServerUnderTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
@@ -31,19 +33,28 @@ class CoordinationDifferentialTests {
 	@ParameterizedTest(name = "durable: {0}")
 	@ValueSource(booleans = { true, false })
 	void manyClientsAreAnsweredAsByEtcd(boolean durable) {
+		compareWith(() -> Candidates.start(durable), ACTS);
+	}
+
+	@Test
+	void springsServerAnswersAsEtcdDoes() {
+		compareWith(() -> Candidates.startOnSpringsServer(false), ACTS / 3);
+	}
+
+	private void compareWith(Supplier<ServerUnderTest> started, int acts) {
 		LOGGER.info("Seed {} (-Dkv.seed={})", this.seed, this.seed);
 		try (EtcdProcess reference = EtcdProcess.startFast(EtcdBinary.reference());
-				ServerUnderTest candidate = Candidates.start(durable)) {
-			Map<String, Integer> counts = run(reference, candidate);
+				ServerUnderTest candidate = started.get()) {
+			Map<String, Integer> counts = run(reference, candidate, acts);
 			LOGGER.info("{} and {} are equal: {}", reference.name(), candidate.name(), counts);
 			assertThat(counts).isNotEmpty();
 		}
 	}
 
-	private Map<String, Integer> run(ServerUnderTest reference, ServerUnderTest candidate) {
+	private Map<String, Integer> run(ServerUnderTest reference, ServerUnderTest candidate, int acts) {
 		try (CoordinationSide left = new CoordinationSide(reference.port());
 				CoordinationSide right = new CoordinationSide(candidate.port())) {
-			return new CoordinationRun(left, right, this.seed).run(ACTS);
+			return new CoordinationRun(left, right, this.seed).run(acts);
 		}
 		catch (AssertionError ex) {
 			throw new AssertionError("With seed " + this.seed + ": " + ex.getMessage()

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.grpc.Connection;
@@ -27,6 +28,7 @@ import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
 import dev.kvserver.proto.etcdserverpb.AuthenticateResponse;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,9 +78,18 @@ class AuthDifferentialTests {
 		bothServersAnswerTheSame(seed, "jwt,sign-method=HS256,ttl=1h,priv-key=" + secret);
 	}
 
+	@Test
+	void simpleTokensOnSpringsServer() {
+		bothServersAnswerTheSame(1, "simple", () -> Candidates.startOnSpringsServer(false));
+	}
+
 	private void bothServersAnswerTheSame(long seed, String token) {
+		bothServersAnswerTheSame(seed, token, () -> Candidates.startWithTokens(token));
+	}
+
+	private void bothServersAnswerTheSame(long seed, String token, Supplier<ServerUnderTest> started) {
 		try (ServerUnderTest reference = EtcdProcess.startFast(EtcdBinary.reference(), "--auth-token=" + token);
-				ServerUnderTest candidate = Candidates.startWithTokens(token);
+				ServerUnderTest candidate = started.get();
 				Connection left = new Connection(reference.port());
 				Connection right = new Connection(candidate.port())) {
 			Dice dice = new Dice(seed);

@@ -17,6 +17,7 @@ import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.ServerUnderTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,10 +51,19 @@ class DifferentialTests {
 	@ParameterizedTest(name = "durable: {0}")
 	@ValueSource(booleans = { true, false })
 	void candidateAnswersAsEtcdDoes(boolean durable) {
+		compareWith(() -> Candidates.start(durable), STEPS);
+	}
+
+	@Tag("real-etcd")
+	@Test
+	void springsServerAnswersAsEtcdDoes() {
+		compareWith(() -> Candidates.startOnSpringsServer(false), STEPS / 3);
+	}
+
+	private void compareWith(Supplier<ServerUnderTest> started, int steps) {
 		compare((run) -> {
-			try (ServerUnderTest candidate = Candidates.start(durable);
-					Connection right = new Connection(candidate.port())) {
-				return withOutput(() -> run.run(List.of(right), STEPS), () -> String.join("\n", candidate.output()));
+			try (ServerUnderTest candidate = started.get(); Connection right = new Connection(candidate.port())) {
+				return withOutput(() -> run.run(List.of(right), steps), () -> String.join("\n", candidate.output()));
 			}
 		});
 	}

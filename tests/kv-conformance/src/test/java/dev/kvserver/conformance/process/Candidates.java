@@ -71,6 +71,17 @@ public final class Candidates {
 		return ours;
 	}
 
+	/**
+	 * Starts the sample application with etcd's services on Spring's gRPC server.
+	 * @param notifying whether it sends frequent progress notifications
+	 * @return the running application, with the port of that server
+	 */
+	public static ServerUnderTest startOnSpringsServer(boolean notifying) {
+		SampleAppProcess application = SampleAppProcess.onSpringsServer(notifying ? SHORT_INTERVAL : LONG_INTERVAL);
+		application.start();
+		return application;
+	}
+
 	private static ServerUnderTest startOurs(boolean durable, Duration progressInterval) {
 		OursProcess ours = new OursProcess(durable, progressInterval, "simple");
 		// With less, a watcher catches up on megabytes in smaller steps than on etcd.

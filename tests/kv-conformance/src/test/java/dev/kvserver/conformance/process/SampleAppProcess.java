@@ -24,15 +24,33 @@ public final class SampleAppProcess extends RestartableProcess {
 
 	private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
 
+	private static final Pattern SPRINGS_PORT = Pattern.compile("gRPC Server started, listening on .*port: (\\d+)");
+
 	private final List<String> arguments;
+
+	/** Finds the port that the clients of a test use. */
+	private final Pattern portLine;
 
 	/**
 	 * Creates the application without starting it.
 	 * @param arguments further arguments
 	 */
 	public SampleAppProcess(String... arguments) {
+		this(PORT, List.of(arguments));
+	}
+
+	private SampleAppProcess(Pattern portLine, List<String> arguments) {
 		super("sample-");
-		this.arguments = List.of(arguments);
+		this.portLine = portLine;
+		this.arguments = arguments;
+	}
+
+	/** Creates an application whose {@link #port()} is that of Spring's gRPC server. */
+	static SampleAppProcess onSpringsServer(Duration progressInterval) {
+		return new SampleAppProcess(SPRINGS_PORT,
+				List.of("--kv.server.grpc.expose-on-application-server=true", "--spring.grpc.server.address=127.0.0.1",
+						"--spring.grpc.server.port=0", "--kv.server.interceptors.audit=false",
+						"--kv.server.watch.progress-notify-interval=" + progressInterval.toMillis() + "ms"));
 	}
 
 	@Override
@@ -50,7 +68,7 @@ public final class SampleAppProcess extends RestartableProcess {
 		command.addAll(this.arguments);
 		run(command, READY, START_TIMEOUT);
 		servesOn(output().stream()
-			.map(PORT::matcher)
+			.map(this.portLine::matcher)
 			.filter(Matcher::find)
 			.map((port) -> Integer.parseInt(port.group(1)))
 			.findFirst()
