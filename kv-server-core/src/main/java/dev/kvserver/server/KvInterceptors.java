@@ -4,17 +4,21 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import io.grpc.ServerInterceptor;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.engine.serving.TlsRequirement;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.guard.GuardInterceptor;
 import dev.kvserver.server.internal.service.interceptor.FailedLogins;
 import dev.kvserver.server.internal.service.interceptor.RateLimit;
+import dev.kvserver.server.tls.TlsOptions;
 
 /**
  * The built-in interceptors, for {@link KvServerExtensions#interceptors()}. They are
@@ -26,6 +30,18 @@ public final class KvInterceptors {
 	private static final String ALL_METHODS = "/*";
 
 	private KvInterceptors() {
+	}
+
+	/**
+	 * Refuses calls of the {@linkplain KvServer#grpcServices services for other gRPC
+	 * servers} with PERMISSION_DENIED if they lack the TLS or the certificate that the
+	 * client port demands.
+	 * @param demanded the options of the client port
+	 * @return the interceptor
+	 */
+	@KvSpi
+	public static ServerInterceptor requireTls(TlsOptions demanded) {
+		return new TlsRequirement(demanded);
 	}
 
 	/**

@@ -11,6 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -47,6 +49,8 @@ class WithoutOwnServerTests {
 			assertThat(context.getBeanNamesForType(GrpcServerFactory.class)).isEmpty();
 			assertThat(call(context, Map.of())).isEqualTo("UNAUTHENTICATED Authentication failed");
 			assertThat(call(context, as("alice"))).isEqualTo("OK");
+			assertThat(context.getBean(InterceptorChain.class).interceptors()).as("watches keep their shared encoding")
+				.allMatch((each) -> each instanceof KvBuiltInInterceptor own && !own.needsMessages());
 			assertThat(output).contains("interceptors [security]").doesNotContain(WARNING);
 		}
 	}

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
+import org.springframework.util.unit.DataSize;
 
 /**
  * A kind of gRPC server that an application can have. An implementation also tells
@@ -12,10 +13,9 @@ public interface ApplicationServer {
 	/** Returns the name of the server in a sentence. */
 	String name();
 
-	/** Whether the application has such a server, if only within its process. */
-	boolean exists();
-
-	/** Whether it exists, and other processes will be able to connect to it. */
+	/**
+	 * Whether the application has it, and other processes will be able to connect to it.
+	 */
 	boolean listens();
 
 	/** Returns how its port is protected. Only called if it listens. */
@@ -26,6 +26,9 @@ public interface ApplicationServer {
 	 * them. Called before the server is built, and only if it listens.
 	 */
 	void permitPings(KeepaliveOptions policy);
+
+	/** Returns the size of the largest message that its properties accept. */
+	DataSize maxMessageSize();
 
 	/** Whether Spring Security authenticates its calls before they reach the chain. */
 	boolean authenticates();

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.grpc.ServerInterceptor;
@@ -31,6 +31,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
+import org.springframework.util.unit.DataSize;
 
 /**
  * The server of {@code net.devh}'s gRPC starter. That starter only finds services with
@@ -42,6 +43,9 @@ public final class DevhGrpcServer implements ApplicationServer {
 	private static final String REMEDY = "Set 'grpc.server.security.enabled=true' with a key and a certificate. For "
 			+ "client certificates, set 'grpc.server.security.client-auth=require', and "
 			+ "'grpc.server.security.trust-cert-collection' to the CAs of the client port.";
+
+	/** The default of grpc-java. */
+	private static final DataSize GRPC_MESSAGE_SIZE = DataSize.ofMegabytes(4);
 
 	private final ApplicationContext context;
 
@@ -70,17 +74,17 @@ public final class DevhGrpcServer implements ApplicationServer {
 	}
 
 	@Override
-	public boolean exists() {
-		return !factories().isEmpty();
+	public DataSize maxMessageSize() {
+		return Objects.requireNonNullElse(this.context.getBean(GrpcServerProperties.class).getMaxInboundMessageSize(),
+				GRPC_MESSAGE_SIZE);
 	}
 
 	@Override
 	public boolean listens() {
-		return !factories().stream().allMatch(InProcessGrpcServerFactory.class::isInstance);
-	}
-
-	private Collection<GrpcServerFactory> factories() {
-		return this.context.getBeansOfType(GrpcServerFactory.class).values();
+		return !this.context.getBeansOfType(GrpcServerFactory.class)
+			.values()
+			.stream()
+			.allMatch(InProcessGrpcServerFactory.class::isInstance);
 	}
 
 	@Override
@@ -91,7 +95,7 @@ public final class DevhGrpcServer implements ApplicationServer {
 		}
 		return new PortProtection(true,
 				(security.getProtocols() != null) ? List.of(security.getProtocols()) : List.of(),
-				(security.getClientAuth() == ClientAuth.REQUIRE) ? authorities(security) : List.of(), REMEDY);
+				(security.getClientAuth() == ClientAuth.REQUIRE) ? authorities(security) : List.of(), true, REMEDY);
 	}
 
 	/** Returns none for the JDK's public CAs, from which anybody gets a certificate. */

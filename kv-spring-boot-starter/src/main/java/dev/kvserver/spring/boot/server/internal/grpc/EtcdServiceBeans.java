@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.util.List;
+
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -9,6 +11,7 @@ import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -24,12 +27,15 @@ public final class EtcdServiceBeans {
 
 	@Bean
 	@ConditionalOnMissingBean
-	EtcdServices kvEtcdServices(KvServer server, ObjectProvider<InterceptorChain> chain) {
-		return new EtcdServices(server, chain::getObject);
+	EtcdServices kvEtcdServices(KvServer server, ObjectProvider<InterceptorChain> chain, ProtectionCheck protection,
+			ApplicationContext context) {
+		// In a servlet container, gRPC does not tell how a call is protected.
+		return new EtcdServices(server, chain::getObject,
+				ServletGrpcServer.existsIn(context) ? List.of() : protection.connectionChecks());
 	}
 
 	@Bean
-	@ConditionalOnClass(name = "org.springframework.grpc.server.service.GrpcServiceDiscoverer")
+	@ConditionalOnClass(name = ServiceDiscovererPostProcessor.DISCOVERER)
 	static ServiceDiscovererPostProcessor kvServiceDiscovererPostProcessor(ApplicationContext context) {
 		return new ServiceDiscovererPostProcessor(context);
 	}

@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,26 +44,32 @@ public final class EtcdServices extends PhasedLifecycle implements AutoCloseable
 
 	private final Supplier<InterceptorChain> chain;
 
+	/** Precede the chain. */
+	private final List<ServerInterceptor> connectionChecks;
+
 	private final List<KvGrpcServices> created = new CopyOnWriteArrayList<>();
 
 	private final Supplier<KvGrpcServices> withWholeChain = with(InterceptorChain::interceptors);
 
-	EtcdServices(KvServer server, Supplier<InterceptorChain> chain) {
+	EtcdServices(KvServer server, Supplier<InterceptorChain> chain, List<ServerInterceptor> connectionChecks) {
 		super(PHASE);
+		this.connectionChecks = connectionChecks;
 		this.server = server;
 		this.chain = chain;
 	}
 
 	/** Returns a service with all interceptors of the client port. */
 	EtcdService service(String name) {
-		return new EtcdService(name, this.withWholeChain);
+		return new NamedEtcdService(name, this.withWholeChain);
 	}
 
 	/** Returns a set of the services, which is created when it is first used. */
 	public Supplier<KvGrpcServices> with(Function<InterceptorChain, List<ServerInterceptor>> interceptors) {
 		return SingletonSupplier.of(() -> {
 			InterceptorChain current = this.chain.get();
-			KvGrpcServices services = this.server.grpcServices(interceptors.apply(current), current.authenticator());
+			List<ServerInterceptor> all = new ArrayList<>(this.connectionChecks);
+			all.addAll(interceptors.apply(current));
+			KvGrpcServices services = this.server.grpcServices(all, current.authenticator());
 			this.created.add(services);
 			services.resume();
 			return services;

@@ -11,6 +11,7 @@ import org.apache.commons.logging.LogFactory;
 
 import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
@@ -38,6 +39,8 @@ public final class ExposedServices implements SmartInitializingSingleton {
 
 	private final ObjectProvider<ApplicationServer> servers;
 
+	private volatile boolean served;
+
 	public ExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
 			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
 		this.server = server;
@@ -56,14 +59,25 @@ public final class ExposedServices implements SmartInitializingSingleton {
 	@Override
 	public void afterSingletonsInstantiated() {
 		this.server.requireMember();
-		if (this.servers.stream().noneMatch(ApplicationServer::exists)) {
-			logger.warn("'" + EtcdServices.EXPOSE + "' has no effect now, since neither the gRPC server of Spring Boot "
-					+ "nor that of net.devh is on. For another server, see docs/embed/grpc-server.md");
+		this.servers.stream().filter(ApplicationServer::listens).forEach(this::prepare);
+	}
+
+	private void prepare(ApplicationServer kind) {
+		PortOptions port = this.server.options().port();
+		this.protection.check(kind.name(), kind::protection);
+		kind.permitPings(port.keepalive());
+		if (port.maxRequestBytes() > kind.maxMessageSize().toBytes()) {
+			logger.warn("'kv.server.grpc.max-request-size' has no effect on " + kind.name()
+					+ ", whose limit for inbound messages is only " + kind.maxMessageSize());
 		}
-		this.servers.stream().filter(ApplicationServer::listens).forEach((each) -> {
-			this.protection.check(each.name(), each::protection);
-			each.permitPings(this.server.options().port().keepalive());
-		});
+	}
+
+	/** Warns if no server has the services. Called when all of them have started. */
+	public void warnUnlessServed() {
+		if (!this.served) {
+			logger.warn("'" + EtcdServices.EXPOSE + "' has no effect now, since no gRPC server of Spring Boot or of "
+					+ "net.devh has started with etcd's services. See docs/embed/grpc-server.md");
+		}
 	}
 
 	/**
@@ -79,6 +93,7 @@ public final class ExposedServices implements SmartInitializingSingleton {
 
 	/** Adds the addresses of a server to those of the store. */
 	void listening(ApplicationServer kind, Object owner, List<? extends SocketAddress> sockets) {
+		this.served = true;
 		if (kind.listens()) {
 			boolean tls = kind.protection().tls();
 			this.addresses.serverStarted(owner,

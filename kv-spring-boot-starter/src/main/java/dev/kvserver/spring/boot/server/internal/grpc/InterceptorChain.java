@@ -10,6 +10,7 @@ import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
@@ -239,12 +240,12 @@ public final class InterceptorChain {
 	/** Applies the login limit to each bean, since any of them may check passwords. */
 	private List<ServerInterceptor> withLoginLimit(Link link) {
 		if (this.logins != null && link.kind() != Kind.BUILT_IN) {
-			return List.of(this.logins.before(), link.interceptor(), this.logins.after());
+			return List.of(this.logins.before(), link.forServer(), this.logins.after());
 		}
 		if (this.logins != null && link.isRateLimit() && this.ownAuthenticator) {
 			return List.of(this.logins.before(), this.logins.afterAuthenticator(), link.interceptor());
 		}
-		return List.of(link.interceptor());
+		return List.of(link.forServer());
 	}
 
 	@Nullable KvLoginLimit logins() {
@@ -258,6 +259,16 @@ public final class InterceptorChain {
 	}
 
 	private record Link(String name, ServerInterceptor interceptor, Kind kind) {
+
+		/**
+		 * Spring Security's own class reads no responses, so watches keep their shared
+		 * encoding, and with it the revisions that are too large for one message in
+		 * memory.
+		 */
+		ServerInterceptor forServer() {
+			return (this.interceptor.getClass() == AuthenticationProcessInterceptor.class)
+					? (KvBuiltInInterceptor) this.interceptor::interceptCall : this.interceptor;
+		}
 
 		boolean isObservation() {
 			return this.kind == Kind.BUILT_IN && this.name.equals(BuiltInInterceptors.OBSERVATION);

@@ -1,14 +1,22 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-import org.springframework.beans.factory.ObjectProvider;
+import io.grpc.BindableService;
+import org.aopalliance.intercept.MethodInterceptor;
+
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.grpc.server.service.DefaultGrpcServiceDiscoverer;
 import org.springframework.grpc.server.service.GrpcServiceDiscoverer;
 import org.springframework.grpc.server.service.GrpcServiceSpec;
+import org.springframework.util.ClassUtils;
 
 /**
  * Decides what Spring gRPC finds of etcd's services. By itself, it would serve each
@@ -16,6 +24,8 @@ import org.springframework.grpc.server.service.GrpcServiceSpec;
  * so, and then without the global interceptors, since it adds those itself.
  */
 final class ServiceDiscovererPostProcessor implements BeanPostProcessor {
+
+	static final String DISCOVERER = "org.springframework.grpc.server.service.GrpcServiceDiscoverer";
 
 	private final ApplicationContext context;
 
@@ -25,7 +35,34 @@ final class ServiceDiscovererPostProcessor implements BeanPostProcessor {
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String name) {
-		return (bean instanceof GrpcServiceDiscoverer discoverer) ? new Discoverer(discoverer, this.context) : bean;
+		if (!(bean instanceof GrpcServiceDiscoverer original)) {
+			return bean;
+		}
+		Discoverer discoverer = new Discoverer(original, this.context);
+		if (bean.getClass() == DefaultGrpcServiceDiscoverer.class || Modifier.isFinal(bean.getClass().getModifiers())) {
+			return discoverer;
+		}
+		// The application may inject a discoverer of its own by its class.
+		ProxyFactory proxy = new ProxyFactory(bean);
+		proxy.setProxyTargetClass(true);
+		proxy.addAdvice((MethodInterceptor) (call) -> switch (call.getMethod().getName()) {
+			case "findServices" -> discoverer.findServices();
+			case "listServiceNames" -> discoverer.listServiceNames();
+			default -> call.proceed();
+		});
+		return proxy.getProxy(this.context.getClassLoader());
+	}
+
+	/** A child context finds the beans of its parent, but not its post-processors. */
+	static final class ForChildContexts implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+
+		@Override
+		public void initialize(ConfigurableApplicationContext context) {
+			if (context.getParent() != null && ClassUtils.isPresent(DISCOVERER, context.getClassLoader())) {
+				context.getBeanFactory().addBeanPostProcessor(new ServiceDiscovererPostProcessor(context));
+			}
+		}
+
 	}
 
 	/** Has the type of Spring Boot's bean, by which an application may inject it. */
@@ -33,27 +70,40 @@ final class ServiceDiscovererPostProcessor implements BeanPostProcessor {
 
 		private final GrpcServiceDiscoverer delegate;
 
-		private final ObjectProvider<ExposedServices> exposed;
+		private final ApplicationContext context;
 
 		Discoverer(GrpcServiceDiscoverer delegate, ApplicationContext context) {
 			super(context);
 			this.delegate = delegate;
-			this.exposed = context.getBeanProvider(ExposedServices.class);
+			this.context = context;
 		}
 
 		@Override
 		public List<GrpcServiceSpec> findServices() {
+			// Only the server of the context that has the store is checked and reported.
+			Optional<ExposedServices> exposed = this.context.getBeansOfType(ExposedServices.class)
+				.values()
+				.stream()
+				.findFirst();
 			List<GrpcServiceSpec> found = new ArrayList<>();
 			for (GrpcServiceSpec spec : this.delegate.findServices()) {
 				if (spec.service() instanceof EtcdService service) {
-					this.exposed.ifAvailable((services) -> found
-						.add(new GrpcServiceSpec(services.withoutGlobalInterceptors(service), spec.serviceInfo())));
+					exposed
+						.map((services) -> new GrpcServiceSpec(services.withoutGlobalInterceptors(service),
+								spec.serviceInfo()))
+						.ifPresent(found::add);
 				}
-				else {
+				else if (exposed.isPresent() || !wrapsEtcdService(spec.service())) {
 					found.add(spec);
 				}
 			}
 			return found;
+		}
+
+		/** A bean of the application stays, even if it implements a service of etcd. */
+		private boolean wrapsEtcdService(BindableService service) {
+			return this.context.getBeanProvider(BindableService.class).stream().noneMatch(service::equals)
+					&& EtcdServices.NAMES.contains(service.bindService().getServiceDescriptor().getName());
 		}
 
 		@Override

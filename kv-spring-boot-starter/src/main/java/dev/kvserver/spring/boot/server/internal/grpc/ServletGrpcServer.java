@@ -15,6 +15,7 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.unit.DataSize;
 
 /** The server of Spring Boot's gRPC starter if it runs in a servlet container. */
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -43,13 +44,13 @@ public final class ServletGrpcServer implements ApplicationServer {
 	}
 
 	@Override
-	public boolean exists() {
-		return existsIn(this.context);
+	public DataSize maxMessageSize() {
+		return this.context.getBean(SpringGrpcServer.class).maxMessageSize();
 	}
 
 	@Override
 	public boolean listens() {
-		return exists();
+		return existsIn(this.context);
 	}
 
 	@Override
@@ -71,7 +72,7 @@ public final class ServletGrpcServer implements ApplicationServer {
 	@EventListener
 	void started(WebServerInitializedEvent event) {
 		int port = event.getWebServer().getPort();
-		if (event.getApplicationContext().equals(this.context) && port > 0) {
+		if (event.getApplicationContext().equals(this.context) && port > 0 && listens()) {
 			InetAddress host = Binder.get(this.context.getEnvironment())
 				.bind("server.address", InetAddress.class)
 				.orElse(null);

@@ -22,6 +22,7 @@ import org.springframework.grpc.server.GrpcServerFactory;
 import org.springframework.grpc.server.lifecycle.GrpcServerShutdownEvent;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
+import org.springframework.util.unit.DataSize;
 
 /** The server of Spring Boot's gRPC starter, unless it runs in a servlet container. */
 public final class SpringGrpcServer implements ApplicationServer {
@@ -51,8 +52,8 @@ public final class SpringGrpcServer implements ApplicationServer {
 	}
 
 	@Override
-	public boolean exists() {
-		return existsIn(this.context);
+	public DataSize maxMessageSize() {
+		return properties().getInbound().getMessage().getMaxSize();
 	}
 
 	@Override
@@ -76,13 +77,13 @@ public final class SpringGrpcServer implements ApplicationServer {
 			return PortProtection.none(REMEDY);
 		}
 		if (!ssl.isSecure()) {
-			return new PortProtection(true, List.of(), List.of(),
+			return new PortProtection(true, List.of(), List.of(), true,
 					"Remove 'spring.grpc.server.ssl.secure=false'. " + REMEDY);
 		}
 		SslBundle bundle = this.context.getBean(SslBundles.class).getBundle(ssl.getBundle());
 		List<X509Certificate> authorities = (ssl.getClientAuth() == ClientAuth.REQUIRE)
 				? Authorities.of(bundle.getManagers().getTrustManagerFactory()) : List.of();
-		return new PortProtection(true, List.of(), authorities, REMEDY);
+		return new PortProtection(true, List.of(), authorities, true, REMEDY);
 	}
 
 	/** Changes the properties, after which Spring Boot applies all customizers. */

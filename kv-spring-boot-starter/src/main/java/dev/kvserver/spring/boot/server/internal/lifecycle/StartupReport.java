@@ -65,6 +65,7 @@ public final class StartupReport implements ApplicationListener<ContextRefreshed
 	public void onApplicationEvent(ContextRefreshedEvent event) {
 		if (!this.logged && event.getApplicationContext().equals(this.context)) {
 			log();
+			this.context.getBeansOfType(ExposedServices.class).values().forEach(ExposedServices::warnUnlessServed);
 		}
 	}
 

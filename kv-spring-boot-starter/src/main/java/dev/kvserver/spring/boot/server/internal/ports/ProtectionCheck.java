@@ -4,10 +4,12 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
 
+import io.grpc.ServerInterceptor;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -61,15 +63,35 @@ public final class ProtectionCheck {
 		String gap = gap(demanded, actual);
 		if (gap != null) {
 			refuse(name, gap, actual.remedy());
-			return;
+		}
+		else if (!actual.callsChecked() || this.lessProtectedAllowed) {
+			checkRestrictions(name, demanded, actual);
+		}
+	}
+
+	/** Checks the settings that {@link #connectionChecks()} would otherwise apply. */
+	private void checkRestrictions(String name, TlsOptions demanded, PortProtection actual) {
+		if (demanded.minVersion() == TlsVersion.TLS1_3
+				&& !actual.protocols().equals(List.of(TlsVersion.TLS1_3.protocol()))) {
+			refuse(name, "accepts versions of TLS below 'kv.server.tls.min-version'",
+					"Remove that property, or enable only the protocol TLSv1.3 there.");
 		}
 		String restriction = restriction(demanded);
 		if (restriction != null) {
-			refuse(name, "does not apply '" + restriction + "'",
-					"Only the client port can apply that property. "
-							+ "Serve the store only there, or remove the property and give the allowed clients "
-							+ "a CA of their own.");
+			refuse(name, "does not apply '" + restriction + "'", "Do not serve the store there, "
+					+ "or remove the property and give the allowed clients a CA of their own.");
 		}
+	}
+
+	/**
+	 * Returns what applies the same rule to each call on another gRPC server. A server
+	 * that the application builds in code need not follow any properties.
+	 * @return the interceptors, none if all connections are allowed
+	 */
+	public List<ServerInterceptor> connectionChecks() {
+		TlsOptions demanded = demandedTls();
+		return (demanded == null || this.lessProtectedAllowed) ? List.of()
+				: List.of(KvInterceptors.requireTls(demanded));
 	}
 
 	/** The settings also count while the client port is closed, and has no address. */
@@ -84,10 +106,6 @@ public final class ProtectionCheck {
 	private static @Nullable String gap(TlsOptions demanded, PortProtection actual) {
 		if (!actual.tls()) {
 			return "accepts connections without TLS";
-		}
-		if (demanded.minVersion() == TlsVersion.TLS1_3
-				&& !actual.protocols().equals(List.of(TlsVersion.TLS1_3.protocol()))) {
-			return "accepts versions of TLS below 'kv.server.tls.min-version'";
 		}
 		if (demanded.clientAuth() != ClientAuthentication.REQUIRE) {
 			return null;

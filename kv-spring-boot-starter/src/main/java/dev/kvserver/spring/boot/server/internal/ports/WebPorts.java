@@ -55,7 +55,8 @@ public final class WebPorts {
 		String[] protocols = bundle.getOptions().getEnabledProtocols();
 		List<X509Certificate> authorities = (ssl.getClientAuth() == Ssl.ClientAuth.NEED)
 				? Authorities.of(bundle.getManagers().getTrustManagerFactory()) : List.of();
-		return new PortProtection(true, (protocols != null) ? List.of(protocols) : List.of(), authorities, remedy);
+		return new PortProtection(true, (protocols != null) ? List.of(protocols) : List.of(), authorities, false,
+				remedy);
 	}
 
 	private static @Nullable Ssl ssl(String prefix, ApplicationContext context) {

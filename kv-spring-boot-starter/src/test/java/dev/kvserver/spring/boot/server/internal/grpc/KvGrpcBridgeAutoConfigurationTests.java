@@ -13,6 +13,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -35,9 +36,13 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfig
 import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
 import dev.kvserver.testing.Pings;
+import org.springframework.aop.framework.autoproxy.BeanNameAutoProxyCreator;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerServicesAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.health.GrpcServerHealthAutoConfiguration;
@@ -46,13 +51,16 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.GrpcServerFactory;
 import org.springframework.grpc.server.ServerBuilderCustomizer;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+import org.springframework.grpc.server.service.DefaultGrpcServiceDiscoverer;
 import org.springframework.grpc.server.service.GrpcServiceDiscoverer;
+import org.springframework.grpc.server.service.GrpcServiceSpec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -203,6 +211,49 @@ class KvGrpcBridgeAutoConfigurationTests {
 			.run((context) -> assertThat(output).containsOnlyOnce("expose-on-application-server' has no effect"));
 	}
 
+	@Test
+	void requestSizeAboveTheLimitOfTheServerIsReported(CapturedOutput output) {
+		this.contextRunner.withPropertyValues(EXPOSE, "kv.server.grpc.max-request-size=5MB")
+			.run((context) -> assertThat(output).containsOnlyOnce("max-request-size' has no effect on Spring Boot's"));
+	}
+
+	@Test
+	void childContextDoesNotServeTheStoreOfItsParent() {
+		this.contextRunner.run((parent) -> {
+			try (ConfigurableApplicationContext child = new SpringApplicationBuilder(OwnService.class, OnlyGrpc.class)
+				.parent(parent.getSourceApplicationContext())
+				.web(WebApplicationType.NONE)
+				.run()) {
+				assertNoStore(child);
+			}
+		});
+	}
+
+	@Test
+	void discovererOfTheApplicationKeepsItsTypeAndDoesNotServeTheStore() {
+		this.contextRunner.withUserConfiguration(OwnService.class, WrappingDiscoverer.class).run((context) -> {
+			assertThat(context.getBean(WrappingDiscoverer.class).listServiceNames()).contains("app.Own");
+			assertNoStore(context);
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void proxiesOfTheBeansDoNotServeTheStore(boolean byClass) {
+		BeanNameAutoProxyCreator proxies = new BeanNameAutoProxyCreator();
+		proxies.setBeanNames("kvKvService");
+		proxies.setProxyTargetClass(byClass);
+		this.contextRunner.withUserConfiguration(OwnService.class)
+			.withBean(BeanNameAutoProxyCreator.class, () -> proxies)
+			.run(KvGrpcBridgeAutoConfigurationTests::assertNoStore);
+	}
+
+	private static void assertNoStore(ApplicationContext context) {
+		try (GrpcClient client = new GrpcClient(port(context))) {
+			assertThatThrownBy(() -> client.get("a")).hasMessageStartingWith("UNIMPLEMENTED");
+		}
+	}
+
 	private static int port(ApplicationContext context) {
 		return context.getBean(GrpcServerLifecycle.class).getPort();
 	}
@@ -325,6 +376,26 @@ class KvGrpcBridgeAutoConfigurationTests {
 				.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
 			ofTheApplication.forEach(builder::addService);
 			return builder.addService(kv).build();
+		}
+
+	}
+
+	@ImportAutoConfiguration(GrpcServerAutoConfiguration.class)
+	static class OnlyGrpc {
+
+	}
+
+	static class WrappingDiscoverer extends DefaultGrpcServiceDiscoverer {
+
+		WrappingDiscoverer(ApplicationContext context) {
+			super(context);
+		}
+
+		@Override
+		public List<GrpcServiceSpec> findServices() {
+			return super.findServices().stream()
+				.map((spec) -> new GrpcServiceSpec(() -> ServerInterceptors.intercept(spec.service()), null))
+				.toList();
 		}
 
 	}

@@ -1,8 +1,16 @@
 package dev.kvserver.spring.boot.server.internal.ports;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+
+import io.grpc.BindableService;
 import io.grpc.Grpc;
+import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.TlsServerCredentials;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,12 +79,47 @@ class ProtectionCheckTests {
 
 	@Test
 	void adviceLeadsToAServerThatDemandsCertificates() {
-		this.asAdvised.run((context) -> {
-			int port = context.getBean(GrpcServerLifecycle.class).getPort();
-			try (GrpcClient known = client(port, OURS.issue("CN=a"));
-					GrpcClient stranger = client(port, OTHERS.issue("CN=a"))) {
-				assertThat(known.clientUrls()).contains("https://127.0.0.1:" + port);
-				assertThatThrownBy(() -> stranger.get("a")).isInstanceOf(StatusRuntimeException.class);
+		this.asAdvised.withPropertyValues("kv.server.tls.allowed-cn=a", "kv.server.tls.min-version=TLS1.3")
+			.run((context) -> {
+				int port = context.getBean(GrpcServerLifecycle.class).getPort();
+				try (GrpcClient known = client(port, OURS.issue("CN=a"));
+						GrpcClient otherName = client(port, OURS.issue("CN=b"));
+						GrpcClient stranger = client(port, OTHERS.issue("CN=a"))) {
+					assertThat(known.clientUrls()).contains("https://127.0.0.1:" + port);
+					assertThatThrownBy(() -> otherName.get("a")).hasMessageStartingWith("PERMISSION_DENIED");
+					assertThatThrownBy(() -> stranger.get("a")).isInstanceOf(StatusRuntimeException.class);
+				}
+			});
+	}
+
+	@Test
+	void serverThatIsBuiltInCodeOnlyServesWhomTheClientPortWouldServe() {
+		this.withCertificates.withPropertyValues("kv.server.tls.allowed-cn=a").run((context) -> {
+			BindableService service = context.getBean("kvKvService", BindableService.class);
+			InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+			Server plain = NettyServerBuilder.forAddress(any).addService(service).build().start();
+			Server trusting = NettyServerBuilder
+				.forAddress(any,
+						TlsServerCredentials.newBuilder()
+							.keyManager(OURS.keys().getKeyManagers())
+							.trustManager(InsecureTrustManagerFactory.INSTANCE.getTrustManagers())
+							.clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
+							.build())
+				.addService(service)
+				.build()
+				.start();
+			try (GrpcClient withoutTls = new GrpcClient(plain.getPort());
+					GrpcClient known = client(trusting.getPort(), OURS.issue("CN=a"));
+					GrpcClient otherName = client(trusting.getPort(), OURS.issue("CN=b"));
+					GrpcClient stranger = client(trusting.getPort(), OTHERS.issue("CN=a"))) {
+				assertThat(known.get("a")).isNull();
+				assertThatThrownBy(() -> withoutTls.get("a")).hasMessageEndingWith("a connection with TLS");
+				assertThatThrownBy(() -> otherName.get("a")).hasMessageEndingWith("an accepted client certificate");
+				assertThatThrownBy(() -> stranger.get("a")).hasMessageEndingWith("an accepted client certificate");
+			}
+			finally {
+				plain.shutdownNow();
+				trusting.shutdownNow();
 			}
 		});
 	}
@@ -96,9 +139,7 @@ class ProtectionCheckTests {
 	@CsvSource({ "spring.grpc.server.ssl.enabled=false, without TLS",
 			"spring.grpc.server.ssl.client-auth=optional, without a trusted certificate",
 			"spring.grpc.server.ssl.secure=false, without a trusted certificate",
-			"spring.grpc.server.ssl.bundle=other, also trusts the CA", "kv.server.tls.allowed-cn=a, tls.allowed-cn",
-			"kv.server.tls.allowed-hostnames=a, tls.allowed-hostnames",
-			"kv.server.tls.min-version=TLS1.3, tls.min-version" })
+			"spring.grpc.server.ssl.bundle=other, also trusts the CA" })
 	void eachGapIsNamed(String setting, String gap) {
 		assertRefused(this.asAdvised.withPropertyValues(setting), gap);
 	}
@@ -134,6 +175,11 @@ class ProtectionCheckTests {
 		WebApplicationContextRunner secured = open.withPropertyValues("server.ssl.bundle=kv",
 				"server.ssl.client-auth=need");
 		assertStarts(secured);
+		assertRefused(secured.withPropertyValues("kv.server.tls.allowed-cn=a"), "tls.allowed-cn");
+		assertRefused(secured.withPropertyValues("kv.server.tls.allowed-hostnames=a"), "tls.allowed-hostnames");
+		assertRefused(secured.withPropertyValues("kv.server.tls.min-version=TLS1.3"), "tls.min-version");
+		assertStarts(secured.withPropertyValues("kv.server.tls.min-version=TLS1.3",
+				"spring.ssl.bundle.pem.kv.options.enabled-protocols=TLSv1.3"));
 		assertStarts(secured.withPropertyValues("management.server.port=0"));
 		assertRefused(secured.withPropertyValues("management.server.port=0", "management.server.ssl.enabled=false"),
 				"'management.server.ssl.bundle'");

@@ -1,0 +1,69 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import javax.net.ssl.SSLSession;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.grpc.inprocess.InProcessSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.server.tls.TlsVersion;
+
+/**
+ * Refuses a call on another gRPC server if the client port would have refused its
+ * connection. Calls within the process have none. Immutable.
+ */
+public final class TlsRequirement implements KvServerInterceptor {
+
+	private final TlsOptions demanded;
+
+	public TlsRequirement(TlsOptions demanded) {
+		this.demanded = demanded;
+	}
+
+	@Override
+	public boolean isNonBlocking() {
+		return true;
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		String missing = missing(call.getAttributes());
+		if (missing == null) {
+			return next.startCall(call, headers);
+		}
+		call.close(
+				Status.PERMISSION_DENIED.withDescription("kvserver: the TLS settings of the server require " + missing),
+				new Metadata());
+		return new ServerCall.Listener<>() {
+		};
+	}
+
+	private @Nullable String missing(Attributes connection) {
+		if (connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress) {
+			return null;
+		}
+		SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+		if (session == null) {
+			return "a connection with TLS";
+		}
+		if (this.demanded.minVersion() == TlsVersion.TLS1_3
+				&& !session.getProtocol().equals(TlsVersion.TLS1_3.protocol())) {
+			return "TLS 1.3";
+		}
+		// OtherServerInterceptor only provides the name of an accepted certificate.
+		boolean certified = connection.get(KvPort.COMMON_NAME) != null;
+		return (certified || this.demanded.clientAuth() != ClientAuthentication.REQUIRE) ? null
+				: "an accepted client certificate";
+	}
+
+}
