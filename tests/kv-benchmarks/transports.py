@@ -23,7 +23,7 @@ def warm_up(server, name):
 
 def run(given):
     sample, port = sample_app(given.java), free_port()
-    arguments = ['--kv.server.grpc.expose-on-application-server=true', '--kv.server.interceptors.audit=false',
+    arguments = ['--kv.server.grpc.expose-on-application-server=true',
                  '--spring.grpc.server.address=127.0.0.1', f'--spring.grpc.server.port={port}']
     with closing(Server('the sample', lambda server: sample(server) + arguments, False)) as ours:
         ours.prepare()

@@ -49,7 +49,7 @@ public final class SampleAppProcess extends RestartableProcess {
 	static SampleAppProcess onSpringsServer(Duration progressInterval) {
 		return new SampleAppProcess(SPRINGS_PORT,
 				List.of("--kv.server.grpc.expose-on-application-server=true", "--spring.grpc.server.address=127.0.0.1",
-						"--spring.grpc.server.port=0", "--kv.server.interceptors.audit=false",
+						"--spring.grpc.server.port=0",
 						"--kv.server.watch.progress-notify-interval=" + progressInterval.toMillis() + "ms"));
 	}
 
