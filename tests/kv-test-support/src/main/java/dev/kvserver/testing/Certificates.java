@@ -1,10 +1,17 @@
 package dev.kvserver.testing;
 
+import java.util.Date;
+import java.util.stream.Stream;
+
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.cert.X509v2CRLBuilder;
+import org.bouncycastle.cert.jcajce.JcaX500NameUtil;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A certificate authority, and a server certificate for localhost. */
 public final class Certificates {
@@ -48,6 +55,19 @@ public final class Certificates {
 	/** Returns the certificate of the authority. */
 	public String authority() {
 		return this.authority.getCertificatePEM();
+	}
+
+	/** Returns a list of revoked certificates, in DER format. */
+	public byte[] revocationList(X509Bundle... revoked) throws Exception {
+		Date issued = this.authority.getCertificate().getNotBefore();
+		X509v2CRLBuilder list = new X509v2CRLBuilder(JcaX500NameUtil.getSubject(this.authority.getCertificate()),
+				issued);
+		Stream.of(revoked)
+			.forEach((each) -> list.addCRLEntry(each.getCertificate().getSerialNumber(), issued,
+					CRLReason.keyCompromise));
+		return list
+			.build(new JcaContentSignerBuilder("SHA256withECDSA").build(this.authority.getKeyPair().getPrivate()))
+			.getEncoded();
 	}
 
 	/** Returns a manager that trusts the authority. */

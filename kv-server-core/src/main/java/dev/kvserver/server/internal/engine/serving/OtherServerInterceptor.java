@@ -7,17 +7,6 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLSession;
 
 import com.google.protobuf.MessageLite;
-import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
-import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
-import dev.kvserver.server.internal.support.tls.CertifiedNames;
-import dev.kvserver.server.internal.transport.port.KvPort;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
-import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -30,6 +19,18 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
+import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.tls.CertifiedNames;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsOptions;
 
 /**
  * Does for the calls on a gRPC server of the application what the client port does for
@@ -79,7 +80,7 @@ final class OtherServerInterceptor implements ServerInterceptor {
 
 	private Attributes withCommonName(Attributes attributes) {
 		SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-		String name = (session != null && this.names != null) ? this.names.of(session) : null;
+		String name = (session != null && this.names != null) ? this.names.of(attributes, session) : null;
 		return (name != null) ? attributes.toBuilder().set(KvPort.COMMON_NAME, name).build() : attributes;
 	}
 

@@ -3,22 +3,21 @@ package dev.kvserver.server.internal.support.tls;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.Optional;
 
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509TrustManager;
 
 import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
+import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.CacheLoader;
-import com.google.common.cache.LoadingCache;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.support.crypto.CertificateNames;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.tls.TlsOptions;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 import static java.util.Objects.requireNonNull;
 
@@ -32,18 +31,13 @@ public final class CertifiedNames {
 
 	private static final Logger logger = LimitedLogger.getLogger(CertifiedNames.class);
 
-	/** How long authorities and results are used before they are determined again. */
+	/** How long the authorities are used before they are loaded again. */
 	private static final Duration KEPT = Duration.ofSeconds(30);
-
-	private static final int SESSIONS_MAX = 10_000;
 
 	private final Supplier<X509TrustManager> trust;
 
-	private final LoadingCache<SSLSession, Optional<String>> names = CacheBuilder.newBuilder()
-		.weakKeys()
-		.maximumSize(SESSIONS_MAX)
-		.expireAfterWrite(KEPT)
-		.build(CacheLoader.from(this::verify));
+	/** As on the client port, an accepted connection outlives its certificate. */
+	private final Cache<Object, String> accepted = CacheBuilder.newBuilder().weakKeys().build();
 
 	/** Takes the options of a client port that asks for certificates. */
 	public CertifiedNames(TlsOptions options) {
@@ -54,24 +48,26 @@ public final class CertifiedNames {
 
 	/**
 	 * Returns the common name of a client. May block to read files.
+	 * @param connection identifies the connection, since another one can resume its
+	 * session
 	 * @return {@code null} if the client has no certificate that the client port accepts
 	 */
-	public @Nullable String of(SSLSession session) {
-		return this.names.getUnchecked(session).orElse(null);
+	public @Nullable String of(Object connection, SSLSession session) {
+		return this.accepted.asMap().computeIfAbsent(connection, (key) -> verify(session));
 	}
 
-	private Optional<String> verify(SSLSession session) {
+	private @Nullable String verify(SSLSession session) {
 		X509Certificate[] chain = ClientCertificates.of(session);
 		if (chain.length == 0) {
-			return Optional.empty();
+			return null;
 		}
 		try {
 			requireNonNull(this.trust.get()).checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
-			return Optional.of(CertificateNames.commonName(chain[0]));
+			return CertificateNames.commonName(chain[0]);
 		}
 		catch (CertificateException | TlsException ex) {
-			logger.warn("A certificate names no user, since the client port would refuse it: {}", ex.getMessage());
-			return Optional.empty();
+			logger.warn("The TLS settings refuse a client certificate on another server: {}", ex.getMessage());
+			return null;
 		}
 	}
 

@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.server.internal.ports;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 import io.grpc.BindableService;
 import io.grpc.Grpc;
@@ -14,6 +16,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,6 +123,21 @@ class ProtectionCheckTests {
 			finally {
 				plain.shutdownNow();
 				trusting.shutdownNow();
+			}
+		});
+	}
+
+	@Test
+	void revocationOnlyAffectsNewConnectionsAsOnTheClientPort(@TempDir Path files) throws Exception {
+		X509Bundle own = OURS.issue("CN=a");
+		Path list = Files.write(files.resolve("revoked.crl"), OURS.revocationList());
+		this.asAdvised.withPropertyValues("kv.server.tls.crl=" + list).run((context) -> {
+			int port = context.getBean(GrpcServerLifecycle.class).getPort();
+			try (GrpcClient early = client(port, own); GrpcClient late = client(port, own)) {
+				early.put("a", "1");
+				Files.write(list, OURS.revocationList(own));
+				assertThatThrownBy(() -> late.get("a")).hasMessageStartingWith("PERMISSION_DENIED");
+				assertThat(early.get("a")).isEqualTo("1");
 			}
 		});
 	}
