@@ -2,11 +2,11 @@ package dev.kvserver.sample;
 
 import java.nio.file.Path;
 
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.StoreOptions;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.StoreOptions;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.event.EventListener;
@@ -36,14 +36,15 @@ class Greeting {
 		if (webPort == null || kvPort == null) {
 			return;
 		}
+		boolean tls = this.server.getObject().options().port().tls() != null;
 		logger.info("""
 				Ready
 
 				  The sample:   http://localhost:%1$s
-				  The console:  http://localhost:%2$s
+				  The console:  %4$s://localhost:%2$s
 				  etcd clients: localhost:%2$s
 				  %3$s
-				""".formatted(webPort, kvPort, store()));
+				""".formatted(webPort, kvPort, store(), tls ? "https" : "http"));
 	}
 
 	private String store() {

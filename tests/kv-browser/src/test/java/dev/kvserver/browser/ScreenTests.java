@@ -25,6 +25,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.browser.Tab.expect;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Each screen with the data of a shop, which no test changes. */
@@ -95,7 +96,7 @@ class ScreenTests {
 	void hintOfAnEmptyConfigurationSetsAPropertyOfThatApplication(String format) {
 		try (ConsoleServer empty = new ConsoleServer(); Tab other = new Tab(empty.url())) {
 			other.show("configuration?application=billing&prefix=settings/&format=" + format);
-			String[] words = other.find(".empty code").textContent().split(" ", 4);
+			String[] words = requireNonNull(other.find(".empty code").textContent()).split(" ", 4);
 			assertThat(words[2]).startsWith("settings/billing");
 			empty.client.put(words[2], words[3].replace("'", ""));
 			expect(other.row("greeting")).containsText("hello");
