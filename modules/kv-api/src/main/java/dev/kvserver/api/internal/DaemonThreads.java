@@ -5,6 +5,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -32,8 +33,13 @@ public final class DaemonThreads {
 
 	/** Returns a pool that has a thread for each running task. */
 	public static ExecutorService cachedPool(String name) {
+		return cachedPool((task) -> create(name, task));
+	}
+
+	/** Returns such a pool with threads from a factory. */
+	public static ExecutorService cachedPool(ThreadFactory threads) {
 		return new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(),
-				(task) -> create(name, task));
+				threads);
 	}
 
 	/** Returns a pool with up to so many threads, and a queue without a limit. */

@@ -8,9 +8,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs application code, which may block, so that server threads never do.
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
 public final class CallbackThreads implements Executor, AutoCloseable {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(CallbackThreads.class));
+
+	private final PoolThreads factory;
 
 	private final ExecutorService threads;
 
@@ -46,7 +49,8 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 	 */
 	public CallbackThreads(String name, int threadsMax) {
 		this.threadsMax = threadsMax;
-		this.threads = DaemonThreads.cachedPool(name);
+		this.factory = new PoolThreads(name);
+		this.threads = DaemonThreads.cachedPool(this.factory);
 	}
 
 	/** Never rejects a task. After {@link #close()}, the caller runs it. */
@@ -109,11 +113,12 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 		}
 	}
 
-	/** Lets the threads end when all tasks are done. Does not wait for them. */
+	/** Lets the threads end when all tasks are done, and waits briefly for that. */
 	@Override
 	public void close() {
 		this.closed = true;
 		endIfDone();
+		this.factory.awaitEnd();
 	}
 
 	/** Shuts down only with an empty queue, since a task may wait for a queued task. */

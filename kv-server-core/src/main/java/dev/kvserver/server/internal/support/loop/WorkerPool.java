@@ -12,11 +12,15 @@ public final class WorkerPool implements AutoCloseable {
 
 	private final String name;
 
+	private final PoolThreads factory;
+
 	private final ThreadPoolExecutor executor;
 
 	public WorkerPool(String name, int threads, int waitingMax) {
 		this.name = name;
 		this.executor = DaemonThreads.pool(name, threads, waitingMax);
+		this.factory = new PoolThreads(name);
+		this.executor.setThreadFactory(this.factory);
 	}
 
 	/**
@@ -45,6 +49,7 @@ public final class WorkerPool implements AutoCloseable {
 				future.cancel(false);
 			}
 		}
+		this.factory.awaitEnd();
 	}
 
 }
