@@ -46,6 +46,7 @@
 		<module>modules/kv-backup</module>
 		<module>modules/kv-backup-s3</module>
 		<module>modules/kv-etcd</module>
+		<module>modules/kv-test</module>
 		<module>modules/kv-spring-boot-starter-client</module>
 		<module>kv-spring-boot-starter</module>
 		<module>modules/kv-spring-boot-starter-test</module>
@@ -175,6 +176,11 @@
 			<dependency>
 				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-v2</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-test</artifactId>
 				<version>${project.version}</version>
 			</dependency>
 			<dependency>

@@ -92,6 +92,11 @@
 			</dependency>
 			<dependency>
 				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-test</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-spring-boot-starter</artifactId>
 				<version>${project.version}</version>
 			</dependency>

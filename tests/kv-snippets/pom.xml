@@ -109,5 +109,10 @@
 			<artifactId>spring-integration-jdbc</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-test</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 </project>

@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -33,6 +34,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 @AutoConfigureTestKv
 class PagesTests {
 
+	/** Begins an example, unless it is for kv-test, which kv-test-projects runs. */
+	private static final String OF_STARTER = "```java\n(?!import dev.kvserver.test.)";
+
 	private static final Path MODULE = Path.of(System.getProperty("basedir", "."));
 
 	private static List<MatchResult> find(String page, String regex) throws IOException {
@@ -42,8 +46,8 @@ class PagesTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "docs/start/guide.md", "README.md" })
 	void codeIsThatOfThisModule(String page) throws IOException {
-		List<MatchResult> blocks = find(page, "(?s)```java\n(.*?class (\\w+) .*?)```");
-		assertThat(blocks).hasSameSizeAs(find(page, "```java")).isNotEmpty();
+		List<MatchResult> blocks = find(page, "(?s)" + OF_STARTER + "(.*?class (\\w+) .*?)```");
+		assertThat(blocks).hasSameSizeAs(find(page, OF_STARTER)).isNotEmpty();
 		for (MatchResult block : blocks) {
 			assertThat(MODULE.resolve("src/test/java/com/example/tickets/" + block.group(2) + ".java")).content()
 				.endsWith(block.group(1));

@@ -61,7 +61,8 @@ record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 	/**
 	 * Creates the options.
 	 * @param values the flags, checked
-	 * @param directories the location of the data, {@code null} with --database-url
+	 * @param directories the location of the data, {@code null} with --database-url or in
+	 * memory
 	 * @param database the database of etcd to import, {@code null} for none
 	 * @return the options
 	 * @throws FlagException if a value is invalid that etcd only rejects at its start
@@ -133,9 +134,11 @@ record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 	}
 
 	private StoreOptions.Builder location() throws FlagException {
-		return (this.directories != null)
-				? StoreOptions.builder().dataDirectory(this.directories.member()).walDirectory(this.directories.log())
-				: StoreOptions.builder().database(DatabaseFlags.database(this.values));
+		if (this.directories != null) {
+			return StoreOptions.builder().dataDirectory(this.directories.member()).walDirectory(this.directories.log());
+		}
+		return DatabaseFlags.isUsed(this.values) ? StoreOptions.builder().database(DatabaseFlags.database(this.values))
+				: StoreOptions.builder();
 	}
 
 	private ClusterOptions cluster(@Nullable RestoreOptions restore) throws FlagException {

@@ -33,7 +33,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
-import dev.kvserver.spring.boot.test.KvServerExtension;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import dev.kvserver.spring.boot.test.TestKv;
 import dev.kvserver.testing.KeyLayoutPage;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 	private static final Duration LATEST = TIMEOUT.plusSeconds(34);
 
 	@RegisterExtension
-	final KvServerExtension server = KvServerExtension.builder().transport(Transport.IN_PROCESS).build();
+	final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
 
 	@Override
 	KvClient client() {

@@ -8,7 +8,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
-import dev.kvserver.spring.boot.test.KvServerExtension;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ReactiveSessionTests extends KvSessionContract {
 
 	@RegisterExtension
-	final KvServerExtension server = KvServerExtension.builder().transport(Transport.IN_PROCESS).build();
+	final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
 
 	@Override
 	KvClient client() {

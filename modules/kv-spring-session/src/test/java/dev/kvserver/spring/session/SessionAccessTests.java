@@ -29,7 +29,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
-import dev.kvserver.spring.boot.test.KvServerExtension;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
@@ -74,7 +74,7 @@ class SessionAccessTests {
 	class Cost {
 
 		@RegisterExtension
-		final KvServerExtension server = KvServerExtension.builder()
+		final TestKvExtension server = TestKvExtension.builder()
 			.transport(Transport.IN_PROCESS)
 			.options((options) -> options.sync(SyncPolicy.NEVER)
 				.dataDirectory(directory.resolve(UUID.randomUUID().toString())))
@@ -118,7 +118,7 @@ class SessionAccessTests {
 				Duration.ofMinutes(30), Duration.ofHours(8), Duration.ofDays(30));
 
 		@RegisterExtension
-		final KvServerExtension server = KvServerExtension.builder().transport(Transport.IN_PROCESS).build();
+		final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
 
 		@ParameterizedTest
 		@ValueSource(booleans = { false, true })

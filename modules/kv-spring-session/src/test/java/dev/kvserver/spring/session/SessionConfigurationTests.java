@@ -14,7 +14,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
-import dev.kvserver.spring.boot.test.KvServerExtension;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.servlet.http.HttpSessionEvent;
@@ -65,7 +65,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SessionConfigurationTests {
 
 	@RegisterExtension
-	static final KvServerExtension server = KvServerExtension.builder().transport(Transport.IN_PROCESS).build();
+	static final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
 
 	private static final AutoConfigurations SESSIONS = AutoConfigurations.of(KvSessionAutoConfiguration.class,
 			SessionAutoConfiguration.class);

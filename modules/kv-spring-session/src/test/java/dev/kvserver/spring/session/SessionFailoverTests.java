@@ -25,7 +25,7 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
-import dev.kvserver.spring.boot.test.KvServerExtension;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
@@ -38,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SessionFailoverTests {
 
 	@RegisterExtension
-	final KvServerExtension server = KvServerExtension.builder().build();
+	final TestKvExtension server = TestKvExtension.builder().build();
 
 	/** Runs in place of the response to the next transaction. */
 	private final AtomicReference<@Nullable Runnable> meanwhile = new AtomicReference<>();

@@ -15,7 +15,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
-import dev.kvserver.spring.boot.test.KvServerExtension;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import io.grpc.MethodDescriptor;
 import jakarta.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.AutoClose;
@@ -44,7 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SessionListenersTests {
 
 	@RegisterExtension
-	static final KvServerExtension server = KvServerExtension.builder().transport(Transport.IN_PROCESS).build();
+	static final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
 
 	private final Queue<WatchCreateRequest> watches = new ConcurrentLinkedQueue<>();
 

@@ -10,7 +10,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
-import dev.kvserver.spring.boot.test.KvServerExtension;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import io.grpc.Context;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class TemporaryKeysTests {
 
 	@RegisterExtension
-	final KvServerExtension server = KvServerExtension.builder().transport(Transport.IN_PROCESS).build();
+	final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
 
 	@Test
 	void keysThatArriveDuringADeletionAreCombined() throws Exception {

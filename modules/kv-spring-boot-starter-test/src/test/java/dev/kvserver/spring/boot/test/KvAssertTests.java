@@ -11,7 +11,7 @@ import static dev.kvserver.spring.boot.test.KvChange.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-@ExtendWith(KvServerExtension.class)
+@ExtendWith(TestKvExtension.class)
 class KvAssertTests {
 
 	private final TestKv kv;

@@ -81,7 +81,7 @@ class ParallelTests {
 	class WithSeparateServers {
 
 		@RegisterExtension
-		final KvServerExtension server = new KvServerExtension();
+		final TestKvExtension server = new TestKvExtension();
 
 		@RepeatedTest(20)
 		void clockBelongsToTheTest() {

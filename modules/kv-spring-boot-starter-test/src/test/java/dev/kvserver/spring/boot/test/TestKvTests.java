@@ -49,7 +49,7 @@ class TestKvTests {
 	private static final ByteString VALUE = ByteString.copyFromUtf8("v");
 
 	@RegisterExtension
-	final KvServerExtension server = new KvServerExtension();
+	final TestKvExtension server = new TestKvExtension();
 
 	private TestKv kv;
 

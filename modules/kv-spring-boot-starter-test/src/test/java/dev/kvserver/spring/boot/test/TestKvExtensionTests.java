@@ -6,13 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvStore;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.lease.KvLease;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv.ClockType;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
@@ -21,23 +14,32 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.lease.KvLease;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.ClockType;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-class KvServerExtensionTests {
+class TestKvExtensionTests {
 
 	private static final ByteString VALUE = ByteString.copyFromUtf8("1");
 
 	@Nested
-	@ExtendWith(KvServerExtension.class)
+	@ExtendWith(TestKvExtension.class)
 	@KvData("flags.json")
 	class OfAClass {
 
 		@Test
-		void parametersBelongToTheSameServer(TestKv kv, KvStore store, KvServer server, @KvEndpoint String endpoint) {
+		void parametersBelongToTheSameServer(TestKv kv, KvStore store, KvServer server) {
+			String endpoint = kv.endpoint();
 			store.put("a", ByteString.copyFromUtf8("1"), Duration.ofSeconds(10));
 			assertThat(kv).key("a").hasValue("1");
-			assertThat(endpoint).isEqualTo(kv.endpoint()).endsWith(":" + server.port());
+			assertThat(endpoint).endsWith(":" + server.port());
 			try (Etcd etcd = new Etcd(endpoint)) {
 				etcd.kv().put(Etcd.put("a", "2"));
 			}
@@ -83,7 +85,7 @@ class KvServerExtensionTests {
 	class Shared {
 
 		@RegisterExtension
-		static final KvServerExtension server = KvServerExtension.builder()
+		static final TestKvExtension server = TestKvExtension.builder()
 			.transport(Transport.IN_PROCESS)
 			.reset(Reset.NEVER)
 			.clock(ClockType.SYSTEM)
@@ -115,7 +117,7 @@ class KvServerExtensionTests {
 	class Own {
 
 		@RegisterExtension
-		final KvServerExtension server = KvServerExtension.builder().reset(Reset.NEVER).build();
+		final TestKvExtension server = TestKvExtension.builder().reset(Reset.NEVER).build();
 
 		@Test
 		@Order(1)

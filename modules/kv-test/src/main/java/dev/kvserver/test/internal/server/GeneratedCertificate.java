@@ -1,0 +1,38 @@
+package dev.kvserver.test.internal.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import dev.kvserver.server.tls.SelfSigned;
+
+/**
+ * A self-signed certificate for the loopback interface, and its key.
+ *
+ * @param directory the temporary directory with both files
+ */
+record GeneratedCertificate(Path directory) {
+
+	static GeneratedCertificate create() throws IOException {
+		GeneratedCertificate created = new GeneratedCertificate(Files.createTempDirectory("kv-test-tls"));
+		// For a server that runs until the JVM ends.
+		Stream.of(created.directory(), created.file(), created.key()).forEach((path) -> path.toFile().deleteOnExit());
+		new SelfSigned(created.directory(), Set.of("localhost", "127.0.0.1", "::1")).load();
+		return created;
+	}
+
+	Path file() {
+		return this.directory.resolve("cert.pem");
+	}
+
+	Path key() {
+		return this.directory.resolve("key.pem");
+	}
+
+	void delete() {
+		Stream.of(key(), file(), this.directory).forEach((path) -> path.toFile().delete());
+	}
+
+}

@@ -1,0 +1,206 @@
+package dev.kvserver.test.internal.server;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.KvTestControls;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.test.internal.ServerControls;
+import dev.kvserver.test.internal.TestServerSettings;
+
+/** The server of a test. Thread-safe: its controls run one at a time. */
+public final class IsolatedServer implements ServerControls {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	private final InjectedFailures failures = new InjectedFailures();
+
+	private final MovableClock clock;
+
+	private final @Nullable GeneratedCertificate certificate;
+
+	private final String endpoint;
+
+	/** None after it was closed, so that a test's static field keeps no data. */
+	private @Nullable KvServer server;
+
+	private boolean listening;
+
+	/** Starts the server. Called by the class loader. */
+	public IsolatedServer(TestServerSettings settings) throws IOException {
+		this.clock = new MovableClock(!settings.virtualClock());
+		this.certificate = settings.selfSigned() ? GeneratedCertificate.create() : null;
+		try {
+			this.server = KvServer.open(TestServerOptions.of(settings, this.certificate, this.clock));
+			resume();
+			this.endpoint = endpointOf(running());
+		}
+		catch (RuntimeException ex) {
+			close();
+			throw ex;
+		}
+	}
+
+	private static String endpointOf(KvServer server) {
+		PortOptions port = server.options().port();
+		boolean tls = port.acceptsTls(port.listenAddresses(PortAddress.Serves.ALL).get(0));
+		InetAddress address = port.addresses().get(0).getAddress();
+		String host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
+		// Certificates for tests have this name more often than the address.
+		String name = (tls && host.equals("127.0.0.1")) ? "localhost" : host;
+		return (tls ? "https://" : "http://") + NetUtil.toSocketAddressString(name, server.port());
+	}
+
+	private KvServer running() {
+		if (this.server == null) {
+			throw new IllegalStateException("The test server is closed");
+		}
+		return this.server;
+	}
+
+	@Override
+	public String endpoint() {
+		return this.endpoint;
+	}
+
+	@Override
+	public Path certificateFile() {
+		if (this.certificate == null) {
+			throw new IllegalStateException("No certificate was generated. Call tls() of the builder");
+		}
+		return this.certificate.file();
+	}
+
+	@Override
+	public synchronized void reset() {
+		KvTestControls controls = running().controls();
+		KvStore store = running().store();
+		this.failures.clear();
+		disarm(AlarmType.CORRUPT);
+		for (long lease : controls.leases()) {
+			awaitIgnoring(EtcdError.LEASE_NOT_FOUND, store.leaseRevoke(Requests.leaseRevoke(lease)));
+		}
+		KvStore.await(store.deleteRange(Requests.deletePrefix(ByteString.EMPTY)), TIMEOUT);
+		if (controls.hasAlarm(AlarmType.NOSPACE)) {
+			// The history would raise the alarm again.
+			compactNow();
+			disarm(AlarmType.NOSPACE);
+		}
+		resume();
+	}
+
+	private void disarm(AlarmType alarm) {
+		if (running().controls().hasAlarm(alarm)) {
+			running().controls().alarm(alarm, false, TIMEOUT);
+		}
+	}
+
+	@Override
+	public synchronized long put(String key, String value) {
+		return running().store().put(key, ByteString.copyFromUtf8(value), TIMEOUT);
+	}
+
+	@Override
+	public synchronized @Nullable String get(String key) {
+		ByteString value = running().store().get(key, TIMEOUT);
+		return (value != null) ? value.toStringUtf8() : null;
+	}
+
+	@Override
+	public synchronized long revision() {
+		return running().status().revision();
+	}
+
+	@Override
+	public synchronized void advance(Duration time) {
+		running().controls().settle(TIMEOUT);
+		this.clock.advance(time);
+		running().controls().settle(TIMEOUT);
+	}
+
+	@Override
+	public synchronized void failNext(String method, String error) {
+		running();
+		this.failures.add(method, error);
+	}
+
+	@Override
+	public synchronized void dropConnections() {
+		running().controls().cutConnections();
+	}
+
+	@Override
+	public synchronized long compactNow() {
+		long revision = revision();
+		CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
+		awaitIgnoring(EtcdError.COMPACTED, running().store().compact(request));
+		return revision;
+	}
+
+	/** The error says that the request has nothing left to do. */
+	private static void awaitIgnoring(EtcdError harmless, CompletableFuture<?> response) {
+		try {
+			KvStore.await(response, TIMEOUT);
+		}
+		catch (EtcdException ex) {
+			if (ex.error() != harmless) {
+				throw ex;
+			}
+		}
+	}
+
+	@Override
+	public synchronized void pause() {
+		running().stopListening();
+		this.listening = false;
+	}
+
+	@Override
+	public synchronized void resume() {
+		KvServer current = running();
+		if (this.listening) {
+			return;
+		}
+		try {
+			current.listen(KvServerExtensions.builder().interceptors(List.of(this.failures)).build());
+			this.listening = true;
+		}
+		catch (TlsException ex) {
+			throw new IllegalArgumentException("tls: " + ex.getMessage(), ex);
+		}
+		catch (PortException ex) {
+			throw new IllegalStateException("port: " + ex.getMessage(), ex);
+		}
+	}
+
+	@Override
+	public synchronized void close() {
+		if (this.server != null) {
+			this.server.close();
+			this.server = null;
+		}
+		if (this.certificate != null) {
+			this.certificate.delete();
+		}
+	}
+
+}
