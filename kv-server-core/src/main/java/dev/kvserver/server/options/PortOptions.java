@@ -7,13 +7,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Options of the port. Immutable. Defaults are etcd's where etcd has the option
@@ -142,6 +143,11 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	 */
 	public boolean reuseAddress() {
 		return this.values.reuseAddress;
+	}
+
+	/** Whether the JVM can end while the port is open. Default {@code false}. */
+	public boolean daemon() {
+		return this.values.daemon;
 	}
 
 	/** The implementation of sockets. */
@@ -276,7 +282,7 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 				maxResets(), "maxBufferedBytes", maxBufferedBytes(), "windowBytes", windowBytes(), "keepalive",
 				keepalive(), "reusePort", reusePort(), "reuseAddress", reuseAddress(), "transport", transport(),
 				"eventLoopThreads", eventLoopThreads(), "handshakeTimeout", handshakeTimeout(), "httpIdleTimeout",
-				httpIdleTimeout(), "reflection", reflection());
+				httpIdleTimeout(), "reflection", reflection(), "daemon", daemon());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -310,6 +316,8 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		private boolean reusePort;
 
 		private boolean reuseAddress = true;
+
+		private boolean daemon;
 
 		private PortTransport transport = PortTransport.AUTO;
 
@@ -405,6 +413,12 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 		/** Sets {@link PortOptions#reuseAddress()}. */
 		public Builder reuseAddress(boolean value) {
 			this.reuseAddress = value;
+			return this;
+		}
+
+		/** Sets {@link PortOptions#daemon()}. */
+		public Builder daemon(boolean value) {
+			this.daemon = value;
 			return this;
 		}
 

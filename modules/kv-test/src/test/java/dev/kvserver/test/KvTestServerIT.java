@@ -242,19 +242,18 @@ class KvTestServerIT {
 		LeaseGrpc.newBlockingStub(channel).leaseTimeToLive(LeaseTimeToLiveRequest.getDefaultInstance());
 		server.compactNow();
 		server.reset();
-		assertThat(threadsSince(before)).isNotEmpty();
+		assertThat(threadsSince(before)).isNotEmpty().allMatch(Thread::isDaemon);
 		server.close();
 		assertThat(threadsSince(before)).isEmpty();
 		assertClosed(server.port());
 	}
 
-	private static List<String> threadsSince(Set<Thread> before) {
+	private static List<Thread> threadsSince(Set<Thread> before) {
 		return Thread.getAllStackTraces()
 			.keySet()
 			.stream()
 			.filter((thread) -> !before.contains(thread))
-			.map(Thread::getName)
-			.filter((name) -> name.startsWith("kv-"))
+			.filter((thread) -> thread.getName().startsWith("kv-"))
 			.toList();
 	}
 

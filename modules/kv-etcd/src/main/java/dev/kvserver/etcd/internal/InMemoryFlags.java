@@ -61,6 +61,10 @@ public final class InMemoryFlags {
 			if (!values.isSet(EtcdFlag.MEMORY_BYTES)) {
 				values.put(EtcdFlag.MEMORY_BYTES, MemoryPlan.inApplication(MemoryPlan.heapBytes()));
 			}
+			if (!values.isSet(EtcdFlag.BCRYPT_COST)) {
+				// The lowest cost keeps logins quick.
+				values.set(EtcdFlag.BCRYPT_COST, "4");
+			}
 			FlagChecks.check(values, false);
 			return ServerOptions.of(values, null, null);
 		}

@@ -6,8 +6,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.kvserver.server.failure.PortException;
-import dev.kvserver.server.options.PortTransport;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
@@ -22,6 +20,10 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+
+import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.PortTransport;
 
 /**
  * The threads of a port: one accepts connections, the others serve them. gRPC's shared
@@ -54,20 +56,20 @@ final class EventLoops {
 
 	/**
 	 * Creates the threads, which start when they are first needed.
-	 * @param transport the I/O transport
-	 * @param threads the number of serving threads; 0 for one per core
+	 * @param options have the transport and the number of serving threads
 	 * @param use the use of the port
 	 * @param onFailure run by a thread that ends before the port is closed
 	 * @throws PortException if the transport is not available here
 	 */
-	EventLoops(PortTransport transport, int threads, PortRole use, Runnable onFailure) {
+	EventLoops(PortOptions options, PortRole use, Runnable onFailure) {
 		this.onFailure = onFailure;
-		this.epoll = useEpoll(transport);
+		this.epoll = useEpoll(options.transport());
 		IoHandlerFactory io = this.epoll
 				? EpollIoHandler.newFactory(SOCKETS_PER_ROUND, DefaultSelectStrategyFactory.INSTANCE)
 				: NioIoHandler.newFactory();
+		int threads = options.eventLoopThreads();
 		int cores = Runtime.getRuntime().availableProcessors();
-		this.acceptor = new MultiThreadIoEventLoopGroup(1, new Threads(use.threads() + "accept", false), io);
+		this.acceptor = new MultiThreadIoEventLoopGroup(1, new Threads(use.threads() + "accept", options.daemon()), io);
 		this.workers = new MultiThreadIoEventLoopGroup((threads > 0) ? threads : cores,
 				new Threads(use.threads() + "serve", true), RecoveringIoHandler.factory(io));
 	}

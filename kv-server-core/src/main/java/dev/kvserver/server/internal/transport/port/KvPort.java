@@ -7,6 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.grpc.Attributes;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
@@ -19,12 +26,6 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
-import io.grpc.Attributes;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A listening port for gRPC and HTTP/1, on one or more addresses.
@@ -178,8 +179,7 @@ public final class KvPort implements AutoCloseable {
 			}
 			this.started = true;
 			PortTls tls = tls();
-			EventLoops loops = new EventLoops(this.options.transport(), this.options.eventLoopThreads(), this.use,
-					this.onFailure);
+			EventLoops loops = new EventLoops(this.options, this.use, this.onFailure);
 			Connections connections = new Connections(this.options, limits(), this.methods, this.memoryLimiter,
 					loops.acceptor().next());
 			Sockets sockets = new Sockets();

@@ -25,8 +25,7 @@ final class TestServerOptions {
 	}
 
 	static KvServerOptions of(TestServerSettings settings, @Nullable GeneratedCertificate certificate, Clock clock) {
-		// The lowest cost keeps logins quick. The flags of the test follow, and so win.
-		List<String> flags = new ArrayList<>(List.of("--bcrypt-cost=4"));
+		List<String> flags = new ArrayList<>();
 		if (certificate != null) {
 			flags.addAll(List.of("--cert-file=" + certificate.file(), "--key-file=" + certificate.key()));
 		}
@@ -39,7 +38,7 @@ final class TestServerOptions {
 			// The command would end the JVM.
 			.onFailure(FailurePolicy.STAY)
 			// A native library could collide with that of the test's own Netty.
-			.port(options.port().toBuilder().transport(PortTransport.NIO).eventLoopThreads(1).build())
+			.port(options.port().toBuilder().transport(PortTransport.NIO).eventLoopThreads(1).daemon(true).build())
 			.auth(options.auth().toBuilder().declaration(declaration(settings.users())).build())
 			.build();
 	}
