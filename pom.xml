@@ -108,6 +108,7 @@
 		<nullaway.version>0.14.3</nullaway.version>
 		<opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
+		<protobuf-java.version>4.36.2</protobuf-java.version>
 		<rocksdb.version>11.8.1</rocksdb.version>
 		<shedlock.version>7.10.1</shedlock.version>
 		<!-- The last published version. It works with later versions of ShedLock. -->

@@ -24,6 +24,11 @@
 			<artifactId>gson</artifactId>
 		</dependency>
 		<dependency>
+			<!-- Maven takes the nearest version, and that of gRPC is too old. -->
+			<groupId>com.google.protobuf</groupId>
+			<artifactId>protobuf-java</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>com.google.protobuf</groupId>
 			<artifactId>protobuf-java-util</artifactId>
 		</dependency>

@@ -25,6 +25,11 @@
 			<artifactId>tink</artifactId>
 		</dependency>
 		<dependency>
+			<!-- Maven takes the nearest version, and that of Tink is too old. -->
+			<groupId>com.google.protobuf</groupId>
+			<artifactId>protobuf-java</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
 		</dependency>

@@ -35,6 +35,7 @@
 
 		<grpc-java.version>1.84.1</grpc-java.version>
 		<netty.version>4.2.20.Final</netty.version>
+		<protobuf-java.version>4.36.2</protobuf-java.version>
 		<rocksdb.version>11.8.1</rocksdb.version>
 	</properties>
 
@@ -170,6 +171,13 @@
 				<artifactId>rocksdbjni</artifactId>
 				<version>${rocksdb.version}</version>
 				<classifier>win64</classifier>
+			</dependency>
+			<dependency>
+				<groupId>com.google.protobuf</groupId>
+				<artifactId>protobuf-bom</artifactId>
+				<version>${protobuf-java.version}</version>
+				<type>pom</type>
+				<scope>import</scope>
 			</dependency>
 			<dependency>
 				<groupId>io.grpc</groupId>

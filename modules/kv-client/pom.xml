@@ -21,6 +21,11 @@
 			<artifactId>gson</artifactId>
 		</dependency>
 		<dependency>
+			<!-- Maven takes the nearest version, and that of gRPC is too old. -->
+			<groupId>com.google.protobuf</groupId>
+			<artifactId>protobuf-java</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>io.grpc</groupId>
 			<artifactId>grpc-netty</artifactId>
 		</dependency>
@@ -31,6 +36,20 @@
 		<dependency>
 			<groupId>io.netty</groupId>
 			<artifactId>netty-transport</artifactId>
+		</dependency>
+		<!-- gRPC would bring these three in an older version than the rest of Netty. -->
+		<dependency>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-codec-http2</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-handler-proxy</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-transport-native-unix-common</artifactId>
 		</dependency>
 		<dependency>
 			<groupId>org.jspecify</groupId>

@@ -48,7 +48,7 @@ class TidyTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "grpc-java", "netty", "rocksdb" })
+	@ValueSource(strings = { "grpc-java", "netty", "protobuf-java", "rocksdb" })
 	void theBomManagesTheLibrariesOfTheBuild(String library) throws IOException {
 		Pattern version = Pattern.compile("<" + library + ".version>(.+?)<");
 		List<String> found = SourceFile.ofRepository()
