@@ -14,6 +14,7 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-backup</artifactId>
+			<optional>true</optional>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>

@@ -20,7 +20,8 @@ public class KvBackupProperties implements KvPropertyGroup {
 	/**
 	 * Location of the backups of the embedded server, the same for all members:
 	 * 'file:/directory', or 's3://bucket/prefix' with the optional parameters 'endpoint'
-	 * and 'region'. S3 needs the dependency kv-backup-s3. No backups are made by default.
+	 * and 'region'. A directory needs the dependency kv-backup, and S3 needs
+	 * kv-backup-s3. No backups are made by default.
 	 */
 	private @Nullable String location;
 

@@ -20,8 +20,8 @@ import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 
 /**
- * Adds backups to the options of the server. An application can exclude their modules, so
- * only the nested classes use them.
+ * Adds backups to the options of the server. Their modules are optional, so only the
+ * nested classes use them.
  */
 public final class BackupOptionsMapper {
 
