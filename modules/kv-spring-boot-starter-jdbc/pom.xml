@@ -50,10 +50,6 @@
 					<groupId>org.mockito</groupId>
 					<artifactId>*</artifactId>
 				</exclusion>
-				<exclusion>
-					<groupId>org.rocksdb</groupId>
-					<artifactId>rocksdbjni</artifactId>
-				</exclusion>
 			</exclusions>
 		</dependency>
 		<dependency>

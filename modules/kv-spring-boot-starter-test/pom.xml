@@ -15,6 +15,13 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter</artifactId>
+			<exclusions>
+				<exclusion>
+					<!-- The server of a test is in memory. An application that needs RocksDB has it already. -->
+					<groupId>org.rocksdb</groupId>
+					<artifactId>rocksdbjni</artifactId>
+				</exclusion>
+			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
@@ -37,6 +44,11 @@
 		<dependency>
 			<groupId>io.netty</groupId>
 			<artifactId>netty-pkitesting</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.rocksdb</groupId>
+			<artifactId>rocksdbjni</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

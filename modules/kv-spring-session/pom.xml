@@ -58,6 +58,11 @@
 			</exclusions>
 		</dependency>
 		<dependency>
+			<groupId>org.rocksdb</groupId>
+			<artifactId>rocksdbjni</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-test-support</artifactId>
 			<scope>test</scope>
