@@ -16,13 +16,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What the starter adds to an application. */
 class StarterSizeTests {
 
-	private static final long BYTES_MAX = 45_000_000;
+	private static final long BYTES_MAX = 36_000_000;
 
 	@Test
 	void librariesAreSmallEvenWithSpringBoot() throws IOException {
 		List<String> libraries = List.of(Files.readString(Path.of("target/libraries.txt")).split(File.pathSeparator));
 		assertThat(libraries).anyMatch((each) -> each.contains("kv-server-jdbc"))
-			.noneMatch((each) -> each.contains("rocksdbjni") || each.contains("kv-server-raft"));
+			.noneMatch((each) -> each.contains("rocksdbjni") || each.contains("kv-server-raft"))
+			.noneMatch((each) -> each.contains("kv-backup") || each.contains("tink-") || each.contains("zstd-jni"));
 		long bytes = 0;
 		for (String library : libraries) {
 			// A module that was not packed is a directory.
