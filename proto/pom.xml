@@ -11,7 +11,7 @@
 	<description>etcd's protocol and the classes generated from it</description>
 
 	<properties>
-		<!-- The generated classes need this version of protobuf-java or a later one. It is not the newest, so that more applications can use them. -->
+		<!-- The generated classes need this version of protobuf-java or a later one. It is not the newest, so that more applications can use them. Libraries in kv-api names it. -->
 		<protobuf-java.version>4.34.2</protobuf-java.version>
 	</properties>
 

@@ -129,6 +129,7 @@ public final class KvServer implements AutoCloseable {
 	 * @throws IllegalArgumentException if the {@link MemoryPlan} does not fit
 	 */
 	public static KvServer open(KvServerOptions options) {
+		ServerLibraries.require(options);
 		return open(options, DiskOptions.DEFAULT);
 	}
 

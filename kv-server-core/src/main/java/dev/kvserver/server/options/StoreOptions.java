@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
+import dev.kvserver.api.internal.Libraries;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 
@@ -15,6 +16,11 @@ import dev.kvserver.server.backup.KvBackup;
  * Where the data is stored, and how much memory and space it can use.
  */
 public final class StoreOptions extends KvOptions<StoreOptions.Builder> {
+
+	static {
+		// Each server has these options, and they load its first generated class.
+		Libraries.requireProtobuf();
+	}
 
 	/** etcd's quota: 2 GiB. */
 	public static final long QUOTA_BYTES_DEFAULT = 2L << 30;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import dev.kvserver.api.internal.Libraries;
 import io.grpc.NameResolver;
 
 import dev.kvserver.api.internal.Futures;
@@ -35,6 +36,10 @@ import dev.kvserver.client.watch.KvWatch;
  * registrations and watches end when the client is closed.
  */
 public final class KvServices {
+
+	static {
+		Libraries.requireGrpcForDiscovery();
+	}
 
 	/**
 	 * The argument with which a gRPC channel resolves targets like

@@ -11,6 +11,7 @@ import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Libraries;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.RequestTimeout;
@@ -158,6 +159,7 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 * @return the store
 	 */
 	public static GrpcKvStore on(ManagedChannel channel, Duration requestTimeout) {
+		Libraries.requireProtobuf();
 		return new GrpcKvStore(channel, requestTimeout, null, "", null);
 	}
 

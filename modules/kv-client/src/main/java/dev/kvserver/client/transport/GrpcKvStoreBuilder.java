@@ -6,12 +6,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import dev.kvserver.api.internal.Libraries;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusOr;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.Checks;
@@ -170,7 +173,17 @@ public final class GrpcKvStoreBuilder {
 	 * @throws IllegalArgumentException if only some endpoints use TLS
 	 */
 	public GrpcKvStore build() {
-		ManagedChannel channel = channel();
+		Libraries.requireProtobuf();
+		Libraries.require("grpc-java 1.68.1", ManagedChannel.class, () -> StatusOr.class);
+		ManagedChannel channel;
+		try {
+			channel = channel();
+		}
+		catch (LinkageError ex) {
+			throw new IllegalStateException("gRPC cannot create a channel with " + Libraries.jarOf(ManagedChannel.class)
+					+ ", " + Libraries.jarOf(NettyChannelBuilder.class) + " and " + Libraries.jarOf(EventLoop.class)
+					+ ", so import dev.kvserver:kv-bom, which selects versions that work together.", ex);
+		}
 		new Reconnector(channel, this.initialBackoff, this.maxBackoff).start();
 		UnaryCall.Retries retries = new UnaryCall.Retries(this.maxAttempts, this.initialBackoff, this.maxBackoff,
 				this.endpoints.size(), new OutageDetector(channel, this.requestTimeout));

@@ -3,8 +3,12 @@ package dev.kvserver.spring.boot.internal.discovery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
+import dev.kvserver.api.internal.Libraries;
 import dev.kvserver.client.naming.KvServices;
+import io.grpc.ClientStreamTracer;
+import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannelBuilder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -84,6 +88,7 @@ public final class ServiceChannels<T extends ManagedChannelBuilder<T>>
 			return;
 		}
 		if (policy(target).equals(ROUND_ROBIN)) {
+			Libraries.require("grpc-java 1.80.0", PickResult.class, () -> neededByOutlierDetection());
 			serviceConfig.putIfAbsent("loadBalancingConfig",
 					List.of(Map.of(OutlierDetection.POLICY, outlierDetection())));
 		}
@@ -112,6 +117,10 @@ public final class ServiceChannels<T extends ManagedChannelBuilder<T>>
 
 	private static String seconds(Duration duration) {
 		return duration.toMillis() / 1000.0 + "s";
+	}
+
+	private static Object neededByOutlierDetection() {
+		return (BiFunction<PickResult, ClientStreamTracer.Factory, ?>) PickResult::copyWithStreamTracerFactory;
 	}
 
 }

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.internal.support;
 
+import dev.kvserver.api.internal.Libraries;
+
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.context.ApplicationListener;
@@ -8,8 +10,9 @@ import org.springframework.core.annotation.Order;
 import org.springframework.util.ClassUtils;
 
 /**
- * Fails the start on a Spring Boot that is too old, before a class of it is missed. It
- * only uses what those versions have. Newer ones than the tested ones are accepted.
+ * Fails the start on a Spring Boot or a library that is too old, before a class of it is
+ * missed. It only uses what those versions have. Newer ones than the tested ones are
+ * accepted.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class BootVersionCheck implements ApplicationListener<ApplicationStartingEvent> {
@@ -24,6 +27,9 @@ final class BootVersionCheck implements ApplicationListener<ApplicationStartingE
 			throw new IllegalStateException("dev.kvserver:kv-spring-boot-starter" + (server ? "" : "-client")
 					+ " supports Spring Boot 4.1 and 4.2, but this application uses " + version + ".");
 		}
+		// Spring loads classes of these libraries before it creates a server or a client.
+		Libraries.requireProtobuf();
+		Libraries.requireGrpcForDiscovery();
 	}
 
 }
