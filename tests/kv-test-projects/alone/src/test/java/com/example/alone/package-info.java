@@ -1,0 +1,4 @@
+/**
+ * Tests of what kv-test adds to a class path.
+ */
+package com.example.alone;
