@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.util.Optional;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.failure.MembershipException;
@@ -13,7 +15,6 @@ import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
@@ -48,7 +49,9 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 
 	private static FailureAnalysis missingLibrary(MissingLibraryException cause) {
 		return new FailureAnalysis("The KV server cannot start: " + cause.getMessage() + ".",
-				"Add the dependency '" + cause.library() + "', or remove its exclusion. Alternatively, remove the "
+				"Add the dependency '" + cause.library() + "', or remove its exclusion. Our test starter excludes "
+						+ "RocksDB, which Maven can apply to the whole application unless its own POM declares "
+						+ "'kv-spring-boot-starter'. Alternatively, remove the "
 						+ "property that requires it: 'kv.server.store.data-dir' to keep the data in memory, "
 						+ "'kv.cluster.members' to run a single server.",
 				cause);
