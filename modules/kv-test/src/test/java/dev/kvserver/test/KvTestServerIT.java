@@ -93,6 +93,16 @@ class KvTestServerIT {
 	}
 
 	@Test
+	void resetDeletesAllKeysAtOnceSoThatNoWaiterGetsALock() {
+		KvTestServer server = start(KvTestServer.builder());
+		Channel channel = channel(server);
+		put(channel, "lock/holder", grant(channel, 600));
+		long revision = put(channel, "lock/waiter", grant(channel, 600));
+		server.reset();
+		assertThat(server.revision()).isEqualTo(revision + 1);
+	}
+
+	@Test
 	void resetMakesRoomInAFullStore() {
 		KvTestServer server = start(KvTestServer.builder().virtualClock().flags("--quota-backend-bytes=1000000"));
 		String large = "x".repeat(400);

@@ -96,10 +96,11 @@ public final class IsolatedServer implements ServerControls {
 		KvStore store = running().store();
 		this.failures.clear();
 		disarm(AlarmType.CORRUPT);
+		// First, since ending one lease after the other would pass locks on to waiters.
+		KvStore.await(store.deleteRange(Requests.deletePrefix(ByteString.EMPTY)), TIMEOUT);
 		for (long lease : controls.leases()) {
 			awaitIgnoring(EtcdError.LEASE_NOT_FOUND, store.leaseRevoke(Requests.leaseRevoke(lease)));
 		}
-		KvStore.await(store.deleteRange(Requests.deletePrefix(ByteString.EMPTY)), TIMEOUT);
 		if (controls.hasAlarm(AlarmType.NOSPACE)) {
 			// The history would raise the alarm again.
 			compactNow();
