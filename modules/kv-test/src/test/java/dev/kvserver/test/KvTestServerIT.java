@@ -130,7 +130,7 @@ class KvTestServerIT {
 		KvTestServer real = start(KvTestServer.builder());
 		for (KvTestServer server : List.of(virtual, real)) {
 			put(channel(server), "a", grant(channel(server), 600));
-			server.advance(Duration.ofSeconds(600).minusMillis(200));
+			server.advance(Duration.ofMinutes(10).minusMillis(200));
 		}
 		Waiting.await("the expiry").until(() -> real.get("a") == null);
 		virtual.advance(Duration.ZERO);
