@@ -4,6 +4,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.grpc.BindableService;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -39,7 +40,7 @@ final class ServiceDiscovererPostProcessor implements BeanPostProcessor {
 			return bean;
 		}
 		Discoverer discoverer = new Discoverer(original, this.context);
-		if (bean.getClass() == DefaultGrpcServiceDiscoverer.class || Modifier.isFinal(bean.getClass().getModifiers())) {
+		if (bean.getClass() == DefaultGrpcServiceDiscoverer.class || !canBeOverridden(bean.getClass())) {
 			return discoverer;
 		}
 		// The application may inject a discoverer of its own by its class.
@@ -51,6 +52,11 @@ final class ServiceDiscovererPostProcessor implements BeanPostProcessor {
 			default -> call.proceed();
 		});
 		return proxy.getProxy(this.context.getClassLoader());
+	}
+
+	private static boolean canBeOverridden(Class<?> type) {
+		return !Modifier.isFinal(type.getModifiers()) && Stream.of("findServices", "listServiceNames")
+			.noneMatch((name) -> Modifier.isFinal(ClassUtils.getMethod(type, name).getModifiers()));
 	}
 
 	/** A child context finds the beans of its parent, but not its post-processors. */

@@ -248,6 +248,12 @@ class KvGrpcBridgeAutoConfigurationTests {
 			.run(KvGrpcBridgeAutoConfigurationTests::assertNoStore);
 	}
 
+	@Test
+	void discovererWithAFinalMethodDoesNotServeTheStore() {
+		this.contextRunner.withUserConfiguration(OwnService.class, FinalDiscoverer.class)
+			.run(KvGrpcBridgeAutoConfigurationTests::assertNoStore);
+	}
+
 	private static void assertNoStore(ApplicationContext context) {
 		try (GrpcClient client = new GrpcClient(port(context))) {
 			assertThatThrownBy(() -> client.get("a")).hasMessageStartingWith("UNIMPLEMENTED");
@@ -382,6 +388,19 @@ class KvGrpcBridgeAutoConfigurationTests {
 
 	@ImportAutoConfiguration(GrpcServerAutoConfiguration.class)
 	static class OnlyGrpc {
+
+	}
+
+	static class FinalDiscoverer extends DefaultGrpcServiceDiscoverer {
+
+		FinalDiscoverer(ApplicationContext context) {
+			super(context);
+		}
+
+		@Override
+		public final List<GrpcServiceSpec> findServices() {
+			return List.copyOf(super.findServices());
+		}
 
 	}
 
