@@ -9,6 +9,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Requests;
@@ -19,11 +25,7 @@ import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -98,8 +100,7 @@ class KvServicesTests {
 		this.timer.advance(Duration.ofSeconds(4));
 		assertThat(next()).containsExactly(A);
 		// Events may come before the response.
-		put("other", "1");
-		assertThat(registration.isRegistered()).isTrue();
+		Waiting.await("the new registration").until(registration::isRegistered);
 		assertThat(requireNonNull(this.client.get("orders/10.0.0.1:80")).lease()).isNotEqualTo(lease);
 	}
 
