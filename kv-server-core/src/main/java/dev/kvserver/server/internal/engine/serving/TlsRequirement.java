@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.inprocess.InProcessSocketAddress;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.tls.ClientAuthentication;
@@ -21,7 +22,7 @@ import dev.kvserver.server.tls.TlsVersion;
  * Refuses a call on another gRPC server if the client port would have refused its
  * connection. Calls within the process have none. Immutable.
  */
-public final class TlsRequirement implements KvServerInterceptor {
+public final class TlsRequirement implements KvServerInterceptor, KvBuiltInInterceptor {
 
 	private final TlsOptions demanded;
 

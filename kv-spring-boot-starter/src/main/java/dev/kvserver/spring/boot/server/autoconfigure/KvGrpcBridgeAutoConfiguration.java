@@ -21,6 +21,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
@@ -47,8 +48,9 @@ public final class KvGrpcBridgeAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	ExposedServices kvExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
-			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
-		return new ExposedServices(server, services, addresses, protection, servers);
+			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers, ApplicationContext context) {
+		return new ExposedServices(server, services, addresses, protection, servers,
+				ServletGrpcServer.existsIn(context));
 	}
 
 	@Bean

@@ -1,7 +1,5 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
-import java.util.List;
-
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -27,11 +25,8 @@ public final class EtcdServiceBeans {
 
 	@Bean
 	@ConditionalOnMissingBean
-	EtcdServices kvEtcdServices(KvServer server, ObjectProvider<InterceptorChain> chain, ProtectionCheck protection,
-			ApplicationContext context) {
-		// In a servlet container, gRPC does not tell how a call is protected.
-		return new EtcdServices(server, chain::getObject,
-				ServletGrpcServer.existsIn(context) ? List.of() : protection.connectionChecks());
+	EtcdServices kvEtcdServices(KvServer server, ObjectProvider<InterceptorChain> chain, ProtectionCheck protection) {
+		return new EtcdServices(server, chain::getObject, protection.connectionChecks());
 	}
 
 	@Bean

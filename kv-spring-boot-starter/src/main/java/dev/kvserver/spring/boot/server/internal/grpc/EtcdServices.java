@@ -1,11 +1,11 @@
 package dev.kvserver.spring.boot.server.internal.grpc;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.grpc.ServerInterceptor;
 
@@ -65,11 +65,16 @@ public final class EtcdServices extends PhasedLifecycle implements AutoCloseable
 
 	/** Returns a set of the services, which is created when it is first used. */
 	public Supplier<KvGrpcServices> with(Function<InterceptorChain, List<ServerInterceptor>> interceptors) {
+		return withoutConnectionChecks(
+				(current) -> Stream.concat(this.connectionChecks.stream(), interceptors.apply(current).stream())
+					.toList());
+	}
+
+	/** Returns such a set for a server that does not tell how a call is protected. */
+	Supplier<KvGrpcServices> withoutConnectionChecks(Function<InterceptorChain, List<ServerInterceptor>> interceptors) {
 		return SingletonSupplier.of(() -> {
 			InterceptorChain current = this.chain.get();
-			List<ServerInterceptor> all = new ArrayList<>(this.connectionChecks);
-			all.addAll(interceptors.apply(current));
-			KvGrpcServices services = this.server.grpcServices(all, current.authenticator());
+			KvGrpcServices services = this.server.grpcServices(interceptors.apply(current), current.authenticator());
 			this.created.add(services);
 			services.resume();
 			return services;

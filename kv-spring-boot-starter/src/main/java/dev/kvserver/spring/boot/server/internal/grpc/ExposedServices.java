@@ -42,10 +42,12 @@ public final class ExposedServices implements SmartInitializingSingleton {
 	private volatile boolean served;
 
 	public ExposedServices(KvServer server, EtcdServices services, ServedAddresses addresses,
-			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers) {
+			ProtectionCheck protection, ObjectProvider<ApplicationServer> servers, boolean inServletContainer) {
 		this.server = server;
 		this.services = services;
-		this.withoutGlobalInterceptors = services.with(BridgeLoginLimit::following);
+		this.withoutGlobalInterceptors = inServletContainer
+				? services.withoutConnectionChecks(BridgeLoginLimit::following)
+				: services.with(BridgeLoginLimit::following);
 		this.addresses = addresses;
 		this.protection = protection;
 		this.servers = servers;

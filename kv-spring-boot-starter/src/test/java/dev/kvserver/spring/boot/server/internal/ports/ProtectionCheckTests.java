@@ -142,6 +142,26 @@ class ProtectionCheckTests {
 		});
 	}
 
+	@Test
+	void servletContainerDoesNotExemptAServerThatIsBuiltInCode() {
+		this.exposed
+			.withPropertyValues("spring.grpc.server.servlet.enabled=true", "server.http2.enabled=true",
+					"server.ssl.bundle=kv", "server.ssl.client-auth=need")
+			.run((context) -> {
+				assertThat(context).hasBean("grpcServletRegistration");
+				Server plain = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+					.addService(context.getBean("kvKvService", BindableService.class))
+					.build()
+					.start();
+				try (GrpcClient client = new GrpcClient(plain.getPort())) {
+					assertThatThrownBy(() -> client.get("a")).hasMessageEndingWith("a connection with TLS");
+				}
+				finally {
+					plain.shutdownNow();
+				}
+			});
+	}
+
 	private static GrpcClient client(int port, X509Bundle own) throws Exception {
 		return new GrpcClient(Grpc
 			.newChannelBuilderForAddress("localhost", port,
