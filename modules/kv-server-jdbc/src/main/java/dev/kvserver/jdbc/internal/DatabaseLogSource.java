@@ -11,6 +11,7 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.log.DatabaseConsensus;
 import dev.kvserver.jdbc.internal.log.DatabaseLog;
+import dev.kvserver.jdbc.internal.log.LossCheck;
 import dev.kvserver.jdbc.internal.sql.SnapshotTable;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;

@@ -8,13 +8,16 @@ import java.util.function.Function;
 
 import com.google.protobuf.Message;
 
+import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.log.DatabaseConsensus;
 import dev.kvserver.jdbc.internal.log.DatabaseLog;
 import dev.kvserver.jdbc.internal.log.DatabaseMetrics;
+import dev.kvserver.jdbc.internal.log.LossCheck;
 import dev.kvserver.jdbc.internal.log.ReplacedSnapshotException;
 import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
+import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
@@ -80,8 +83,8 @@ final class DatabaseTopology implements Topology {
 		JdbcDatabase database = (JdbcDatabase) requireNonNull(this.server.options().store().database());
 		DatabaseConnection connection = new DatabaseConnection(database, DatabaseLog.TIMEOUT_SECONDS,
 				this.metrics.statements());
-		return new DatabaseLogSource(new DatabaseLog(this.memberId, connection, this.metrics, this.server::wakeUp),
-				this.losses);
+		return new DatabaseLogSource(new DatabaseLog(this.memberId, connection, new LogTable(connection),
+				Clock.system(), this.metrics, this.server::wakeUp), this.losses);
 	}
 
 	@Override

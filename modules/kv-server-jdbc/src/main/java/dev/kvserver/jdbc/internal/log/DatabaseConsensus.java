@@ -86,10 +86,10 @@ public final class DatabaseConsensus implements Consensus {
 		this.log = log;
 		this.state = new LogState(loaded.header().getCheckpoint());
 		this.leadership = new Leadership(log.memberId(), this.state.term());
-		this.outbox = new ProposalOutbox(parts, REQUEST_TIMEOUT_NANOS, this::wakeUp);
+		this.outbox = new ProposalOutbox(parts, log.clock(), REQUEST_TIMEOUT_NANOS, this::wakeUp);
 		this.questions = new LeaseQuestions(parts.state().lessor(), options.clock(), this.leadership);
 		this.follower = new LogFollower(parts, this.state, loaded.position(), this.outbox.pending(), this.questions);
-		this.presence = new Presence(describe(parts), this.state, this.leadership);
+		this.presence = new Presence(describe(parts), this.state, this.leadership, nanoTime());
 		this.loop = new DatabaseLoop(log, this.follower, this.presence, this.outbox, this.questions, this.reads);
 		this.snapshots = new SnapshotWriter(log, this.follower, parts.data().storage(), this.leadership);
 		this.metrics = new ConsensusMetrics(this.outbox.pending().metrics(), this.loop.appends(),
@@ -127,9 +127,23 @@ public final class DatabaseConsensus implements Consensus {
 	@Override
 	public void start() {
 		this.parts.apply().onCompacting(this::wakeUp);
-		this.parts.scheduler().shared(new CompositeAgent(new Timeouts(), this.outbox.pending())).start();
+		this.parts.scheduler().shared(timeouts()).start();
 		this.parts.scheduler().blocking("kv-database-snapshot", this.snapshots).start();
 		this.thread.start();
+	}
+
+	/** Returns the work that waits for the database. */
+	Agent loop() {
+		return this.loop;
+	}
+
+	/** Returns the work that goes on meanwhile, on another thread. */
+	Agent timeouts() {
+		return new CompositeAgent(new Timeouts(), this.outbox.pending());
+	}
+
+	private long nanoTime() {
+		return this.log.clock().nanoTime();
 	}
 
 	private void wakeUp() {
@@ -179,7 +193,7 @@ public final class DatabaseConsensus implements Consensus {
 
 	@Override
 	public void readIndex(ReadBarrier.Reader reader) {
-		this.reads.add(reader);
+		this.reads.add(reader, nanoTime());
 		wakeUp();
 	}
 
@@ -193,7 +207,7 @@ public final class DatabaseConsensus implements Consensus {
 		switch (call) {
 			case RENEW -> renew(((LeaseKeepAliveRequest) request).getID(), response);
 			case TIME_TO_LIVE -> readIndex(RequestStep.afterBarrier(response,
-					() -> this.questions.ask(((LeaseTimeToLiveRequest) request).getID(), response)));
+					() -> this.questions.ask(((LeaseTimeToLiveRequest) request).getID(), response, nanoTime())));
 			default -> response.failed(EtcdError.NOT_SUPPORTED_WITH_DATABASE.exception());
 		}
 	}
@@ -247,7 +261,7 @@ public final class DatabaseConsensus implements Consensus {
 		this.snapshots.stop();
 		this.outbox.pending().stop();
 		this.reads.close();
-		this.questions.fail(System.nanoTime(), EtcdError.STOPPED);
+		this.questions.fail(nanoTime(), EtcdError.STOPPED);
 	}
 
 	@Override
@@ -272,7 +286,7 @@ public final class DatabaseConsensus implements Consensus {
 
 		@Override
 		public int doWork() {
-			long nowNanos = System.nanoTime();
+			long nowNanos = nanoTime();
 			DatabaseConsensus.this.presence.checkOutage(nowNanos);
 			DatabaseConsensus.this.reads.expire(nowNanos - REQUEST_TIMEOUT_NANOS, metrics().cluster().failedReads());
 			DatabaseConsensus.this.questions.fail(nowNanos - REQUEST_TIMEOUT_NANOS, EtcdError.TIMEOUT);

@@ -2,8 +2,10 @@ package dev.kvserver.jdbc.internal.log;
 
 import java.util.concurrent.ThreadLocalRandom;
 
+import dev.kvserver.api.Clock;
 import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
 import dev.kvserver.jdbc.internal.sql.LogPosition;
+import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.proto.databasepb.Batch;
 
 /**
@@ -11,10 +13,14 @@ import dev.kvserver.proto.databasepb.Batch;
  *
  * @param memberId the id of this instance
  * @param connection the connection for the log, with {@link #TIMEOUT_SECONDS}
+ * @param table the log
+ * @param clock measures the contact with the database. Unlike the clock of the leases, no
+ * test moves it while a real database runs
  * @param metrics the metrics of the server
  * @param reload asks the supervisor for a new engine; does not block
  */
-public record DatabaseLog(long memberId, DatabaseConnection connection, DatabaseMetrics metrics, Runnable reload) {
+public record DatabaseLog(long memberId, DatabaseConnection connection, SharedLog table, Clock clock,
+		DatabaseMetrics metrics, Runnable reload) {
 
 	/** The time after which a silent connection is given up. */
 	public static final int TIMEOUT_SECONDS = 5;

@@ -7,7 +7,9 @@ import com.google.common.primitives.Longs;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import dev.kvserver.api.Clock;
 import dev.kvserver.jdbc.internal.sql.LogTable;
+import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.Histogram;
@@ -38,7 +40,9 @@ final class DatabaseLoop implements Agent {
 
 	private final DatabaseLog log;
 
-	private final LogTable table;
+	private final SharedLog table;
+
+	private final Clock clock;
 
 	private final LogFollower follower;
 
@@ -57,11 +61,11 @@ final class DatabaseLoop implements Agent {
 	/** Whether the last round has reached the end of the log. Only then is a row sent. */
 	private boolean caughtUp;
 
-	private long nextRoundNanos = System.nanoTime();
+	private long nextRoundNanos;
 
-	private long changedNanos = this.nextRoundNanos;
+	private long changedNanos;
 
-	private long appendedNanos = this.nextRoundNanos;
+	private long appendedNanos;
 
 	/** Why a round has failed; empty once a row was appended again. */
 	private volatile String failure = "";
@@ -74,7 +78,11 @@ final class DatabaseLoop implements Agent {
 	DatabaseLoop(DatabaseLog log, LogFollower follower, Presence presence, ProposalOutbox outbox,
 			LeaseQuestions questions, WaitingReads reads) {
 		this.log = log;
-		this.table = new LogTable(log.connection());
+		this.table = log.table();
+		this.clock = log.clock();
+		this.nextRoundNanos = this.clock.nanoTime();
+		this.changedNanos = this.nextRoundNanos;
+		this.appendedNanos = this.nextRoundNanos;
 		this.follower = follower;
 		this.presence = presence;
 		this.outbox = outbox;
@@ -112,7 +120,7 @@ final class DatabaseLoop implements Agent {
 			this.follower.compact();
 		}
 		while (!this.caughtUp);
-		this.presence.contact(System.nanoTime());
+		this.presence.contact(this.clock.nanoTime());
 		// An earlier engine of this server may have been the leader.
 		this.presence.endTerm();
 	}
@@ -122,10 +130,10 @@ final class DatabaseLoop implements Agent {
 		long before = this.follower.position().seq();
 		while (!this.presence.hasWrittenAfter(before)) {
 			Batch.Builder row = row().setMinRevision(minRevision);
-			this.presence.addTo(row, System.nanoTime());
+			this.presence.addTo(row, this.clock.nanoTime());
 			requireFollowed(exchange(this.caughtUp ? row.build() : null));
 		}
-		this.presence.contact(System.nanoTime());
+		this.presence.contact(this.clock.nanoTime());
 	}
 
 	private static void requireFollowed(boolean followed) {
@@ -147,7 +155,7 @@ final class DatabaseLoop implements Agent {
 			return 0;
 		}
 		int work = this.follower.compact();
-		long nowNanos = System.nanoTime();
+		long nowNanos = this.clock.nanoTime();
 		boolean writing = (this.outbox.hasProposals() || this.questions.isUrgent()) && mayWrite();
 		boolean wanted = this.failure.isEmpty() && (writing || !this.caughtUp || !this.reads.isEmpty());
 		if (!wanted && nowNanos - this.nextRoundNanos < 0) {
@@ -182,7 +190,7 @@ final class DatabaseLoop implements Agent {
 			this.failure = "";
 			logger.info("The database {} can be used again", this.log.location());
 		}
-		this.presence.contact(System.nanoTime());
+		this.presence.contact(this.clock.nanoTime());
 		this.presence.publish();
 		if (this.caughtUp) {
 			this.reads.release(mark);
@@ -220,7 +228,7 @@ final class DatabaseLoop implements Agent {
 			return false;
 		}
 		boolean changed = this.follower.apply(page.rows());
-		long nowNanos = System.nanoTime();
+		long nowNanos = this.clock.nanoTime();
 		this.failover.update(this.table.server(), nowNanos);
 		this.caughtUp = page.outcome() == LogTable.Outcome.COMPLETE;
 		this.changedNanos = changed ? nowNanos : this.changedNanos;
@@ -243,7 +251,7 @@ final class DatabaseLoop implements Agent {
 	private void failed(SQLException ex) {
 		String reason = String.valueOf(ex.getMessage());
 		this.log.metrics().failures().increment();
-		this.nextRoundNanos = System.nanoTime() + (this.failure.isEmpty() ? 0 : RETRY_NANOS);
+		this.nextRoundNanos = this.clock.nanoTime() + (this.failure.isEmpty() ? 0 : RETRY_NANOS);
 		if (!reason.equals(this.failure) && !this.stopped) {
 			logger.warn("The database {} cannot be used. This is tried again: {}", this.log.location(), reason);
 		}
@@ -253,7 +261,7 @@ final class DatabaseLoop implements Agent {
 	@Override
 	public long idleNanos() {
 		return this.stopped ? Long.MAX_VALUE
-				: Math.min(this.follower.idleNanos(), Math.max(1, this.nextRoundNanos - System.nanoTime()));
+				: Math.min(this.follower.idleNanos(), Math.max(1, this.nextRoundNanos - this.clock.nanoTime()));
 	}
 
 }

@@ -43,12 +43,12 @@ final class LeaseQuestions {
 	}
 
 	/** Answers or asks. This instance must have followed the log since the call began. */
-	void ask(long lease, Completion completion) {
+	void ask(long lease, Completion completion, long nowNanos) {
 		if (this.leadership.isLeading() || this.lessor.find(lease) == null) {
 			completion.done(answer(lease));
 			return;
 		}
-		this.open.put(ThreadLocalRandom.current().nextLong(), new OpenQuestion(lease, completion, System.nanoTime()));
+		this.open.put(ThreadLocalRandom.current().nextLong(), new OpenQuestion(lease, completion, nowNanos));
 		this.unsent = true;
 	}
 

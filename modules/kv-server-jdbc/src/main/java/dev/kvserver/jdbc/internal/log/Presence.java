@@ -52,7 +52,7 @@ final class Presence {
 
 	private volatile Instance description;
 
-	private volatile long contactNanos = System.nanoTime();
+	private volatile long contactNanos;
 
 	/** This instance does not lead in terms up to this one. */
 	private long endedTerm;
@@ -63,7 +63,8 @@ final class Presence {
 	/** The time of that clock until which the leader decides nothing. */
 	private long undecidedUntilNanos;
 
-	Presence(Instance description, LogState log, Leadership leadership) {
+	Presence(Instance description, LogState log, Leadership leadership, long nowNanos) {
+		this.contactNanos = nowNanos;
 		this.self = description.getMember().getID();
 		this.description = description;
 		this.log = log;

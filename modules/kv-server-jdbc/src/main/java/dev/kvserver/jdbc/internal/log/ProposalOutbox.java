@@ -32,13 +32,13 @@ final class ProposalOutbox {
 
 	private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
 
-	ProposalOutbox(ConsensusParts parts, long timeoutNanos, Runnable wakeUp) {
+	ProposalOutbox(ConsensusParts parts, Clock clock, long timeoutNanos, Runnable wakeUp) {
 		this.parts = parts;
-		this.pending = new PendingProposals(parts.data().memberId(), Clock.system().now().toEpochMilli(),
+		this.pending = new PendingProposals(parts.data().memberId(), clock.now().toEpochMilli(),
 				(id, request, term) -> {
 					this.queue.add(new Queued(id, term));
 					wakeUp.run();
-				}, parts::appliedIndex, parts::appliedIndex, parts.limits(), Clock.system(), timeoutNanos,
+				}, parts::appliedIndex, parts::appliedIndex, parts.limits(), clock, timeoutNanos,
 				(sinceNanos) -> EtcdError.TIMEOUT);
 	}
 

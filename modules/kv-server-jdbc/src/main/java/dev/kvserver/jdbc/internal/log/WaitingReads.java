@@ -29,10 +29,10 @@ final class WaitingReads {
 
 	private boolean closed;
 
-	void add(ReadBarrier.Reader reader) {
+	void add(ReadBarrier.Reader reader, long nowNanos) {
 		synchronized (this) {
 			if (!this.closed) {
-				this.waiting.add(new WaitingRead(reader, ++this.added, System.nanoTime()));
+				this.waiting.add(new WaitingRead(reader, ++this.added, nowNanos));
 				return;
 			}
 		}

@@ -19,7 +19,7 @@ import dev.kvserver.server.failure.StorageException;
  * That row is never updated, and so leaves no old versions that a long transaction of the
  * application could keep alive. Used by one thread at a time; all methods block.
  */
-public final class LogTable {
+public final class LogTable implements SharedLog {
 
 	private static final int PAGE_ROWS = 500;
 

@@ -27,9 +27,9 @@ class PresenceTests {
 		.putAllLastRows(Map.of(1L, 1L, 2L, 2L))
 		.build());
 
-	private final Presence presence = new Presence(SELF, this.log, new Leadership(1, 1));
+	private final Presence presence = new Presence(SELF, this.log, new Leadership(1, 1), 0);
 
-	private long nowNanos = System.nanoTime();
+	private long nowNanos;
 
 	private static Instance instance(long id) {
 		return Instance.newBuilder().setMember(Member.newBuilder().setID(id)).build();

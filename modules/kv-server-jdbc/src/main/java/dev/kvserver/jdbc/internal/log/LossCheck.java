@@ -1,4 +1,4 @@
-package dev.kvserver.jdbc.internal;
+package dev.kvserver.jdbc.internal.log;
 
 import java.sql.SQLException;
 
@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.jdbc.internal.log.DatabaseLog;
 import dev.kvserver.jdbc.internal.sql.LogPosition;
 import dev.kvserver.jdbc.internal.sql.LogTable;
+import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.support.metrics.Counter;
 
@@ -17,7 +17,7 @@ import dev.kvserver.server.internal.support.metrics.Counter;
  * applied, as after a restore or the promotion of a standby that lagged. The revision
  * then has to rise above all that were given out. Used by one thread at a time.
  */
-final class LossCheck {
+public final class LossCheck {
 
 	private static final Logger logger = LoggerFactory.getLogger(LossCheck.class);
 
@@ -30,17 +30,17 @@ final class LossCheck {
 
 	private long minRevision;
 
-	LossCheck(Counter losses) {
+	public LossCheck(Counter losses) {
 		this.losses = losses;
 	}
 
 	/** Whether an earlier engine has followed the log. */
-	boolean hasServed() {
+	public boolean hasServed() {
 		return this.position != null || this.minRevision != 0;
 	}
 
 	/** Notes how far an engine has got, after its last row. */
-	void remember(LogPosition last, EpochHistory applied) {
+	public void remember(LogPosition last, EpochHistory applied) {
 		this.position = last;
 		this.history = applied;
 	}
@@ -50,9 +50,9 @@ final class LossCheck {
 	 * once, since the other instances only wait a moment for it, and loading can take
 	 * longer.
 	 */
-	void beforeLoad(DatabaseLog log) throws SQLException {
+	public void beforeLoad(DatabaseLog log) throws SQLException {
 		LogPosition last = this.position;
-		LogTable table = new LogTable(log.connection());
+		SharedLog table = log.table();
 		if (last != null && table.read(last).outcome() == LogTable.Outcome.LOST) {
 			lost();
 			LogPosition end = table.last();
@@ -69,7 +69,7 @@ final class LossCheck {
 	 * misses a loss if as many writes have followed it within the same term.
 	 * @return the revision that the store must have at least, 0 for any
 	 */
-	long afterReplay(EpochHistory loaded) {
+	public long afterReplay(EpochHistory loaded) {
 		if (this.position != null && !loaded.contains(this.history)) {
 			lost();
 		}
