@@ -275,6 +275,17 @@ groups:
           summary: '{{ $labels.job }} cannot write a snapshot to its database, or cannot delete the log before it.'
           description: The table of the log grows, and so does the time of a start. The leader logs the reason.
 
+      - alert: KvDatabaseLeasesOverdue
+        expr: |
+          max by (job) ((kv_database_lease_overdue_seconds and kv_database_up == 1)
+            or (kvserver_database_lease_overdue_seconds and kvserver_database_up == 1)) > 30
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Expired leases of {{ $labels.job }} do not end.
+          description: The locks of dead holders stay taken. Look for instances that are slow or start again and again.
+
       - alert: KvDatabaseLostWrites
         expr: |
           sum by (job) (increase(kv_database_losses_total[1h]) or increase(kvserver_database_losses_total[1h])) > 0

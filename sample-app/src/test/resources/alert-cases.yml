@@ -488,6 +488,25 @@ tests:
           - { labels: '{alertname="KvDatabaseSnapshotsFail", job="bad"}', value: 1 }
           - { labels: '{alertname="KvDatabaseSnapshotsFail", job="command"}', value: 1 }
 
+  - name: expired leases do not end, although the database works
+    interval: 1m
+    input_series:
+      - { series: 'kv_database_lease_overdue_seconds{job="bad"}', values: '0+60x10' }
+      - { series: 'kv_database_up{job="bad"}', values: '1x10' }
+      - { series: 'kvserver_database_lease_overdue_seconds{job="command"}', values: '0+60x10' }
+      - { series: 'kvserver_database_up{job="command"}', values: '1x10' }
+      - { series: 'kv_database_lease_overdue_seconds{job="outage"}', values: '0+60x10' }
+      - { series: 'kv_database_up{job="outage"}', values: '0x10' }
+      - { series: 'kv_database_lease_overdue_seconds{job="slow"}', values: '5x10' }
+      - { series: 'kv_database_up{job="slow"}', values: '1x10' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="KvDatabaseLeasesOverdue", job="bad"}', value: 1 }
+          - { labels: '{alertname="KvDatabaseLeasesOverdue", job="command"}', value: 1 }
+          - { labels: '{alertname="KvDatabaseUnavailable", job="outage"}', value: 1 }
+
   - name: the database has lost writes, not long ago
     interval: 1m
     input_series:

@@ -106,7 +106,7 @@ public final class Replication {
 		ConsensusParts parts = new ConsensusParts(options, data, state, this.apply, heap, source.disk(), this::handle,
 				resources.scheduler(), (cause) -> resources.failure().report("kv-consensus", cause));
 		this.consensus = resources.closer().add(log.open(parts));
-		this.barrier = new ReadBarrier(this.consensus::readIndex);
+		this.barrier = new ReadBarrier(this.consensus::readIndex, this.consensus::readDurable);
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
 		this.declaredRunner = this.consensus.leadership().isStandalone() ? null
 				: resources.scheduler().blocking("kv-auth", this.declared);

@@ -25,6 +25,9 @@ public final class LeaderAgent implements Agent {
 
 	private final long extensionNanos;
 
+	/** Whether the time of leases also runs while another member leads. */
+	private final boolean alwaysCounting;
+
 	private final LeaseCheckpoints checkpoints;
 
 	private final Agent ofLeader;
@@ -39,6 +42,7 @@ public final class LeaderAgent implements Agent {
 		this.extensionNanos = options.cluster().electionTimeout().toNanos();
 		this.checkpoints = new LeaseCheckpoints(state.lessor(), options.clock(),
 				new ProposingLeaseCheckpointer(this.term), options.leaseCheckpoint());
+		this.alwaysCounting = consensus.logsRenewals();
 		List<Agent> agents = new ArrayList<>(
 				List.of(this.expiry, this.checkpoints, new TokenExpiry(state.auth(), options.clock())));
 		agents.addAll(tasks);
@@ -47,6 +51,10 @@ public final class LeaderAgent implements Agent {
 				new VersionMonitor(state.membership(), consensus, this.term, options.clock()));
 		if (!this.term.isLeading()) {
 			this.expiry.follow();
+		}
+		if (this.alwaysCounting) {
+			this.expiry.lead(this.extensionNanos);
+			this.checkpoints.coverShortLeases();
 		}
 	}
 
@@ -62,15 +70,25 @@ public final class LeaderAgent implements Agent {
 	@Override
 	public int doWork() throws Exception {
 		if (this.term.hasChanged()) {
-			if (this.term.isLeading()) {
-				this.expiry.lead(this.extensionNanos);
-				this.checkpoints.lead();
-			}
-			else {
-				this.expiry.follow();
-			}
+			beginTerm();
 		}
 		return work().doWork();
+	}
+
+	private void beginTerm() {
+		if (this.term.isLeading()) {
+			this.checkpoints.lead();
+		}
+		if (this.alwaysCounting) {
+			// The term refuses the revocations of a follower, which keeps proposing them.
+			return;
+		}
+		if (this.term.isLeading()) {
+			this.expiry.lead(this.extensionNanos);
+		}
+		else {
+			this.expiry.follow();
+		}
 	}
 
 	private Agent work() {

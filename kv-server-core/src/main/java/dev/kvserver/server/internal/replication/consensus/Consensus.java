@@ -1,11 +1,12 @@
 package dev.kvserver.server.internal.replication.consensus;
 
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the requests of all members into one durable order and passes them to the
@@ -42,6 +43,23 @@ public interface Consensus extends AutoCloseable {
 	 * thread; must not block. Fails with {@code TIMEOUT} or {@code LEADER_CHANGED}
 	 */
 	void readIndex(ReadBarrier.Reader reader);
+
+	/**
+	 * Like {@link #readIndex}, for a read that acknowledges an earlier write. All that
+	 * the reader sees must be durable. That only takes more in a log whose entries can be
+	 * visible before they are durable.
+	 */
+	default void readDurable(ReadBarrier.Reader reader) {
+		readIndex(reader);
+	}
+
+	/**
+	 * Whether renewals of leases are entries of the log. Every member then counts the
+	 * time of the leases, and a new leader continues with its own count.
+	 */
+	default boolean logsRenewals() {
+		return false;
+	}
 
 	/**
 	 * Returns the current leader and term.

@@ -14,6 +14,8 @@ public final class ReadBarrier {
 
 	private final Consumer<Reader> readIndex;
 
+	private final Consumer<Reader> readDurable;
+
 	private final Counter failed = new Counter();
 
 	private volatile boolean closed;
@@ -24,7 +26,13 @@ public final class ReadBarrier {
 	 * any thread, must not block
 	 */
 	public ReadBarrier(Consumer<Reader> readIndex) {
+		this(readIndex, readIndex);
+	}
+
+	/** Creates a barrier that has another way for {@link #awaitDurable}. */
+	public ReadBarrier(Consumer<Reader> readIndex, Consumer<Reader> readDurable) {
 		this.readIndex = readIndex;
+		this.readDurable = readDurable;
 	}
 
 	/**
@@ -35,6 +43,11 @@ public final class ReadBarrier {
 	 */
 	public void await(Reader reader) {
 		this.readIndex.accept(reader);
+	}
+
+	/** Like {@link #await}, for a reader that must see nothing that can still be lost. */
+	public void awaitDurable(Reader reader) {
+		this.readDurable.accept(reader);
 	}
 
 	/**

@@ -5,6 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.internal.ReceiptFields;
 import dev.kvserver.api.internal.SpaceFields;
@@ -40,7 +42,6 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 import dev.kvserver.server.options.KvServerOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the KV requests of the gRPC service and of the embedded store: validates a
@@ -166,7 +167,10 @@ public final class KvRequests {
 		RequestStep.now(completion, () -> {
 			RequestChecks.check(request);
 			long begin = Histogram.begin();
-			if (request.getSerializable()) {
+			if (ReceiptFields.id(request) != 0) {
+				this.barrier.awaitDurable(RequestStep.afterBarrier(completion, () -> read(request, begin, completion)));
+			}
+			else if (request.getSerializable()) {
 				read(request, begin, completion);
 			}
 			else {

@@ -5,11 +5,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.server.internal.store.lease.PendingRenewals.PendingRenewal;
 import dev.kvserver.server.internal.support.loop.Agent;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Logs the remaining time of long leases, so that they do not start with their full TTL
@@ -36,8 +37,8 @@ public final class LeaseCheckpoints implements Agent {
 	/** The maximum number of leases per entry. */
 	static final int BATCH_MAX = 1_000;
 
-	/** The default interval. */
-	static final long INTERVAL_SECONDS = 300;
+	/** The default interval. Leases with a TTL up to it are short. */
+	public static final long INTERVAL_SECONDS = 300;
 
 	/** The time from the start to the first round. */
 	private static final long FIRST_PAUSE_SECONDS = 10;
@@ -53,6 +54,8 @@ public final class LeaseCheckpoints implements Agent {
 	private final boolean wanted;
 
 	private final long intervalSeconds;
+
+	private boolean coversShortLeases;
 
 	private long pauseSeconds;
 
@@ -92,9 +95,18 @@ public final class LeaseCheckpoints implements Agent {
 		pause(FIRST_PAUSE_SECONDS, clock.nanoTime());
 	}
 
+	/**
+	 * Also logs the time of short leases, and begins each term with a round, so that they
+	 * end even if no server runs as long as they do. That costs their holders nothing if
+	 * each renewal is an entry anyway.
+	 */
+	public void coverShortLeases() {
+		this.coversShortLeases = true;
+	}
+
 	/** Begins with short pauses again, since this member has become the leader. */
 	public void lead() {
-		pause(FIRST_PAUSE_SECONDS, this.clock.nanoTime());
+		pause(this.coversShortLeases ? 0 : FIRST_PAUSE_SECONDS, this.clock.nanoTime());
 	}
 
 	private void pause(long seconds, long nowNanos) {
@@ -151,7 +163,7 @@ public final class LeaseCheckpoints implements Agent {
 			if (nowNanos - this.nextRoundNanos < 0) {
 				return 0;
 			}
-			pause(2 * this.pauseSeconds, nowNanos);
+			pause(Math.max(1, 2 * this.pauseSeconds), nowNanos);
 			remaining = this.lessor.leases().iterator();
 		}
 		List<Lease> leases = new ArrayList<>();
@@ -159,7 +171,8 @@ public final class LeaseCheckpoints implements Agent {
 		int checked = 0;
 		while (remaining.hasNext() && leases.size() < BATCH_MAX && checked < CHECKED_PER_TURN) {
 			Lease lease = remaining.next();
-			boolean due = lease.ttlSeconds() > this.intervalSeconds || DeadlineLeases.deadline(lease.id()) != null;
+			boolean due = this.coversShortLeases || lease.ttlSeconds() > this.intervalSeconds
+					|| DeadlineLeases.deadline(lease.id()) != null;
 			long seconds = due ? lease.beginCheckpoint(nowNanos) : 0;
 			if (seconds > 0) {
 				remainingSeconds[leases.size()] = seconds;

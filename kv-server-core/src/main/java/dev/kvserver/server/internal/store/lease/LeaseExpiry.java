@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.support.loop.Agent;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The work of the lease thread: it starts the time of new leases, finds expired ones,
@@ -116,7 +117,10 @@ public final class LeaseExpiry implements Agent {
 	public int doWork() {
 		int work = takeChanges();
 		long nowNanos = this.clock.nanoTime();
-		return work + settle(nowNanos) + expire(nowNanos);
+		work += settle(nowNanos) + expire(nowNanos);
+		Batch oldest = this.inFlight.peek();
+		this.lessor.metrics().overdueNanos().set((oldest != null) ? nowNanos - oldest.expiredNanos : 0);
+		return work;
 	}
 
 	@Override
@@ -206,7 +210,7 @@ public final class LeaseExpiry implements Agent {
 		while (leases.size() < this.batchMax && (lease = this.deadlines.poll(nowNanos)) != null) {
 			leases.add(lease);
 		}
-		return leases.isEmpty() ? null : new Batch(leases);
+		return leases.isEmpty() ? null : new Batch(leases, nowNanos);
 	}
 
 	private void propose(Batch batch, long nowNanos) {
@@ -219,6 +223,8 @@ public final class LeaseExpiry implements Agent {
 
 		private final List<Lease> leases;
 
+		private final long expiredNanos;
+
 		/**
 		 * All leases before this index are removed or restarted. It never decreases, so
 		 * the checks take linear time overall.
@@ -227,8 +233,9 @@ public final class LeaseExpiry implements Agent {
 
 		private long repeatAtNanos;
 
-		Batch(List<Lease> leases) {
+		Batch(List<Lease> leases, long expiredNanos) {
 			this.leases = leases;
+			this.expiredNanos = expiredNanos;
 		}
 
 		boolean isSettled() {

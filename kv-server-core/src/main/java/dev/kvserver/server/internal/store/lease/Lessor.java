@@ -14,13 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.metrics.LeaseMetrics;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All leases with their keys and remaining time.
@@ -315,6 +316,16 @@ public final class Lessor {
 			this.metrics.renewed().increment();
 			changed();
 		}
+	}
+
+	/**
+	 * Starts the time of all leases again, with their TTL or their last checkpoint, since
+	 * renewals were not possible. No lease gets shorter. Any thread; O(n).
+	 * @param fromNanos the clock's time from which they run, which can be in the future
+	 */
+	public void restartAll(long fromNanos) {
+		this.published.values().forEach((lease) -> lease.extend(fromNanos));
+		changed();
 	}
 
 	/**

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.support.metrics;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 /**
  * Metrics of leases.
  *
@@ -8,15 +10,19 @@ package dev.kvserver.server.internal.support.metrics;
  * @param revoked leases revoked, those that expired included
  * @param expired leases that expired
  * @param ttls the times to live of those granted, in seconds
+ * @param overdueNanos for how long the oldest expired lease has waited for its
+ * revocation, 0 for none
  */
-public record LeaseMetrics(Counter granted, Counter renewed, Counter revoked, Counter expired, Histogram ttls) {
+public record LeaseMetrics(Counter granted, Counter renewed, Counter revoked, Counter expired, Histogram ttls,
+		AtomicLong overdueNanos) {
 
 	/**
 	 * Creates the metrics of a lessor.
 	 * @return all at 0
 	 */
 	public static LeaseMetrics create() {
-		return new LeaseMetrics(new Counter(), new Counter(), new Counter(), new Counter(), Histogram.ofNumbers(1, 24));
+		return new LeaseMetrics(new Counter(), new Counter(), new Counter(), new Counter(), Histogram.ofNumbers(1, 24),
+				new AtomicLong());
 	}
 
 	void register(MetricRegistry registry) {

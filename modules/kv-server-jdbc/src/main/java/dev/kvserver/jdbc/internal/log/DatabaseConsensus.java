@@ -53,6 +53,8 @@ public final class DatabaseConsensus implements Consensus {
 	/** A database that does not answer must not delay the end of the server. */
 	private static final Executor AFTER_GRACE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
+	private static final long NO_LEASE = 0;
+
 	private final ConsensusParts parts;
 
 	private final DatabaseLog log;
@@ -89,8 +91,10 @@ public final class DatabaseConsensus implements Consensus {
 		this.outbox = new ProposalOutbox(parts, log.clock(), REQUEST_TIMEOUT_NANOS, this::wakeUp);
 		this.questions = new LeaseQuestions(parts.state().lessor(), options.clock(), this.leadership);
 		this.follower = new LogFollower(parts, this.state, loaded.position(), this.outbox.pending(), this.questions);
-		this.presence = new Presence(describe(parts), this.state, this.leadership, nanoTime());
-		this.loop = new DatabaseLoop(log, this.follower, this.presence, this.outbox, this.questions, this.reads);
+		DatabaseContact contact = new DatabaseContact(nanoTime());
+		this.presence = new Presence(describe(parts), this.state, this.leadership, contact);
+		this.loop = new DatabaseLoop(log, this.follower, this.presence, contact, this.outbox, this.questions,
+				this.reads);
 		this.snapshots = new SnapshotWriter(log, this.follower, parts.data().storage(), this.leadership);
 		this.metrics = new ConsensusMetrics(this.outbox.pending().metrics(), this.loop.appends(),
 				new ClusterMetrics(log.memberId()));
@@ -195,6 +199,17 @@ public final class DatabaseConsensus implements Consensus {
 	public void readIndex(ReadBarrier.Reader reader) {
 		this.reads.add(reader, nanoTime());
 		wakeUp();
+	}
+
+	/** The answer to a proposal follows a clean commit. This one has no effect. */
+	@Override
+	public void readDurable(ReadBarrier.Reader reader) {
+		propose(LeaseEntries.renewal(NO_LEASE), Completion.of((applied) -> reader.ready(), reader::failed));
+	}
+
+	@Override
+	public boolean logsRenewals() {
+		return true;
 	}
 
 	@Override

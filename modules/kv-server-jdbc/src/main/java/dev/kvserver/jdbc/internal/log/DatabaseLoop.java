@@ -24,6 +24,12 @@ import dev.kvserver.server.internal.support.metrics.LogMetrics;
  * <p>
  * Without calls, it polls: often while other instances write, and less so the longer
  * nothing changes.
+ * <p>
+ * A row can be visible without being durable: PostgreSQL keeps a commit whose wait for
+ * the standby was cancelled. So after a failure, and on another database server, nothing
+ * is applied until a heartbeat has been committed cleanly. A row that this instance has
+ * given up either precedes that heartbeat and is durable with it, or follows it and does
+ * not count.
  */
 final class DatabaseLoop implements Agent {
 
@@ -36,8 +42,6 @@ final class DatabaseLoop implements Agent {
 	/** The time between two polls is this part of the time since the last change. */
 	private static final int QUIET_SHARE = 32;
 
-	private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
 	private final DatabaseLog log;
 
 	private final SharedLog table;
@@ -48,6 +52,8 @@ final class DatabaseLoop implements Agent {
 
 	private final Presence presence;
 
+	private final DatabaseContact contact;
+
 	private final ProposalOutbox outbox;
 
 	private final LeaseQuestions questions;
@@ -56,10 +62,15 @@ final class DatabaseLoop implements Agent {
 
 	private final FailoverWait failover;
 
+	private final Backoff backoff = new Backoff();
+
 	private final LogMetrics appends = LogMetrics.create();
 
 	/** Whether the last round has reached the end of the log. Only then is a row sent. */
 	private boolean caughtUp;
+
+	/** Whether the next rows may be visible without being durable. */
+	private boolean inDoubt;
 
 	private long nextRoundNanos;
 
@@ -75,8 +86,8 @@ final class DatabaseLoop implements Agent {
 
 	private volatile boolean stopped;
 
-	DatabaseLoop(DatabaseLog log, LogFollower follower, Presence presence, ProposalOutbox outbox,
-			LeaseQuestions questions, WaitingReads reads) {
+	DatabaseLoop(DatabaseLog log, LogFollower follower, Presence presence, DatabaseContact contact,
+			ProposalOutbox outbox, LeaseQuestions questions, WaitingReads reads) {
 		this.log = log;
 		this.table = log.table();
 		this.clock = log.clock();
@@ -85,11 +96,12 @@ final class DatabaseLoop implements Agent {
 		this.appendedNanos = this.nextRoundNanos;
 		this.follower = follower;
 		this.presence = presence;
+		this.contact = contact;
 		this.outbox = outbox;
 		this.questions = questions;
 		this.reads = reads;
 		// Renewals have waited too, so the time of all leases has to start again.
-		this.failover = new FailoverWait(follower.log(), presence::endTerm);
+		this.failover = new FailoverWait(follower.log(), () -> follower.restartLeases(0));
 	}
 
 	LogMetrics appends() {
@@ -116,11 +128,11 @@ final class DatabaseLoop implements Agent {
 	/** Applies the rest of the log, without writing to it. */
 	void replay() throws SQLException {
 		do {
-			requireFollowed(exchange(null));
+			requireFollowed(follow(exchange(null)));
 			this.follower.compact();
 		}
 		while (!this.caughtUp);
-		this.presence.contact(this.clock.nanoTime());
+		madeContact();
 		// An earlier engine of this server may have been the leader.
 		this.presence.endTerm();
 	}
@@ -131,9 +143,9 @@ final class DatabaseLoop implements Agent {
 		while (!this.presence.hasWrittenAfter(before)) {
 			Batch.Builder row = row().setMinRevision(minRevision);
 			this.presence.addTo(row, this.clock.nanoTime());
-			requireFollowed(exchange(this.caughtUp ? row.build() : null));
+			requireFollowed(follow(exchange(this.caughtUp ? row.build() : null)));
 		}
-		this.presence.contact(this.clock.nanoTime());
+		madeContact();
 	}
 
 	private static void requireFollowed(boolean followed) {
@@ -156,7 +168,7 @@ final class DatabaseLoop implements Agent {
 		}
 		int work = this.follower.compact();
 		long nowNanos = this.clock.nanoTime();
-		boolean writing = (this.outbox.hasProposals() || this.questions.isUrgent()) && mayWrite();
+		boolean writing = (this.outbox.hasProposals(decidedNanos(nowNanos)) || this.questions.isUrgent()) && mayWrite();
 		boolean wanted = this.failure.isEmpty() && (writing || !this.caughtUp || !this.reads.isEmpty());
 		if (!wanted && nowNanos - this.nextRoundNanos < 0) {
 			return work;
@@ -172,40 +184,70 @@ final class DatabaseLoop implements Agent {
 
 	private void round(boolean writing, long nowNanos) throws SQLException {
 		long mark = this.reads.mark();
-		boolean failing = !this.failure.isEmpty();
-		Batch row = this.caughtUp ? nextRow(writing || failing, nowNanos) : null;
-		if (!exchange(row)) {
-			this.outdated = "it has to load the store from the database again";
-			stop();
-			this.log.reload().run();
+		if (this.inDoubt && !isFollowing(exchange(null))) {
+			reload();
 			return;
 		}
-		if (failing && row == null) {
-			// A database that answers queries can still refuse writes, as with a full
-			// disk.
-			this.nextRoundNanos = nowNanos;
+		long server = this.table.server();
+		LogTable.Page page = exchange(this.inDoubt ? row().build() : nextRow(writing, nowNanos));
+		this.inDoubt = this.table.server() != server;
+		if (this.inDoubt) {
 			return;
 		}
-		if (failing) {
+		if (!follow(page)) {
+			reload();
+			return;
+		}
+		if (!this.failure.isEmpty()) {
 			this.failure = "";
 			logger.info("The database {} can be used again", this.log.location());
 		}
-		this.presence.contact(this.clock.nanoTime());
+		madeContact();
 		this.presence.publish();
 		if (this.caughtUp) {
 			this.reads.release(mark);
 		}
 	}
 
+	private void reload() {
+		this.outdated = "it has to load the store from the database again";
+		stop();
+		this.log.reload().run();
+	}
+
+	private void madeContact() {
+		long nowNanos = this.clock.nanoTime();
+		long othersLaterNanos = this.backoff.reset();
+		if (this.contact.isLost(nowNanos + othersLaterNanos)) {
+			this.follower.restartLeases(othersLaterNanos);
+			this.presence.endTerm();
+		}
+		else if (this.contact.isStalled(nowNanos) && this.contact.isSlow()) {
+			logger.warn("Round trips to the database {} fail or take more than a second, again and again. "
+					+ "Look for throttled processors, long garbage collections, a slow network or a slow database",
+					this.log.location());
+		}
+		this.contact.made(nowNanos);
+		this.presence.update();
+	}
+
+	/** Returns the time up to which the decisions of the leader may be sent. */
+	private long decidedNanos(long nowNanos) {
+		return nowNanos - this.contact.decisionDelayNanos(nowNanos);
+	}
+
 	/** Returns {@code null} if there is nothing to append. */
 	private @Nullable Batch nextRow(boolean wanted, long nowNanos) {
+		if (!this.caughtUp) {
+			return null;
+		}
 		Batch.Builder row = row();
 		boolean due = this.presence.addTo(row, nowNanos) || nowNanos - this.appendedNanos >= Presence.HEARTBEAT_NANOS;
 		if (!due && !wanted) {
 			return null;
 		}
 		if (mayWrite()) {
-			this.outbox.addTo(row);
+			this.outbox.addTo(row, decidedNanos(nowNanos));
 			this.questions.addTo(row);
 		}
 		this.appendedNanos = nowNanos;
@@ -220,11 +262,21 @@ final class DatabaseLoop implements Agent {
 		return !this.failover.isWaiting() && this.presence.isListed();
 	}
 
-	/** Returns {@code false} if the log no longer has the last row that was applied. */
-	private boolean exchange(@Nullable Batch row) throws SQLException {
+	private LogTable.Page exchange(@Nullable Batch row) throws SQLException {
 		this.caughtUp = false;
-		LogTable.Page page = (row != null) ? append(row) : this.table.read(this.follower.position());
-		if (page.outcome() == LogTable.Outcome.DELETED || page.outcome() == LogTable.Outcome.LOST) {
+		return (row != null) ? append(row) : this.table.read(this.follower.position());
+	}
+
+	/** Whether the log still has the last row that was applied. */
+	private static boolean isFollowing(LogTable.Page page) {
+		return page.outcome() == LogTable.Outcome.COMPLETE || page.outcome() == LogTable.Outcome.PARTIAL;
+	}
+
+	/**
+	 * Applies a page, or returns {@code false} if it does not follow the applied rows.
+	 */
+	private boolean follow(LogTable.Page page) {
+		if (!isFollowing(page)) {
 			return false;
 		}
 		boolean changed = this.follower.apply(page.rows());
@@ -245,13 +297,13 @@ final class DatabaseLoop implements Agent {
 		return page;
 	}
 
-	/**
-	 * The first new attempt is made at once, since often only the connection is broken.
-	 */
 	private void failed(SQLException ex) {
 		String reason = String.valueOf(ex.getMessage());
 		this.log.metrics().failures().increment();
-		this.nextRoundNanos = this.clock.nanoTime() + (this.failure.isEmpty() ? 0 : RETRY_NANOS);
+		this.inDoubt = true;
+		this.contact.failed();
+		long nowNanos = this.clock.nanoTime();
+		this.nextRoundNanos = nowNanos + this.backoff.pauseNanos(ex, nowNanos);
 		if (!reason.equals(this.failure) && !this.stopped) {
 			logger.warn("The database {} cannot be used. This is tried again: {}", this.log.location(), reason);
 		}

@@ -1,5 +1,7 @@
 package dev.kvserver.jdbc.internal.log;
 
+import java.util.concurrent.TimeUnit;
+
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.support.metrics.Counter;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
@@ -26,6 +28,9 @@ public record DatabaseMetrics(Counter statements, Counter failures, Counter snap
 				() -> (engine.isUp() && engine.consensus().leadership().hasLeader()) ? 1 : 0);
 		registry.gauge("kvserver_database_instances", "Instances that share the database.",
 				() -> engine.membership().members().size());
+		registry.gauge("kvserver_database_lease_overdue_seconds",
+				"For how long the oldest expired lease has waited for the leader to end it.",
+				() -> TimeUnit.NANOSECONDS.toSeconds(engine.lessor().metrics().overdueNanos().get()));
 		registry.counter("kvserver_database_statements_total", "Round trips to the database.", this.statements::value);
 		registry.counter("kvserver_database_failures_total", "Failed attempts to read the log or to append to it.",
 				this.failures::value);

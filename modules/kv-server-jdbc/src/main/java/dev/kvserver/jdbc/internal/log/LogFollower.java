@@ -20,6 +20,8 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.replication.consensus.PendingProposals;
 import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.store.lease.Lease;
+import dev.kvserver.server.internal.store.lease.LeaseCheckpoints;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.Storage;
 
@@ -85,6 +87,10 @@ final class LogFollower {
 			changed |= updateMembers();
 			changed |= take(counting);
 			this.position = row.position();
+			if (counting.getWriter() == this.parts.data().memberId()) {
+				// The answers must not show later rows, which may not be durable.
+				flush();
+			}
 		}
 		flush();
 		this.consistent = true;
@@ -127,9 +133,32 @@ final class LogFollower {
 				.setId(row.getNonce())
 				.setRevision(row.getMinRevision());
 			add(InternalRaftRequest.newBuilder().setRecovery(recovery).build(), false);
-			// Renewals may have been lost, too.
 			this.log.depose();
+			replaceLostRenewals();
 		}
+	}
+
+	/** Short leases get their full time, and the others that of their last checkpoint. */
+	private void replaceLostRenewals() {
+		this.parts.state()
+			.lessor()
+			.leases()
+			.stream()
+			.filter((lease) -> lease.ttlSeconds() <= LeaseCheckpoints.INTERVAL_SECONDS)
+			.mapToLong(Lease::id)
+			.sorted()
+			.forEach((lease) -> add(LeaseEntries.renewal(lease), false));
+		flush();
+		restartLeases(0);
+	}
+
+	/**
+	 * Starts the time of all leases again, once their holders have had time to return.
+	 */
+	void restartLeases(long delayNanos) {
+		this.parts.state()
+			.lessor()
+			.restartAll(this.parts.options().clock().nanoTime() + DatabaseContact.STALL_NANOS + delayNanos);
 	}
 
 	private void add(InternalRaftRequest request, boolean own) {

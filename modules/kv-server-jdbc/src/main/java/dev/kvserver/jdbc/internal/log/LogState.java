@@ -39,6 +39,12 @@ final class LogState {
 
 	private long leader;
 
+	/**
+	 * Only a hint for claims, which each row of the leader repeats, so no snapshot has
+	 * it.
+	 */
+	private boolean leaderGivingWay;
+
 	/** By their member ids. Immutable, and replaced by each change. */
 	private volatile Map<Long, Instance> instances;
 
@@ -81,6 +87,10 @@ final class LogState {
 		return this.leader;
 	}
 
+	boolean isLeaderGivingWay() {
+		return this.leaderGivingWay;
+	}
+
 	Map<Long, Instance> instances() {
 		return this.instances;
 	}
@@ -121,6 +131,9 @@ final class LogState {
 			this.term++;
 			this.leader = writer;
 			counting.setClaim(this.term);
+		}
+		if (writer == this.leader) {
+			this.leaderGivingWay = row.getGivesWay();
 		}
 		if (previous != null) {
 			acceptRequests(row, counting);
@@ -180,7 +193,7 @@ final class LogState {
 		this.instances = Map.copyOf(changed);
 	}
 
-	/** Ends the term, so that the next leader starts the time of all leases again. */
+	/** Ends the term, so that no decision counts that was made before. */
 	void depose() {
 		this.leader = 0;
 	}

@@ -16,10 +16,8 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
  * harm: the leader only decides about leases, and an instance that was removed joins
  * again.
  * <p>
- * While the database does not answer, renewals are held up. After a short stall they are
- * still on their way, so the leader only has to wait a moment with its decisions. After
- * an outage their callers may have given up, so it claims a new term, which starts the
- * time of all leases again.
+ * A leader that is slow, but not silent, offers to give way. Only an instance that has
+ * had no stall itself takes over, so the leader stays if the database is slow for all.
  * <p>
  * Used by the thread of the log, unless a method says otherwise.
  */
@@ -27,15 +25,6 @@ final class Presence {
 
 	/** The longest time between two rows of an instance. */
 	static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-	/**
-	 * The time without contact that counts as a stall. The shortest lease has more than
-	 * that left when it is renewed.
-	 */
-	private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-	/** The time without contact that counts as an outage. */
-	private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
 	private static final long LEADER_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -47,28 +36,22 @@ final class Presence {
 
 	private final Leadership leadership;
 
+	private final DatabaseContact contact;
+
 	/** The observed time at which each instance was last heard of, by its member id. */
 	private final Map<Long, Heard> heard = new HashMap<>();
 
 	private volatile Instance description;
 
-	private volatile long contactNanos;
-
 	/** This instance does not lead in terms up to this one. */
 	private long endedTerm;
 
-	/** A clock that stands still while the database does not answer. */
-	private long observedNanos;
-
-	/** The time of that clock until which the leader decides nothing. */
-	private long undecidedUntilNanos;
-
-	Presence(Instance description, LogState log, Leadership leadership, long nowNanos) {
-		this.contactNanos = nowNanos;
+	Presence(Instance description, LogState log, Leadership leadership, DatabaseContact contact) {
 		this.self = description.getMember().getID();
 		this.description = description;
 		this.log = log;
 		this.leadership = leadership;
+		this.contact = contact;
 	}
 
 	/** Sets the client URLs of this instance. Any thread. */
@@ -82,25 +65,19 @@ final class Presence {
 		return this.log.instances().containsKey(this.self);
 	}
 
-	/** Makes this instance claim a new term, if it is the leader. */
+	/**
+	 * Makes this instance claim a new term if it is the leader, which voids its earlier
+	 * decisions.
+	 */
 	void endTerm() {
 		this.endedTerm = this.log.term();
 	}
 
-	/** Notes that the database works, and that its rows were applied. */
-	void contact(long nowNanos) {
-		long gapNanos = nowNanos - this.contactNanos;
-		this.contactNanos = nowNanos;
-		this.observedNanos += Math.min(gapNanos, STALL_NANOS);
-		if (gapNanos > OUTAGE_NANOS) {
-			endTerm();
-		}
-		if (gapNanos > STALL_NANOS) {
-			this.undecidedUntilNanos = this.observedNanos + STALL_NANOS;
-		}
+	/** Notes which instances have written, after a round has succeeded. */
+	void update() {
 		this.heard.keySet().retainAll(this.log.lastRows().keySet());
 		this.log.lastRows()
-			.forEach((id, row) -> this.heard.merge(id, new Heard(row, this.observedNanos),
+			.forEach((id, row) -> this.heard.merge(id, new Heard(row, this.contact.observedNanos()),
 					(before, now) -> (before.row() == now.row()) ? before : now));
 	}
 
@@ -120,7 +97,7 @@ final class Presence {
 
 	/** Tells the engine that nobody leads while the database is away. Any thread. */
 	synchronized void checkOutage(long nowNanos) {
-		if (nowNanos - this.contactNanos > OUTAGE_NANOS) {
+		if (this.contact.isLost(nowNanos)) {
 			this.leadership.follow(this.leadership.term(), Leadership.NO_LEADER);
 		}
 	}
@@ -136,20 +113,23 @@ final class Presence {
 		}
 		long leader = this.log.leader();
 		if (!isLeading()) {
-			if (leader == 0 || leader == this.self || isSilent(leader, LEADER_SILENCE_NANOS)) {
+			boolean faster = this.log.isLeaderGivingWay() && this.contact.isSteadyFor(LEADER_SILENCE_NANOS)
+					&& !this.contact.isStalled(nowNanos);
+			if (faster || leader == 0 || leader == this.self || isSilent(leader, LEADER_SILENCE_NANOS)) {
 				row.setClaim(this.log.term() + 1);
 			}
 		}
-		else if (nowNanos - this.contactNanos <= STALL_NANOS && this.observedNanos >= this.undecidedUntilNanos) {
+		else if (!this.contact.isStalled(nowNanos)) {
 			row.setTerm(this.log.term());
 			this.heard.keySet().stream().filter((id) -> isSilent(id, INSTANCE_SILENCE_NANOS)).forEach(row::addLeave);
 		}
+		row.setGivesWay(leader == this.self && this.contact.isSlow());
 		return row.hasJoin() || row.getClaim() != 0 || row.getLeaveCount() > 0;
 	}
 
 	private boolean isSilent(long id, long limitNanos) {
 		Heard last = this.heard.get(id);
-		return id != this.self && last != null && this.observedNanos - last.nanos() > limitNanos;
+		return id != this.self && last != null && this.contact.observedNanos() - last.nanos() > limitNanos;
 	}
 
 	/** Whether a row of this instance has counted after a given one. */

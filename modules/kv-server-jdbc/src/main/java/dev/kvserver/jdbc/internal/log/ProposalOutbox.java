@@ -36,7 +36,7 @@ final class ProposalOutbox {
 		this.parts = parts;
 		this.pending = new PendingProposals(parts.data().memberId(), clock.now().toEpochMilli(),
 				(id, request, term) -> {
-					this.queue.add(new Queued(id, term));
+					this.queue.add(new Queued(id, term, clock.nanoTime()));
 					wakeUp.run();
 				}, parts::appliedIndex, parts::appliedIndex, parts.limits(), clock, timeoutNanos,
 				(sinceNanos) -> EtcdError.TIMEOUT);
@@ -46,13 +46,19 @@ final class ProposalOutbox {
 		return this.pending;
 	}
 
-	/** Forgets the proposals that are complete, and returns whether there are others. */
-	boolean hasProposals() {
-		for (Queued first = this.queue.peek(); first != null; first = this.queue.peek()) {
-			if (this.pending.find(first.id()) != null) {
+	/**
+	 * Forgets proposals that are complete, and returns whether there is one to send.
+	 * @param decidedNanos later decisions of the leader have to wait
+	 */
+	boolean hasProposals(long decidedNanos) {
+		for (Iterator<Queued> all = this.queue.iterator(); all.hasNext();) {
+			Queued next = all.next();
+			if (this.pending.find(next.id()) == null) {
+				all.remove();
+			}
+			else if (next.isDue(decidedNanos)) {
 				return true;
 			}
-			this.queue.remove();
 		}
 		return false;
 	}
@@ -60,13 +66,14 @@ final class ProposalOutbox {
 	/**
 	 * Adds the oldest proposals to a row. All earlier rows must have been looked up.
 	 * @param row has the term in which this instance may decide, or 0
+	 * @param decidedNanos later decisions of the leader have to wait
 	 */
-	void addTo(Batch.Builder row) {
+	void addTo(Batch.Builder row, long decidedNanos) {
 		long bytes = 0;
 		for (Iterator<Queued> all = this.queue.iterator(); all.hasNext() && bytes < ROW_BYTES;) {
 			Queued next = all.next();
 			InternalRaftRequest request = this.pending.find(next.id());
-			if (request == null) {
+			if (request == null || !next.isDue(decidedNanos)) {
 				continue;
 			}
 			bytes += request.getSerializedSize();
@@ -92,7 +99,12 @@ final class ProposalOutbox {
 	/**
 	 * A proposal, whose request is not referred to, since it can time out in an outage.
 	 */
-	private record Queued(long id, long term) {
+	private record Queued(long id, long term, long sinceNanos) {
+
+		boolean isDue(long decidedNanos) {
+			return this.term == PendingProposals.ANY_TERM || this.sinceNanos - decidedNanos <= 0;
+		}
+
 	}
 
 }

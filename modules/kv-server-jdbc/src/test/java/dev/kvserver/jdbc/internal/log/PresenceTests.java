@@ -27,7 +27,9 @@ class PresenceTests {
 		.putAllLastRows(Map.of(1L, 1L, 2L, 2L))
 		.build());
 
-	private final Presence presence = new Presence(SELF, this.log, new Leadership(1, 1), 0);
+	private final DatabaseContact contact = new DatabaseContact(0);
+
+	private final Presence presence = new Presence(SELF, this.log, new Leadership(1, 1), this.contact);
 
 	private long nowNanos;
 
@@ -40,7 +42,8 @@ class PresenceTests {
 		this.nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
 		Batch.Builder row = Batch.newBuilder();
 		this.presence.addTo(row, this.nowNanos);
-		this.presence.contact(this.nowNanos);
+		this.contact.made(this.nowNanos);
+		this.presence.update();
 		return row.build();
 	}
 
@@ -49,16 +52,10 @@ class PresenceTests {
 		assertThat(roundAfter(0).getTerm()).isEqualTo(1);
 
 		assertThat(roundAfter(2_000)).isEqualTo(Batch.getDefaultInstance());
-		assertThat(roundAfter(600)).isEqualTo(Batch.getDefaultInstance());
-		assertThat(roundAfter(600)).isEqualTo(Batch.getDefaultInstance());
-		assertThat(roundAfter(0).getTerm()).isEqualTo(1);
-	}
-
-	@Test
-	void outageBeginsANewTerm() {
-		assertThat(roundAfter(4_000).getTerm()).isZero();
-
-		assertThat(roundAfter(0).getClaim()).isEqualTo(2);
+		assertThat(roundAfter(600).getTerm()).isEqualTo(1);
+		assertThat(this.contact.decisionDelayNanos(this.nowNanos)).isEqualTo(TimeUnit.SECONDS.toNanos(4));
+		assertThat(roundAfter(600).getGivesWay()).isFalse();
+		assertThat(this.contact.decisionDelayNanos(this.nowNanos)).isZero();
 	}
 
 	@Test

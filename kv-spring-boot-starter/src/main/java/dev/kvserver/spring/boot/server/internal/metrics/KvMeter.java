@@ -199,6 +199,9 @@ enum KvMeter {
 	DATABASE_INSTANCES(GAUGE, "kv.database.instances", "kvserver_database_instances",
 			"Instances that share the database."),
 
+	DATABASE_LEASE_OVERDUE(GAUGE, "kv.database.lease.overdue", "seconds", "kvserver_database_lease_overdue_seconds",
+			"For how long the oldest expired lease has waited for the leader to end it."),
+
 	DATABASE_STATEMENTS(TOTAL, "kv.database.statements", "kvserver_database_statements_total",
 			"Round trips to the database."),
 
