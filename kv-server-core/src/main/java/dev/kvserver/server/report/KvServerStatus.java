@@ -97,6 +97,13 @@ public interface KvServerStatus {
 		/** The quota; {@code Long.MAX_VALUE} for none. */
 		long quota();
 
+		/**
+		 * The instance whose heap keeps a store in a database smaller than another
+		 * instance could hold, as a text for the operator with its name and member id.
+		 * Empty if there is none, and for all other stores.
+		 */
+		String limitedBy();
+
 	}
 
 }

@@ -90,7 +90,7 @@ class DifferentInstancesTests extends OnPostgres {
 		}
 		assertThat(large.status().alarms()).isEmpty();
 		assertThatExceptionOfType(StorageException.class).isThrownBy(this::startSmall)
-			.withMessageContainingAll("needs at least", "-Xmx");
+			.withMessageContainingAll("too small", "-Xmx");
 		put(large, "still", "accepted");
 	}
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -22,6 +23,13 @@ public final class SpaceFields {
 
 	/** The part of each limit within which all budgets of a client have to stay. */
 	public static final double BUDGETED_SHARE = 0.9;
+
+	/**
+	 * No budget evicts or refuses anything in a store that is so many times as large as
+	 * all current data, even if an eighth of it is history. A server relies on this when
+	 * it makes the store smaller.
+	 */
+	public static final int AMPLE_FACTOR = 4;
 
 	/** Far from the numbers that etcd may still use. */
 	static final int NUMBER = 20_379;

@@ -6,6 +6,8 @@ import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.jdbc.JdbcDatabase;
@@ -31,6 +33,8 @@ import static java.util.Objects.requireNonNull;
 
 /** Opens one engine from the database: its newest snapshot, and then the log after it. */
 final class DatabaseLogSource implements LogSource {
+
+	private static final Logger logger = LoggerFactory.getLogger(DatabaseLogSource.class);
 
 	private final DatabaseLog log;
 
@@ -84,13 +88,25 @@ final class DatabaseLogSource implements LogSource {
 				.format()
 				.build()
 				.requireSupport("The store in " + database.location(), FormatLevel.read(parts.data().storage()), "");
+			long revision = parts.state().store().view().revision();
 			consensus.join(Math.max(database.minRevision(), this.losses.afterReplay(history.get())));
+			logMinRevision(revision, database.minRevision());
 		}
 		catch (SQLException ex) {
 			throw this.log.connection().unusable(ex);
 		}
 		this.onClose = () -> this.losses.remember(consensus.position(), history.get());
 		return consensus;
+	}
+
+	private static void logMinRevision(long found, long minRevision) {
+		if (found < minRevision) {
+			logger.info("'min-revision' has raised the revision from {} to {}, and compacted the history", found,
+					minRevision);
+		}
+		else if (minRevision != 0) {
+			logger.info("'min-revision' {} has no effect, since the store is at revision {}", minRevision, found);
+		}
 	}
 
 	@Override

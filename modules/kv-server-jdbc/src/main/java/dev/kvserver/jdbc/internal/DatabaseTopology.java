@@ -110,8 +110,7 @@ final class DatabaseTopology implements Topology {
 	/** An instance that works only lacks a leader while the database is away. */
 	private String outage() {
 		Engine engine = this.server.get();
-		return (engine != null && engine.isUp() && !hasLeader()) ? ((DatabaseConsensus) engine.consensus()).outage()
-				: "";
+		return (engine != null && engine.isUp() && !hasLeader()) ? engine.consensus().outage() : "";
 	}
 
 	@Override

@@ -18,6 +18,7 @@ import dev.kvserver.jdbc.internal.sql.SnapshotTable;
 import dev.kvserver.jdbc.internal.sql.StoreTable;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
+import dev.kvserver.proto.databasepb.SnapshotPart;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
@@ -91,6 +92,7 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 				.setFormatLevel(FormatLevel.read(storage))
 				.setWriter(this.build.version())
 				.setSizeBytes(storage.sizeBytes())
+				.setHeapBytes(storage.heapBytes())
 				.build();
 			try (Storage.Pinned content = storage.pin()) {
 				new SnapshotTable(this.connection).write(content, position, header);
@@ -106,7 +108,8 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 			}
 			restored.into(target, false);
 		}
-		HeapCapacity.of(this.options).require(target.heapBytes());
+		// The index of the keys is still to be built.
+		HeapCapacity.of(this.options).require(target.heapBytes(), 2 * target.heapBytes());
 	}
 
 	/** Fills an empty storage, and returns the snapshot that it then contains. */
@@ -122,13 +125,20 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 			throw new UnsupportedFormatException("The store in " + location(), header.getFormatLevel(),
 					header.getWriter(), this.build);
 		}
-		HeapCapacity.of(this.options).require(header.getSizeBytes());
-		for (int part = 1; part <= header.getParts(); part++) {
-			if (!table.read(snapshot, part, target)) {
+		HeapCapacity capacity = HeapCapacity.of(this.options);
+		long sizeBytes = Math.max(header.getSize().getBytes(), header.getHeapBytes());
+		boolean withHistory = capacity.holdsHistory(header);
+		capacity.require(Math.min(header.getDataBytes(), header.getHeapBytes()), sizeBytes);
+		SnapshotContent content = new SnapshotContent(target, withHistory);
+		for (int part = header.getParts(); part > 0; part--) {
+			SnapshotPart entries = table.read(snapshot, part);
+			if (entries == null) {
 				SnapshotTable.Snapshot newer = table.newest();
 				throw (newer != null && newer.id() != snapshot.id()) ? new ReplacedSnapshotException()
 						: table.damage(snapshot.position(), part, "is missing");
 			}
+			content.add(entries);
+			capacity.require(content.heapBytes(), sizeBytes);
 		}
 		return snapshot;
 	}

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
@@ -49,6 +50,11 @@ public record EngineHealth(Engine engine, BooleanSupplier starting,
 	@Override
 	public boolean hasLeader() {
 		return this.engine.consensus().leadership().hasLeader();
+	}
+
+	@Override
+	public String databaseOutage() {
+		return this.engine.consensus().outage();
 	}
 
 	@Override

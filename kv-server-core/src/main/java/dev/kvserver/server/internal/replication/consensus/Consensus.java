@@ -159,4 +159,12 @@ public interface Consensus extends AutoCloseable {
 
 	}
 
+	/**
+	 * Returns why a log in a database is not followed, while there is no leader. Empty
+	 * for any other log. Any thread.
+	 */
+	default String outage() {
+		return "";
+	}
+
 }

@@ -21,6 +21,8 @@ public final class HeapQuota {
 
 	private volatile long bytesMax;
 
+	private volatile String limitedBy = "";
+
 	private final List<LongSupplier> parts = new CopyOnWriteArrayList<>();
 
 	private final AtomicBoolean full = new AtomicBoolean();
@@ -38,9 +40,19 @@ public final class HeapQuota {
 		this.parts.add(bytes);
 	}
 
-	/** Changes the limit, for a server whose data has to fit into other heaps, too. */
-	public void limit(long bytes) {
+	/**
+	 * Changes the limit, for a server whose data has to fit into other heaps, too.
+	 * @param bytes the limit
+	 * @param limitedBy describes the server whose heap keeps the limit low, or is empty
+	 */
+	public void limit(long bytes, String limitedBy) {
 		this.bytesMax = bytes;
+		this.limitedBy = limitedBy;
+	}
+
+	/** Describes the server whose heap keeps the limit low; empty if there is none. */
+	public String limitedBy() {
+		return this.limitedBy;
 	}
 
 	/** Returns the limit in bytes. */

@@ -23,6 +23,11 @@ public interface HealthCheck {
 	 */
 	boolean hasLeader();
 
+	/** Returns why a store in a database has no leader; empty for any other store. */
+	default String databaseOutage() {
+		return "";
+	}
+
 	/** Whether this member is a learner. */
 	boolean isLearner();
 

@@ -39,7 +39,9 @@ public final class HealthRoute {
 		}
 		boolean serializable = request.first("serializable").equals("true");
 		if (!serializable && !check.hasLeader()) {
-			return CompletableFuture.completedFuture(unhealthy("RAFT NO LEADER"));
+			String outage = check.databaseOutage();
+			return CompletableFuture
+				.completedFuture(unhealthy(outage.isEmpty() ? "RAFT NO LEADER" : "DATABASE ERROR:" + outage));
 		}
 		return check.readError(serializable)
 			.thenApply((error) -> error.isEmpty() ? KvHttpResponse.text(200, body("true", ""))

@@ -10,6 +10,10 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
@@ -20,9 +24,6 @@ import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.spacepb.SpaceLimit;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the keys of a feature within their {@linkplain Usage share of the store}.
@@ -39,7 +40,7 @@ public final class Budget {
 
 	private static final Logger logger = LoggerFactory.getLogger(Budget.class);
 
-	private static final double EVICTED_FROM = 2.0 / 3;
+	static final double EVICTED_FROM = 2.0 / 3;
 
 	/**
 	 * The threshold once most of the budget cannot be evicted. With the usual one, new

@@ -90,7 +90,7 @@ public final class DatabaseConsensus implements Consensus {
 		this.leadership = new Leadership(log.memberId(), this.state.term());
 		this.outbox = new ProposalOutbox(parts, log.clock(), REQUEST_TIMEOUT_NANOS, this::wakeUp);
 		this.questions = new LeaseQuestions(parts.state().lessor(), options.clock(), this.leadership);
-		this.follower = new LogFollower(parts, this.state, loaded.position(), this.outbox.pending(), this.questions);
+		this.follower = new LogFollower(parts, this.state, loaded, this.outbox.pending(), this.questions);
 		DatabaseContact contact = new DatabaseContact(nanoTime());
 		this.presence = new Presence(describe(parts), this.state, this.leadership, contact);
 		this.loop = new DatabaseLoop(log, this.follower, this.presence, contact, this.outbox, this.questions,
@@ -124,8 +124,11 @@ public final class DatabaseConsensus implements Consensus {
 	 * @param minRevision the revision to which a lower one is raised, 0 for none
 	 */
 	public void join(long minRevision) throws SQLException {
-		this.follower.requireRoom();
 		this.loop.join(minRevision);
+		if (this.follower.size().lacksHistory()) {
+			throw new StorageException("This instance has no room for the history of the store, which could not be "
+					+ "compacted. Check 'etcdctl alarm list', or increase the heap (-Xmx)", null);
+		}
 	}
 
 	@Override
@@ -164,7 +167,7 @@ public final class DatabaseConsensus implements Consensus {
 		return this.loop.outdated();
 	}
 
-	/** Returns why this instance does not follow the log, for the operator. */
+	@Override
 	public String outage() {
 		String failure = this.loop.failure();
 		return "The database " + this.log.location()

@@ -156,7 +156,7 @@ final class DatabaseLoop implements Agent {
 
 	/** Lets the others go on at once. The thread must have ended. */
 	void leave() throws SQLException {
-		if (this.caughtUp) {
+		if (!this.inDoubt) {
 			this.table.append(row().addLeave(this.log.memberId()).build(), this.follower.position());
 		}
 	}
@@ -264,7 +264,7 @@ final class DatabaseLoop implements Agent {
 
 	private LogTable.Page exchange(@Nullable Batch row) throws SQLException {
 		this.caughtUp = false;
-		return (row != null) ? append(row) : this.table.read(this.follower.position());
+		return (row != null) ? append(this.follower.size().admit(row)) : this.table.read(this.follower.position());
 	}
 
 	/** Whether the log still has the last row that was applied. */

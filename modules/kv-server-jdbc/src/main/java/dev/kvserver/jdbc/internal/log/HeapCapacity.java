@@ -1,41 +1,83 @@
 package dev.kvserver.jdbc.internal.log;
 
+import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 
-/**
- * The memory that this instance has for the data.
- *
- * @param bytes the share of the heap for keys, leases and watchers
- */
-public record HeapCapacity(long bytes) {
+/** The memory that this instance has for the data. Immutable. */
+public final class HeapCapacity {
 
-	/** A full store also has its reserve, and the writes that were under way. */
-	private static final long EXCESS_BYTES = 8 << 20;
+	private static final long MEGABYTE = 1 << 20;
+
+	/** For the writes that were under way when a store became full. */
+	private static final long EXCESS_BYTES = 8 * MEGABYTE;
+
+	private final KvServerOptions options;
+
+	private final long bytes;
+
+	private HeapCapacity(KvServerOptions options) {
+		this.options = options;
+		this.bytes = MemoryPlan.of(options).bytes(MemoryShare.DATA);
+	}
 
 	public static HeapCapacity of(KvServerOptions options) {
-		return new HeapCapacity(MemoryPlan.of(options).bytes(MemoryShare.DATA));
+		return new HeapCapacity(options);
 	}
 
-	/** Refuses data before it fills the heap, which the application needs, too. */
-	public void require(long usedBytes) {
-		require(usedBytes, this.bytes + this.bytes / 4 + EXCESS_BYTES);
+	/** Returns the share of the heap for keys, leases and watchers. */
+	long bytes() {
+		return this.bytes;
 	}
 
-	/** Refuses data for which this instance would stop the writes of larger ones. */
-	void requireRoom(long usedBytes) {
-		require(usedBytes, this.bytes);
+	/**
+	 * Returns the size of the largest store that this instance joins. It exceeds the
+	 * share, so that a slightly smaller heap or another collector stops no rollout.
+	 */
+	long sizeMax() {
+		return this.bytes + this.bytes / 4;
 	}
 
-	private void require(long usedBytes, long bytesMax) {
-		if (usedBytes > bytesMax) {
-			throw new StorageException("""
-					The store in the database needs at least %d MB of the heap, but this instance only has %d MB for \
-					it. Increase the heap (-Xmx) or 'kv.server.memory'""".formatted(usedBytes >> 20, this.bytes >> 20),
-					null);
+	/** Whether the heap can take so many bytes: the largest store with its reserve. */
+	boolean holds(long usedBytes) {
+		return usedBytes <= sizeMax() + sizeMax() / 16 + EXCESS_BYTES;
+	}
+
+	/** Whether a snapshot can be loaded with its history. */
+	public boolean holdsHistory(SnapshotHeader header) {
+		// In the regions of a much smaller heap, large values can take twice the room.
+		return holds(header.getHeapBytes() * ((header.getSize().getBytes() > sizeMax()) ? 2 : 1));
+	}
+
+	/**
+	 * Refuses data before it fills the heap, which the application needs, too.
+	 * @param usedBytes the heap that the data takes so far
+	 * @param sizeBytes the size of the store, within which the rest of it has kept
+	 */
+	public void require(long usedBytes, long sizeBytes) {
+		if (!holds(usedBytes)) {
+			throw tooSmall(Math.max(usedBytes, sizeBytes));
 		}
+	}
+
+	/** Returns the failure that names the memory for a store of a size. */
+	StorageException tooSmall(long sizeBytes) {
+		long megabytes = this.options.memoryBytes() / MEGABYTE;
+		for (long lack = sizeBytes - this.bytes; lack > 0; lack = sizeBytes - bytesWith(megabytes)) {
+			megabytes += lack / MEGABYTE + 1;
+		}
+		return new StorageException("""
+				The heap of this instance is too small for the store in the database. It has %d MB for the data, \
+				which needs %d MB so that nothing is evicted or refused. Start it with -Xmx%dm. If you set \
+				'kv.server.memory' (the command: --memory-bytes), raise that to %dMB. A job can instead use a running \
+				instance, with 'kv.server.mode=external' and 'kv.client.endpoints'""".formatted(this.bytes / MEGABYTE,
+				sizeBytes / MEGABYTE, 2 * megabytes, megabytes), null);
+	}
+
+	private long bytesWith(long megabytes) {
+		return of(this.options.toBuilder().memoryBytes(megabytes * MEGABYTE).build()).bytes;
 	}
 
 }

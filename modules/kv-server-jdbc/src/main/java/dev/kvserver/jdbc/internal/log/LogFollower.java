@@ -1,7 +1,6 @@
 package dev.kvserver.jdbc.internal.log;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
@@ -10,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.jdbc.internal.sql.LogPosition;
 import dev.kvserver.jdbc.internal.sql.LogTable;
+import dev.kvserver.jdbc.internal.sql.SnapshotTable;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.databasepb.Instance;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.server.backup.EpochHistory;
@@ -40,7 +41,7 @@ final class LogFollower {
 
 	private final LeaseQuestions questions;
 
-	private final HeapCapacity capacity;
+	private final StoreSize size;
 
 	private final List<LogEntry> entries = new ArrayList<>();
 
@@ -54,14 +55,18 @@ final class LogFollower {
 	/** Not set after a failure within a page. */
 	private boolean consistent = true;
 
-	LogFollower(ConsensusParts parts, LogState log, LogPosition position, PendingProposals pending,
+	LogFollower(ConsensusParts parts, LogState log, SnapshotTable.Snapshot loaded, PendingProposals pending,
 			LeaseQuestions questions) {
 		this.parts = parts;
 		this.log = log;
-		this.position = position;
+		this.position = loaded.position();
 		this.pending = pending;
 		this.questions = questions;
-		this.capacity = HeapCapacity.of(parts.options());
+		this.size = new StoreSize(parts, loaded.header(), log.instances());
+	}
+
+	StoreSize size() {
+		return this.size;
 	}
 
 	LogState log() {
@@ -84,6 +89,9 @@ final class LogFollower {
 						"The data is intact. Upgrade this instance.");
 			}
 			Batch counting = this.log.accept(row.position().seq(), row.batch());
+			if (row.batch().getCompactRevision() != 0) {
+				compactAt(row.batch().getCompactRevision());
+			}
 			changed |= updateMembers();
 			changed |= take(counting);
 			this.position = row.position();
@@ -94,11 +102,17 @@ final class LogFollower {
 		}
 		flush();
 		this.consistent = true;
-		if (!this.log.instances().containsKey(this.parts.data().memberId())) {
-			// The others only keep within the heaps of listed instances.
-			this.capacity.require(this.parts.heap().bytes());
-		}
+		this.size.applied();
 		return changed;
+	}
+
+	/** Frees the memory at once, since the size of the store is about to fall. */
+	private void compactAt(long revision) {
+		add(InternalRaftRequest.newBuilder()
+			.setCompaction(CompactionRequest.newBuilder().setRevision(revision))
+			.build(), false);
+		flush();
+		this.parts.apply().removeCompacted();
 	}
 
 	private boolean take(Batch row) {
@@ -179,7 +193,7 @@ final class LogFollower {
 		this.renewals.clear();
 	}
 
-	/** Shows the instances as members, and limits the data to the smallest heap. */
+	/** Shows the instances as members, and adapts the size of the store. */
 	@SuppressWarnings("ReferenceEquality") // each change replaces the map
 	private boolean updateMembers() {
 		Map<Long, Instance> instances = this.log.instances();
@@ -188,22 +202,9 @@ final class LogFollower {
 		}
 		this.listed = instances;
 		this.parts.state().membership().replace(instances.values().stream().map(Instance::getMember).toList());
-		this.parts.heap()
-			.limit(instances.values()
-				.stream()
-				.mapToLong(Instance::getCapacityBytes)
-				.reduce(this.capacity.bytes(), Math::min));
+		flush();
+		this.size.list(instances);
 		return true;
-	}
-
-	/** Fails if this instance has the smallest heap, and the data has outgrown it. */
-	void requireRoom() {
-		Collection<Instance> others = this.log.instances().values();
-		if (!others.isEmpty()
-				&& others.stream().allMatch((other) -> other.getCapacityBytes() > this.capacity.bytes())) {
-			this.capacity
-				.requireRoom(this.parts.heap().bytes() - this.parts.state().store().historySize().obsoleteHeapBytes());
-		}
 	}
 
 	/** Removes some compacted revisions, and returns 0 if there were none. */
@@ -224,7 +225,7 @@ final class LogFollower {
 		Storage storage = this.parts.data().storage();
 		FormatLevel format = this.parts.state().format();
 		return new PinnedLog(storage.pin(), this.position,
-				SnapshotHeader.newBuilder()
+				this.size.beginSnapshot()
 					.setFormatLevel(format.active())
 					.setWriter(format.build().version())
 					.setSizeBytes(storage.sizeBytes())

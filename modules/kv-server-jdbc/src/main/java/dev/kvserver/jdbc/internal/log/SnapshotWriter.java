@@ -131,7 +131,10 @@ final class SnapshotWriter implements Agent {
 		long logBytes = to.totalBytes() - from.totalBytes() + (to.seq() - from.seq()) * ROW_BYTES;
 		long dataBytes = this.storage.sizeBytes();
 		long savedBytes = newest.header().getSizeBytes();
-		return logBytes > Math.max(LOG_BYTES_MIN, savedBytes) || savedBytes > LOG_BYTES_MIN + 2 * dataBytes;
+		// A start can leave out history, but not keys that it sees deleted later.
+		long peakBytes = Math.max(newest.header().getDataBytes(), this.follower.size().peakBytes());
+		return logBytes > Math.max(LOG_BYTES_MIN, savedBytes) || savedBytes > LOG_BYTES_MIN + 2 * dataBytes
+				|| peakBytes > LOG_BYTES_MIN + 2 * this.follower.size().dataBytes();
 	}
 
 	@Override

@@ -18,7 +18,6 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
-import dev.kvserver.server.internal.store.storage.WriteBatch;
 
 /**
  * Copies of the store, each as of one row of the log. A snapshot is written in parts,
@@ -107,26 +106,17 @@ public record SnapshotTable(DatabaseConnection connection) {
 	}
 
 	/**
-	 * Reads one part of a snapshot into a store.
+	 * Reads one part of a snapshot.
 	 * @param number from 1 to the number in the header
-	 * @return {@code false} if the part does not exist
+	 * @return {@code null} if the part does not exist
 	 * @throws StorageException if it is damaged
 	 */
-	public boolean read(Snapshot snapshot, int number, Storage target) throws SQLException {
+	public @Nullable SnapshotPart read(Snapshot snapshot, int number) throws SQLException {
 		List<SnapshotPart> found = this.connection.query(
 				"SELECT checksum, payload FROM kv_snapshot WHERE id = ? AND part = ?",
 				(row) -> parse(SnapshotPart.parser(), snapshot.position(), number, row.getLong(1), row.getBytes(2)),
 				snapshot.id(), number);
-		for (SnapshotPart part : found) {
-			Bucket bucket = Bucket.valueOf(part.getBucket());
-			try (WriteBatch batch = target.newBatch()) {
-				for (int i = 0; i < part.getKeysCount(); i++) {
-					batch.put(bucket, part.getKeys(i).toByteArray(), part.getValues(i).toByteArray());
-				}
-				target.write(batch);
-			}
-		}
-		return !found.isEmpty();
+		return Iterables.getFirst(found, null);
 	}
 
 	private <T> T parse(Parser<T> parser, LogPosition position, int part, long checksum, byte[] payload) {

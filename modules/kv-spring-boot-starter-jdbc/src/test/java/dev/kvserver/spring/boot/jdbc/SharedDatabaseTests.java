@@ -33,7 +33,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.Postgres;
-
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -128,6 +127,11 @@ class SharedDatabaseTests {
 			}
 			assertThat(get(shop, "/actuator/configprops/kv.server").body()).contains("tablePrefix")
 				.doesNotContain(Postgres.PASSWORD);
+			URI health = URI.create("http://127.0.0.1:" + shop.getBean(KvServer.class).port() + "/health");
+			assertThat(
+					this.http.send(HttpRequest.newBuilder(health).build(), HttpResponse.BodyHandlers.ofString()).body())
+				.contains("DATABASE ERROR:The database " + address)
+				.doesNotContain(Postgres.PASSWORD);
 			assertThat(get(shop, "/actuator/health/liveness").statusCode()).isEqualTo(200);
 			assertThat(get(shop, "/actuator/health/readiness").statusCode()).isEqualTo(200);
 			assertThat(meters.get("kv.database.up").gauge().value()).isZero();
@@ -161,6 +165,15 @@ class SharedDatabaseTests {
 		assertThat(output).contains("Run the script " + SCRIPT);
 		assertThatException().isThrownBy(() -> start("kv.encryption.secret=", "kv.cache.shared=true"));
 		assertThat(output).contains("'kv.encryption.secret' is not set");
+	}
+
+	@Test
+	void minRevisionLogsWhetherItHadAnEffect(CapturedOutput output) {
+		start("kv.server.store.jdbc.min-revision=5000");
+		assertThat(output).contains("'min-revision' has raised the revision from 1 to 5000");
+
+		start("kv.server.store.jdbc.min-revision=4000");
+		assertThat(output).contains("'min-revision' 4000 has no effect");
 	}
 
 	@Test

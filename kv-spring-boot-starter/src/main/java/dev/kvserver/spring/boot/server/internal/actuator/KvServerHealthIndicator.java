@@ -12,7 +12,6 @@ import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
 import dev.kvserver.spring.boot.internal.config.SecretCheck;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -91,6 +90,9 @@ public final class KvServerHealthIndicator extends AbstractHealthIndicator {
 		builder.withDetail("leader", leader(status.leaderId()))
 			.withDetail("revision", status.revision())
 			.withDetail("dbSize", status.space().size());
+		if (!status.space().limitedBy().isEmpty()) {
+			builder.withDetail("limitedBy", status.space().limitedBy());
+		}
 		if (status.leaderId() == 0) {
 			builder.down();
 		}

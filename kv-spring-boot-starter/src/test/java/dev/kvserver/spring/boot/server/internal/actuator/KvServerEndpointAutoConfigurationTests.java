@@ -284,7 +284,7 @@ class KvServerEndpointAutoConfigurationTests {
 	}
 
 	private static KvServerStatus.Space space(long size) {
-		return new Reports.Space(size, size, 10_000);
+		return new Reports.Space(size, size, 10_000, "");
 	}
 
 }

@@ -1,0 +1,185 @@
+package dev.kvserver.jdbc;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.StorageException;
+
+import static dev.kvserver.jdbc.Instances.get;
+import static dev.kvserver.jdbc.Instances.join;
+import static dev.kvserver.jdbc.Instances.put;
+import static dev.kvserver.jdbc.Instances.value;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
+
+/** An instance with less memory than the others. */
+class WeakInstanceTests extends OnPostgres {
+
+	/** The megabytes of a server that has 23 MB for the data. */
+	private static final long SMALL = 64;
+
+	private static final long LARGE = 200;
+
+	private static final String QUARTER_MEGABYTE = "x".repeat(1 << 18);
+
+	@Test
+	void doesNotJoinIfTheDataMerelyFitsAndNamesTheMemoryThatSuffices() {
+		KvServer web = start(LARGE);
+		long size = size(web);
+		fill(web, 10);
+
+		refusedMegabytes(SMALL);
+		assertThat(size(web)).isEqualTo(size);
+		assertThat(web.status().members()).hasSize(1);
+		web.close();
+		long advised = refusedMegabytes(SMALL);
+
+		assertThat(advised).isLessThan(LARGE);
+		assertThat(size(start(advised))).isGreaterThan(40 << 20);
+	}
+
+	@Test
+	void namesTheMemoryForDataThatItCannotEvenLoad() {
+		try (KvServer web = start(LARGE)) {
+			fill(web, 45);
+		}
+
+		assertThat(start(refusedMegabytes(SMALL)).status().keys()).isEqualTo(180);
+	}
+
+	@Test
+	void slightlySmallerHeapKeepsTheSizeButStepsDoNotAddUp() {
+		KvServer old = start(SMALL);
+		long size = size(old);
+		fill(old, 12);
+
+		KvServer next = start(SMALL - 6);
+		old.close();
+
+		assertThat(size(next)).isEqualTo(size);
+		refusedMegabytes(SMALL - 12);
+	}
+
+	@Test
+	void isNamedWhileItLimitsTheOthersAndCanRestart() {
+		KvServer web = start(LARGE);
+		long size = size(web);
+		KvServer worker = start(SMALL);
+		fill(web, 12);
+		long limited = size(worker);
+		assertThat(web.status().space().limitedBy()).contains(worker.options().name(),
+				Long.toHexString(worker.status().memberId()), "23 MB");
+
+		worker.close();
+		put(web, "meanwhile", QUARTER_MEGABYTE);
+		assertThat(size(web)).isEqualTo(size);
+		assertThat(web.status().space().limitedBy()).isEmpty();
+
+		assertThat(size(start(SMALL))).isEqualTo(size(web)).isBetween(limited + (1 << 20), limited + (2 << 20));
+	}
+
+	@Test
+	void doesNotReturnFromAPauseUntilTheDataHasShrunk() {
+		KvServer web = start(LARGE);
+		long size = size(web);
+		KvServer worker = start(SMALL);
+		this.instances.network(worker).redirect(1);
+		await("its removal").atMost(Instances.TIMEOUT).until(() -> size(web) == size);
+		fill(web, 10);
+
+		this.instances.network(worker).redirect(server.port());
+		await().atMost(Instances.TIMEOUT).until(() -> worker.health().reason().contains("too small"));
+		assertThat(size(web)).isEqualTo(size);
+
+		IntStream.range(0, 40).forEach((i) -> web.store().delete("key" + i, Instances.TIMEOUT));
+		await("its return").atMost(Instances.TIMEOUT).until(() -> size(web) < size);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "30,false", "50,false", "50,true" })
+	void historyIsNoReasonToFail(int megabytes, boolean inSnapshot) {
+		KvServer web = start(LARGE);
+		long early = put(web, "kept", "first");
+		put(web, "deleted", "");
+		put(web, "again", "old");
+		web.store().delete("again", Instances.TIMEOUT);
+		put(web, "again", "new");
+		IntStream.range(0, 4 * megabytes).forEach((i) -> put(web, "changing", QUARTER_MEGABYTE));
+		web.store().delete("deleted", Instances.TIMEOUT);
+		if (inSnapshot) {
+			awaitSnapshot();
+		}
+		RangeRequest past = RangeRequest.newBuilder()
+			.setKey(ByteString.copyFromUtf8("changing"))
+			.setRevision(early + 9)
+			.build();
+		TxnRequest.Builder readingThePast = TxnRequest.newBuilder();
+		readingThePast.addSuccessBuilder().setRequestRange(past);
+		readingThePast.addSuccessBuilder().setRequestPut(putOf("after", "written"));
+		join(web.store().txn(readingThePast.build()));
+
+		KvServer job = start(SMALL);
+
+		put(web, "still", "accepted");
+		assertThat(value(job, "after")).isEqualTo("written");
+		for (String key : List.of("kept", "deleted", "again", "changing", "still")) {
+			assertThat(get(job, key)).isEqualTo(get(web, key));
+		}
+		assertThat(job.status().space().size()).isEqualTo(web.status().space().size()).isLessThan(1 << 20);
+		assertThat(size(job)).isEqualTo(size(web));
+		assertFails(job.store().range(past), EtcdError.COMPACTED);
+	}
+
+	@Test
+	void deletedKeysAreNoReasonOnceTheLeaderHasWrittenASnapshot() {
+		try (KvServer web = start(LARGE)) {
+			fill(web, 45);
+			awaitSnapshot();
+			assertThat(refusedMegabytes(SMALL)).isBetween(LARGE, LARGE + 1);
+			IntStream.range(1, 180).forEach((i) -> web.store().delete("key" + i, Instances.TIMEOUT));
+			awaitSnapshot();
+		}
+
+		assertThat(start(SMALL).status().keys()).isOne();
+	}
+
+	private KvServer start(long megabytes) {
+		return this.instances.start((database, options) -> options.memoryBytes(megabytes << 20));
+	}
+
+	/** Expects a start to fail, and returns the memory that the message advises. */
+	private long refusedMegabytes(long megabytes) {
+		StorageException refusal = catchThrowableOfType(StorageException.class, () -> start(megabytes));
+		assertThat(refusal).hasMessageContaining("too small");
+		return Long.parseLong(refusal.toString().replaceFirst(".*raise that to (\\d+)MB.*", "$1"));
+	}
+
+	private static void fill(KvServer instance, int megabytes) {
+		IntStream.range(0, 4 * megabytes).forEach((i) -> put(instance, "key" + i, QUARTER_MEGABYTE));
+	}
+
+	/** Returns the size from which clients derive their budgets. */
+	private static long size(KvServer instance) {
+		RangeRequest request = SpaceFields.countWithReport(ByteString.copyFromUtf8("key"));
+		return SpaceFields.report(join(instance.store().range(request))).getLimits(0).getCapacityBytes();
+	}
+
+	private void awaitSnapshot() {
+		this.instances.execute("UPDATE kv_snapshot SET created = created - INTERVAL '1 hour'");
+		await("a snapshot").atMost(Instances.TIMEOUT)
+			.until(() -> this.instances
+				.number("SELECT COUNT(*) FROM kv_snapshot WHERE part = 0 AND created > now() - INTERVAL '1 hour'") > 0);
+	}
+
+}

@@ -1,0 +1,150 @@
+package dev.kvserver.spring.boot.jdbc;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.Postgres;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.session.Session;
+import org.springframework.session.SessionRepository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** A web instance, and the same application as a job in a JVM with a small heap. */
+@Tag("database")
+class SmallJobTests {
+
+	private static final String SMALL = "-Xmx128m";
+
+	private static final String DONE = "The job is done";
+
+	@AutoClose
+	private static final Postgres postgres = Postgres.create("fsync=off");
+
+	private final List<String> settings = List.of("--" + Shop.SECRET,
+			"--spring.datasource.url=" + postgres.url(postgres.createDatabase()),
+			"--spring.datasource.username=" + Postgres.USER, "--spring.datasource.password=" + Postgres.PASSWORD);
+
+	/** Has the memory of a server in a heap of 1 GB. */
+	@AutoClose
+	private final ConfigurableApplicationContext web = SpringApplication.run(Shop.class, Stream
+		.concat(this.settings.stream(),
+				Stream.of("--spring.main.web-application-type=servlet", "--kv.server.memory=512MB",
+						"--spring.security.user.password=pw", "--management.endpoint.health.show-details=always"))
+		.toArray(String[]::new));
+
+	private final List<Process> jobs = new ArrayList<>();
+
+	@AfterEach
+	void stopJobs() {
+		this.jobs.forEach(Process::destroyForcibly);
+	}
+
+	@Test
+	void guestsKeepTheirSessionsAndBothRemediesWork(@TempDir Path logs) throws Exception {
+		SessionRepository<?> sessions = this.web.getBean(SessionRepository.class);
+		List<String> guests = Stream.generate(() -> addGuest(sessions)).limit(1_000).toList();
+
+		String refusal = runJob(logs, SMALL);
+		assertThat(refusal).contains("APPLICATION FAILED TO START", "too small").doesNotContain(DONE);
+
+		assertThat(runJob(logs, SMALL, "--kv.server.mode=external",
+				"--kv.client.endpoints=127.0.0.1:" + this.web.getBean(KvServer.class).port()))
+			.contains(DONE);
+		assertThat(this.web.getBean(KvClient.class).get("report")).isNotNull();
+		assertThat(get("/actuator/health/kv").body()).contains("\"instances\":1").doesNotContain("limitedBy");
+
+		Gauge budget = this.web.getBean(MeterRegistry.class).get("kv.budget.limit").tag("feature", "sessions").gauge();
+		double before = budget.value();
+		assertThat(runJob(logs, refusal.replaceFirst("(?s).*Start it with (-Xmx\\d+m).*", "$1"))).contains(DONE);
+		await("a smaller budget").atMost(Duration.ofMinutes(2))
+			.until(() -> get("/visits").statusCode() == 200 && budget.value() < before / 2);
+		assertThat(get("/actuator/health/kv").body()).contains("\"UP\"", "\"limitedBy\":\"job (member ");
+		assertThat(guests).allMatch((id) -> sessions.findById(id) != null);
+	}
+
+	@Test
+	void jobStartsAloneOnAHistoryThatWouldFillItsHeap(@TempDir Path logs) throws Exception {
+		String value = "x".repeat(1 << 18);
+		IntStream.range(0, 400).forEach((i) -> this.web.getBean(KvClient.class).put("changing", value));
+		assertThat(this.web.getBean(KvServer.class).status().space().size()).isGreaterThan(100 << 20);
+		this.web.close();
+
+		assertThat(runJob(logs, SMALL)).contains(DONE);
+	}
+
+	private static <S extends Session> String addGuest(SessionRepository<S> sessions) {
+		byte[] cart = new byte[20_000];
+		ThreadLocalRandom.current().nextBytes(cart);
+		S session = sessions.createSession();
+		session.setAttribute("cart", cart);
+		sessions.save(session);
+		return session.getId();
+	}
+
+	/** Returns the output of a job once it has failed, or is done and keeps running. */
+	private String runJob(Path logs, String heap, String... arguments) throws IOException {
+		Path log = logs.resolve(this.jobs.size() + ".log");
+		List<String> command = new ArrayList<>(
+				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), heap,
+						"-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1", "-cp",
+						System.getProperty("java.class.path"), Job.class.getName(), "--kv.server.name=job"));
+		command.addAll(this.settings);
+		command.addAll(List.of(arguments));
+		Process job = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+		this.jobs.add(job);
+		await("the job").atMost(Duration.ofMinutes(2))
+			.until(() -> !job.isAlive() || Files.readString(log).contains(DONE));
+		return Files.readString(log);
+	}
+
+	/** Sends a request with a new login. */
+	private HttpResponse<String> get(String path) throws Exception {
+		URI uri = URI.create("http://127.0.0.1:" + this.web.getEnvironment().getProperty("local.server.port") + path);
+		return HttpClient.newHttpClient()
+			.send(HttpRequest.newBuilder(uri).header("Authorization", "Basic dXNlcjpwdw==").build(),
+					HttpResponse.BodyHandlers.ofString());
+	}
+
+	/** Writes a key, and runs until its input ends with the JVM of the test. */
+	static final class Job {
+
+		private Job() {
+		}
+
+		public static void main(String[] args) throws IOException {
+			try (ConfigurableApplicationContext job = SpringApplication.run(Shop.class, args)) {
+				job.getBean(KvClient.class).put("report", "written");
+				LoggerFactory.getLogger(Job.class).warn(DONE);
+				System.in.transferTo(OutputStream.nullOutputStream());
+			}
+		}
+
+	}
+
+}
