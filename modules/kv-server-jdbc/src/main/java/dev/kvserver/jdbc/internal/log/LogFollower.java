@@ -142,9 +142,10 @@ final class LogFollower {
 		flush();
 		EpochHistory history = this.parts.state().epochs().published().history();
 		if (history.revision() < row.getMinRevision()) {
+			// A claim in the same row may have given the nonce to a new store as its id.
 			RecoveryRequest.Builder recovery = RecoveryRequest.newBuilder()
 				.setPreviousId(history.id())
-				.setId(row.getNonce())
+				.setId(-row.getNonce())
 				.setRevision(row.getMinRevision());
 			add(InternalRaftRequest.newBuilder().setRecovery(recovery).build(), false);
 			this.log.depose();

@@ -169,7 +169,7 @@ class SharedDatabaseTests {
 
 	@Test
 	void minRevisionLogsWhetherItHadAnEffect(CapturedOutput output) {
-		start("kv.server.store.jdbc.min-revision=5000");
+		assertThat(client(start("kv.server.store.jdbc.min-revision=5000")).put("a", "1")).isGreaterThan(5000);
 		assertThat(output).contains("'min-revision' has raised the revision from 1 to 5000");
 
 		start("kv.server.store.jdbc.min-revision=4000");
