@@ -19,9 +19,9 @@ import static dev.kvserver.jdbc.Instances.get;
 import static dev.kvserver.jdbc.Instances.join;
 import static dev.kvserver.jdbc.Instances.put;
 import static dev.kvserver.jdbc.Instances.value;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 /** An instance with less memory than the others. */
 class WeakInstanceTests extends OnPostgres {
@@ -95,15 +95,15 @@ class WeakInstanceTests extends OnPostgres {
 		long size = size(web);
 		KvServer worker = start(SMALL);
 		this.instances.network(worker).redirect(1);
-		await("its removal").atMost(Instances.TIMEOUT).until(() -> size(web) == size);
+		await("its removal").until(() -> size(web) == size);
 		fill(web, 10);
 
 		this.instances.network(worker).redirect(server.port());
-		await().atMost(Instances.TIMEOUT).until(() -> worker.health().reason().contains("too small"));
+		await().until(() -> worker.health().reason().contains("too small"));
 		assertThat(size(web)).isEqualTo(size);
 
 		IntStream.range(0, 40).forEach((i) -> web.store().delete("key" + i, Instances.TIMEOUT));
-		await("its return").atMost(Instances.TIMEOUT).until(() -> size(web) < size);
+		await("its return").until(() -> size(web) < size);
 	}
 
 	@ParameterizedTest
@@ -177,9 +177,8 @@ class WeakInstanceTests extends OnPostgres {
 
 	private void awaitSnapshot() {
 		this.instances.execute("UPDATE kv_snapshot SET created = created - INTERVAL '1 hour'");
-		await("a snapshot").atMost(Instances.TIMEOUT)
-			.until(() -> this.instances
-				.number("SELECT COUNT(*) FROM kv_snapshot WHERE part = 0 AND created > now() - INTERVAL '1 hour'") > 0);
+		await("a snapshot").until(() -> this.instances
+			.number("SELECT COUNT(*) FROM kv_snapshot WHERE part = 0 AND created > now() - INTERVAL '1 hour'") > 0);
 	}
 
 }

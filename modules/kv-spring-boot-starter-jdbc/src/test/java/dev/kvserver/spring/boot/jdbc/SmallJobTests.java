@@ -8,7 +8,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -32,8 +31,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** A web instance, and the same application as a job in a JVM with a small heap. */
 @Tag("database")
@@ -82,8 +81,7 @@ class SmallJobTests {
 		Gauge budget = this.web.getBean(MeterRegistry.class).get("kv.budget.limit").tag("feature", "sessions").gauge();
 		double before = budget.value();
 		assertThat(runJob(logs, refusal.replaceFirst("(?s).*Start it with (-Xmx\\d+m).*", "$1"))).contains(DONE);
-		await("a smaller budget").atMost(Duration.ofMinutes(2))
-			.until(() -> get("/visits").statusCode() == 200 && budget.value() < before / 2);
+		await("a smaller budget").until(() -> get("/visits").statusCode() == 200 && budget.value() < before / 2);
 		assertThat(get("/actuator/health/kv").body()).contains("\"UP\"", "\"limitedBy\":\"job (member ");
 		assertThat(guests).allMatch((id) -> sessions.findById(id) != null);
 	}
@@ -118,8 +116,7 @@ class SmallJobTests {
 		command.addAll(List.of(arguments));
 		Process job = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
 		this.jobs.add(job);
-		await("the job").atMost(Duration.ofMinutes(2))
-			.until(() -> !job.isAlive() || Files.readString(log).contains(DONE));
+		await("the job").until(() -> !job.isAlive() || Files.readString(log).contains(DONE));
 		return Files.readString(log);
 	}
 
