@@ -90,6 +90,7 @@
 		<archunit.version>1.4.1</archunit.version>
 		<bucket4j.version>8.21.0</bucket4j.version>
 		<bucket4j-lettuce.version>8.14.0</bucket4j-lettuce.version>
+		<aws-jdbc-wrapper.version>2.6.0</aws-jdbc-wrapper.version>
 		<aws-sdk.version>2.59.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
 		<blockhound.version>1.0.15.RELEASE</blockhound.version>

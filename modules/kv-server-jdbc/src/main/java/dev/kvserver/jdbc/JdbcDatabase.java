@@ -1,15 +1,21 @@
 package dev.kvserver.jdbc;
 
-import java.sql.DriverManager;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
+
+import javax.sql.DataSource;
 
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
+import dev.kvserver.jdbc.internal.pool.DedicatedPool;
+import dev.kvserver.jdbc.internal.pool.JdbcUrls;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvDatabase;
 
@@ -21,14 +27,12 @@ import dev.kvserver.server.options.KvDatabase;
  * tells the stores of different applications apart.
  *
  * <pre>{@code
- * JdbcDatabase database = JdbcDatabase.builder("jdbc:postgresql://db/shop").username("shop").build();
+ * JdbcDatabase database = JdbcDatabase.builder(dataSource).build();
  * StoreOptions store = StoreOptions.builder().database(database).build();
  * KvServer server = KvServer.open(KvServerOptions.builder().store(store).build());
  * }</pre>
  *
- * A server opens up to two connections of its own through {@link DriverManager}, so the
- * driver must be on the class path. Immutable. {@link #toString()} shows neither the
- * password nor the parameters of the URL.
+ * Immutable. {@link #toString()} shows no settings of the data source.
  */
 public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implements KvDatabase {
 
@@ -38,52 +42,63 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	private static final Pattern TABLE_PREFIX = Pattern
 		.compile("(([A-Za-z_]\\w*|\"[\\w -]+\"|`[\\w -]+`)\\.)?[A-Za-z_]\\w{0,49}");
 
-	/** The scheme of a wrapping driver comes before that of the database. */
-	private static final Pattern SUPPORTED = Pattern.compile("jdbc:([\\w-]+:)*(postgresql|mysql|mariadb):.*");
-
-	private static final Pattern USER_INFO = Pattern.compile("(?i)//[^/=]*@|^[^?]*(@|password\\w*=)|;password");
+	private volatile @Nullable String address;
 
 	private JdbcDatabase(Builder builder) {
 		super(builder);
-		String scheme = url().replaceFirst("(?s)^((jdbc:)?[\\w-]*).*", "$1");
-		Checks.require(SUPPORTED.matcher(url()).matches(), "url", scheme,
-				"a JDBC URL of PostgreSQL, MySQL or MariaDB, such as jdbc:postgresql://localhost/shop");
-		// Drivers log a URL that they cannot read.
-		Checks.require(!USER_INFO.matcher(url()).find(), "url", scheme,
-				"a user and a password only as parameters after ? or &; or set them separately");
 		Checks.require(TABLE_PREFIX.matcher(tablePrefix()).matches(), "tablePrefix", tablePrefix(),
 				"up to 50 letters, digits and underscores, such as kv_, or myschema.kv_ with a schema");
 		Checks.notNegative(minRevision(), "minRevision");
 	}
 
-	/** Returns a builder with the defaults, for the given {@link #url()}. */
-	public static Builder builder(String url) {
-		return new Builder(url);
+	/** Returns a builder with the defaults, for the given {@link #dataSource()}. */
+	public static Builder builder(DataSource dataSource) {
+		return new Builder(dataSource);
 	}
 
-	/** The JDBC URL. It must lead to the primary, also after a failover. */
-	public String url() {
-		return this.values.url;
+	/**
+	 * The source of the connections, which must lead to the primary, also after a
+	 * failover. The caller closes it after the server. A server borrows up to two
+	 * connections at a time, each for a statement or a few, and returns them with the
+	 * settings that they had. It aborts one on which a statement has failed.
+	 * <p>
+	 * This should be a pool for the server alone, with a timeout for logins. In a shared
+	 * pool, threads that wait for the store could hold all connections.
+	 */
+	public DataSource dataSource() {
+		return this.values.dataSource;
 	}
 
-	/** The {@link #url()} without its parameters, which can contain secrets. */
+	/**
+	 * The URL of the database, without a login or parameters. Until it is known, which it
+	 * is once a server has opened, this blocks to ask a connection, and returns
+	 * {@code (unknown address)} if there is none.
+	 */
 	public String address() {
-		return url().replaceFirst("[?;].*", "");
+		String known = this.address;
+		if (known == null) {
+			String url = url();
+			if (url == null) {
+				return "(unknown address)";
+			}
+			known = JdbcUrls.address(url);
+			this.address = known;
+		}
+		return known;
 	}
 
-	/** The user; {@code null}, the default, leaves it to the URL or the driver. */
-	public @Nullable String username() {
-		return this.values.username;
-	}
-
-	/** The password; {@code null}, the default, leaves it to the URL or the driver. */
-	public @Nullable String password() {
-		return this.values.password;
-	}
-
-	/** Further properties for the driver, such as those of TLS. Default none. */
-	public Map<String, String> properties() {
-		return this.values.properties;
+	private @Nullable String url() {
+		if (dataSource() instanceof DedicatedPool pool && pool.url() != null) {
+			return pool.url();
+		}
+		try (Connection connection = dataSource().getConnection()) {
+			DatabaseMetaData metaData = connection.getMetaData();
+			return Objects.requireNonNullElse(metaData.getURL(), metaData.getDatabaseProductName());
+		}
+		catch (SQLException ex) {
+			// The first statement of the server reports the cause.
+			return null;
+		}
 	}
 
 	/**
@@ -120,13 +135,12 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 
 	@Override
 	protected List<?> namesAndValues() {
-		return Arrays.asList("address", address(), "username", username(), "credentials",
-				new HiddenValues(url(), password(), properties()), "tablePrefix", tablePrefix(), "initializeSchema",
-				initializeSchema(), "minRevision", minRevision());
+		return Arrays.asList("dataSource", new HiddenSource(dataSource()), "tablePrefix", tablePrefix(),
+				"initializeSchema", initializeSchema(), "minRevision", minRevision());
 	}
 
-	/** Settings that are compared, but never shown. */
-	private record HiddenValues(String url, @Nullable String password, Map<String, String> properties) {
+	/** Is compared, but never shown, since its text can contain a password. */
+	private record HiddenSource(DataSource dataSource) {
 
 		@Override
 		public String toString() {
@@ -138,13 +152,7 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
 	public static final class Builder extends KvOptions.AbstractBuilder {
 
-		private final String url;
-
-		private @Nullable String username;
-
-		private @Nullable String password;
-
-		private Map<String, String> properties = Map.of();
+		private final DataSource dataSource;
 
 		private String tablePrefix = TABLE_PREFIX_DEFAULT;
 
@@ -152,26 +160,8 @@ public final class JdbcDatabase extends KvOptions<JdbcDatabase.Builder> implemen
 
 		private long minRevision;
 
-		private Builder(String url) {
-			this.url = url;
-		}
-
-		/** Sets {@link JdbcDatabase#username()}. */
-		public Builder username(@Nullable String value) {
-			this.username = value;
-			return this;
-		}
-
-		/** Sets {@link JdbcDatabase#password()}. */
-		public Builder password(@Nullable String value) {
-			this.password = value;
-			return this;
-		}
-
-		/** Sets {@link JdbcDatabase#properties()}. */
-		public Builder properties(Map<String, String> value) {
-			this.properties = Map.copyOf(value);
-			return this;
+		private Builder(DataSource dataSource) {
+			this.dataSource = dataSource;
 		}
 
 		/** Sets {@link JdbcDatabase#tablePrefix()}. */

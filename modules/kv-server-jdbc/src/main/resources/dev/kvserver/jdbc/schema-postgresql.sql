@@ -32,6 +32,7 @@ BEGIN
 	COMMIT;
 	SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
 	SET LOCAL lock_timeout = 4000;
+	SET LOCAL client_min_messages = warning;
 	SET LOCAL enable_seqscan = off;
 	IF current_setting(''synchronous_commit'') IN (''off'', ''local'') THEN
 		SET LOCAL synchronous_commit = on;

@@ -193,14 +193,14 @@ class DifferentInstancesTests extends OnPostgres {
 	@Test
 	void shippedScriptAndTheDocumentedPrivilegesSuffice() throws IOException {
 		String user = this.instances.database() + "_user";
-		BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> restricted = (database,
-				options) -> database.username(user).initializeSchema(false);
+		BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> restricted = (database, options) -> database
+			.initializeSchema(false);
+		this.instances.configurePools((pool) -> pool.setUsername(user));
 		this.instances.execute("CREATE USER %s PASSWORD '%s'".formatted(user, DatabaseServer.PASSWORD));
 		String script = "dev/kvserver/jdbc/schema-postgresql.sql";
 		assertThatExceptionOfType(StorageException.class).isThrownBy(() -> this.instances.start(restricted))
 			.withMessageContainingAll("tables of the store are missing", script);
-		assertThatExceptionOfType(StorageException.class)
-			.isThrownBy(() -> this.instances.start((database, options) -> database.username(user)))
+		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
 			.withMessageContainingAll("permission denied", script);
 
 		this.instances.execute(Resources.toString(Resources.getResource(script), StandardCharsets.UTF_8),

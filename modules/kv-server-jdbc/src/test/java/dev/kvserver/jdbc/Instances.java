@@ -7,12 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+
 import dev.kvserver.api.KvStore;
+import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
@@ -39,6 +45,13 @@ final class Instances implements AutoCloseable {
 
 	private final Map<KvServer, DatabaseProxy> proxies = new ConcurrentHashMap<>();
 
+	private final List<HikariDataSource> pools = new CopyOnWriteArrayList<>();
+
+	private Consumer<HikariConfig> poolSettings = (config) -> {
+	};
+
+	private Function<HikariConfig, HikariDataSource> dataSources = StorePool::new;
+
 	private int port;
 
 	private UnaryOperator<String> urls = UnaryOperator.identity();
@@ -64,6 +77,16 @@ final class Instances implements AutoCloseable {
 		this.urls = change;
 	}
 
+	/** Changes the settings from which the pools of later instances are made. */
+	void configurePools(Consumer<HikariConfig> change) {
+		this.poolSettings = change;
+	}
+
+	/** Gives later instances another kind of pool. */
+	void useDataSources(Function<HikariConfig, HikariDataSource> factory) {
+		this.dataSources = factory;
+	}
+
 	KvServer start() {
 		return start((database, options) -> {
 		});
@@ -76,10 +99,14 @@ final class Instances implements AutoCloseable {
 	KvServer start(BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> customizer,
 			Function<KvServerOptions, KvServer> opener) {
 		DatabaseProxy proxy = new DatabaseProxy(this.port);
-		JdbcDatabase.Builder database = JdbcDatabase
-			.builder(this.urls.apply(this.server.url(this.database, proxy.port())))
-			.username(DatabaseServer.USER)
-			.password(DatabaseServer.PASSWORD);
+		HikariConfig config = new HikariConfig();
+		config.setJdbcUrl(this.urls.apply(this.server.url(this.database, proxy.port())));
+		config.setUsername(DatabaseServer.USER);
+		config.setPassword(DatabaseServer.PASSWORD);
+		this.poolSettings.accept(config);
+		HikariDataSource pool = this.dataSources.apply(config);
+		this.pools.add(pool);
+		JdbcDatabase.Builder database = JdbcDatabase.builder(pool);
 		KvServerOptions.Builder options = KvServerOptions.builder()
 			.name("instance-" + proxy.port())
 			.port(PortOptions.builder()
@@ -94,6 +121,7 @@ final class Instances implements AutoCloseable {
 			return started;
 		}
 		catch (RuntimeException ex) {
+			pool.close();
 			proxy.close();
 			throw ex;
 		}
@@ -146,8 +174,9 @@ final class Instances implements AutoCloseable {
 		this.proxies.forEach((instance, proxy) -> {
 			proxy.thaw();
 			instance.close();
-			proxy.close();
 		});
+		this.pools.forEach(HikariDataSource::close);
+		this.proxies.values().forEach(DatabaseProxy::close);
 	}
 
 }

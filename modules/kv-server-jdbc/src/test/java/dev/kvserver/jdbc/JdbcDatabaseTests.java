@@ -1,38 +1,44 @@
 package dev.kvserver.jdbc;
 
 import java.nio.file.Path;
-import java.util.Map;
 
+import com.zaxxer.hikari.HikariConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.server.KvServer;
+import dev.kvserver.jdbc.internal.pool.JdbcUrls;
+import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.server.Loopback;
-import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /** What is checked without a database. */
 class JdbcDatabaseTests {
 
-	private static final JdbcDatabase DATABASE = JdbcDatabase.builder("jdbc:postgresql://db/shop?password=first")
-		.password("second")
-		.properties(Map.of("sslpassword", "third"))
+	private static final JdbcDatabase DATABASE = JdbcDatabase.builder(pool("jdbc:postgresql://db/shop?password=first"))
 		.build();
+
+	private static StorePool pool(String url) {
+		HikariConfig config = new HikariConfig();
+		config.setJdbcUrl(url);
+		config.setPassword("second");
+		config.addDataSourceProperty("sslpassword", "third");
+		return new StorePool(config);
+	}
 
 	@Test
 	void secretsAreComparedButNotShown() {
 		assertThat(DATABASE.location()).isEqualTo("jdbc:postgresql://db/shop (kv_*)");
 		assertThat(DATABASE.toString()).doesNotContain("first", "second", "third");
 		assertThat(DATABASE).isEqualTo(DATABASE.toBuilder().build())
-			.isNotEqualTo(DATABASE.toBuilder().password("other").build());
+			.isNotEqualTo(JdbcDatabase.builder(pool("jdbc:postgresql://db/shop?password=other")).build());
 	}
 
 	@ParameterizedTest
@@ -47,7 +53,8 @@ class JdbcDatabaseTests {
 			jdbc:mysql://(host=db,password=secret)/shop    | set them separately
 			""")
 	void otherUrlsAreRefusedWithoutShowingThem(String url, String message) {
-		assertThatIllegalArgumentException().isThrownBy(() -> JdbcDatabase.builder(url).build())
+		assertThat(JdbcUrls.address(url)).doesNotContain("secret");
+		assertThatIllegalArgumentException().isThrownBy(() -> JdbcUrls.check(url))
 			.withMessageContaining(message)
 			.withMessageNotContaining("secret");
 	}
@@ -56,7 +63,7 @@ class JdbcDatabaseTests {
 	@ValueSource(strings = { "jdbc:mariadb://db/password_reset", "jdbc:mysql://a,b/shop?user=me@example.com",
 			"jdbc:aws-wrapper:postgresql://db/shop", "jdbc:mariadb:sequential://a,b/shop" })
 	void urlsOfSupportedDatabasesAreAccepted(String url) {
-		assertThat(JdbcDatabase.builder(url).build().url()).isEqualTo(url);
+		assertThatNoException().isThrownBy(() -> JdbcUrls.check(url));
 	}
 
 	@ParameterizedTest
@@ -80,12 +87,7 @@ class JdbcDatabaseTests {
 
 	@Test
 	void missingDriverFailsTheStart() {
-		JdbcDatabase wrapped = JdbcDatabase.builder("jdbc:aws-wrapper:postgresql://db/shop?password=first").build();
-		KvServerOptions options = KvServerOptions.builder()
-			.store(StoreOptions.builder().database(wrapped).build())
-			.build();
-
-		assertThatExceptionOfType(StorageException.class).isThrownBy(() -> KvServer.open(options))
+		assertThatIllegalArgumentException().isThrownBy(() -> pool("jdbc:p6spy:postgresql://db/shop?password=first"))
 			.withMessageContaining("add the driver")
 			.withMessageNotContaining("first");
 	}

@@ -3,10 +3,12 @@ package dev.kvserver.jdbc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
+import com.zaxxer.hikari.HikariDataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +37,7 @@ import static dev.kvserver.jdbc.Instances.join;
 import static dev.kvserver.jdbc.Instances.put;
 import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -255,11 +258,45 @@ abstract class SharedStoreContract {
 	@Test
 	void wrongPasswordFailsTheStartWithoutShowingIt() {
 		this.instances.rewriteUrls((url) -> url + "?password=not-this-one");
+		this.instances.configurePools((pool) -> pool.setPassword("not-this-one"));
 
-		assertThatExceptionOfType(StorageException.class)
-			.isThrownBy(() -> this.instances.start((database, options) -> database.password("not-this-one")))
+		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
 			.withMessageContaining("cannot be used")
 			.satisfies((ex) -> assertThat(Throwables.getStackTraceAsString(ex)).doesNotContain("not-this-one"));
+	}
+
+	@Test
+	void poolWithOtherDefaultsWorks() {
+		this.instances.useDataSources((config) -> {
+			config.setAutoCommit(false);
+			config.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+			config.setMaximumPoolSize(2);
+			return new HikariDataSource(config);
+		});
+		List<KvServer> both = List.of(this.instances.start(), this.instances.start());
+
+		both.stream()
+			.map((each) -> CompletableFuture.runAsync(() -> IntStream.range(0, 50).forEach((i) -> put(each, "key", "")),
+					this::inThread))
+			.toList()
+			.forEach(CompletableFuture::join);
+
+		assertThat(both).allSatisfy((each) -> {
+			assertThat(Instances.get(each, "key").getVersion()).isEqualTo(100);
+			assertThat(Instances.metric(each, "kvserver_database_failures_total")).isZero();
+			assertThat(requireNonNull(each.options().store().database()).location())
+				.endsWith("/" + this.instances.database() + " (kv_*)");
+		});
+	}
+
+	@Test
+	void foreignTableNeedsAnotherPrefix() {
+		this.instances.execute("CREATE TABLE kv_store (name TEXT)");
+
+		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
+			.withMessageContainingAll("is not one of KV Server", "table-prefix");
+		assertThat(put(this.instances.start((database, options) -> database.tablePrefix("other_")), "key", ""))
+			.isEqualTo(2);
 	}
 
 }

@@ -1,13 +1,17 @@
 package dev.kvserver.browser;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import com.zaxxer.hikari.HikariConfig;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -31,7 +35,14 @@ class SharedDatabaseTests {
 
 	private final String database = POSTGRES.createDatabase();
 
-	@Test
+private final List<StorePool> pools = new ArrayList<>();
+
+@AfterEach
+void closePools() {
+this.pools.forEach(StorePool::close);
+}
+
+@Test
 	void thePagesShowTheDatabaseAndItsInstances() {
 		try (ConsoleServer first = start("first", POSTGRES.port());
 				ConsoleServer second = start("second", POSTGRES.port())) {
@@ -89,10 +100,12 @@ class SharedDatabaseTests {
 	}
 
 	private ConsoleServer start(String name, int port) {
-		JdbcDatabase location = JdbcDatabase
-			.builder(POSTGRES.url(this.database, port) + "?password=" + DatabaseServer.PASSWORD)
-			.username(DatabaseServer.USER)
-			.build();
+		HikariConfig config = new HikariConfig();
+config.setJdbcUrl(POSTGRES.url(this.database, port) + "?password=" + DatabaseServer.PASSWORD);
+config.setUsername(DatabaseServer.USER);
+StorePool pool = new StorePool(config);
+this.pools.add(pool);
+JdbcDatabase location = JdbcDatabase.builder(pool).build();
 		return new ConsoleServer(
 				KvServerOptions.builder().name(name).store(StoreOptions.builder().database(location).build()), false);
 	}

@@ -1,9 +1,10 @@
 package dev.kvserver.comparison;
 
+import com.zaxxer.hikari.HikariDataSource;
+
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.testing.DatabaseServer;
-
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
@@ -17,15 +18,23 @@ import org.springframework.context.annotation.Profile;
 @Configuration(proxyBeanMethods = false)
 @Profile("kv")
 @ConditionalOnProperty("spring.datasource.url")
-class DatabaseStore {
+class DatabaseStore implements AutoCloseable {
 
-	@Bean
-	StoreOptions storeOptions(@Value("${spring.datasource.url}") String url) {
-		JdbcDatabase database = JdbcDatabase.builder(url)
-			.username(DatabaseServer.USER)
-			.password(DatabaseServer.PASSWORD)
-			.build();
+private final HikariDataSource pool = new HikariDataSource();
+
+@Bean
+StoreOptions storeOptions(@Value("${spring.datasource.url}") String url) {
+this.pool.setJdbcUrl(url);
+this.pool.setUsername(DatabaseServer.USER);
+this.pool.setPassword(DatabaseServer.PASSWORD);
+this.pool.setMaximumPoolSize(2);
+JdbcDatabase database = JdbcDatabase.builder(this.pool).build();
 		return StoreOptions.builder().database(database).build();
 	}
+
+@Override
+public void close() {
+this.pool.close();
+}
 
 }

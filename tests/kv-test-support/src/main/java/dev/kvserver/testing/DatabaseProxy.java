@@ -68,6 +68,11 @@ public final class DatabaseProxy implements AutoCloseable {
 		cut();
 	}
 
+	/** Forwards new connections to another port, and keeps those that are open. */
+	public void move(int port) {
+		this.target = port;
+	}
+
 	/** Closes all connections. */
 	public void cut() {
 		this.sockets.forEach(this::close);

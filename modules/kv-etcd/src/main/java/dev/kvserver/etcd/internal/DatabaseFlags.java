@@ -5,12 +5,16 @@ import java.sql.SQLException;
 import java.util.List;
 
 import com.google.common.base.Strings;
+import com.zaxxer.hikari.HikariConfig;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.jdbc.internal.pool.JdbcUrls;
+import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.options.KvServerOptions;
 
 /** The flags of an instance whose data is in a database, which it shares with others. */
 final class DatabaseFlags {
@@ -59,18 +63,11 @@ final class DatabaseFlags {
 	 */
 	static JdbcDatabase database(FlagValues values) throws FlagException {
 		try {
-			JdbcDatabase database = JdbcDatabase.builder(values.text(EtcdFlag.DATABASE_URL))
-				.username(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_USER)))
-				.password(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_PASSWORD)))
-				.tablePrefix(values.text(EtcdFlag.DATABASE_TABLE_PREFIX))
+			return JdbcDatabase.builder(new StorePool(connections(values))).tablePrefix(values.text(EtcdFlag.DATABASE_TABLE_PREFIX))
 				.initializeSchema(values.bool(EtcdFlag.DATABASE_INITIALIZE_SCHEMA))
 				.minRevision(values.number(EtcdFlag.DATABASE_MIN_REVISION))
 				.build();
-			if (!database.address().startsWith("jdbc:postgresql:")) {
-				DriverManager.getDriver(database.address());
-			}
-			return database;
-		}
+					}
 		catch (IllegalArgumentException ex) {
 			// The message begins with the name of the option.
 			throw new FlagException(
@@ -81,5 +78,26 @@ final class DatabaseFlags {
 					+ "copy the jar of another one to lib/jdbc-driver.jar in the directory of the distribution");
 		}
 	}
+
+/** Reads the flags that say how to connect. */
+static HikariConfig connections(FlagValues values) throws SQLException {
+String url = values.text(EtcdFlag.DATABASE_URL);
+JdbcUrls.check(url);
+if (!url.startsWith("jdbc:postgresql:")) {
+DriverManager.getDriver(JdbcUrls.address(url));
+}
+HikariConfig config = new HikariConfig();
+config.setJdbcUrl(url);
+config.setUsername(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_USER)));
+config.setPassword(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_PASSWORD)));
+return config;
+}
+
+/** Closes the pool that {@link #database} has created for these options, if any. */
+static void closePool(KvServerOptions options) {
+if (options.store().database() instanceof JdbcDatabase database) {
+((StorePool) database.dataSource()).close();
+}
+}
 
 }

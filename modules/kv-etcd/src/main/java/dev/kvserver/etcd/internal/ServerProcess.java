@@ -178,7 +178,13 @@ final class ServerProcess {
 		if (this.values.number(EtcdFlag.BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES) > 0) {
 			logger.info("Skipping defragmentation");
 		}
-		return KvServer.open(options);
+		try {
+return KvServer.open(options);
+}
+catch (RuntimeException ex) {
+DatabaseFlags.closePool(options);
+throw ex;
+}
 	}
 
 	private void checkCluster(EtcdDirectories directories, boolean initialized) throws FlagException, FatalException {
@@ -325,7 +331,8 @@ final class ServerProcess {
 			Thread.currentThread().interrupt();
 		}
 		server.close();
-		logger.info("closed etcd server");
+		DatabaseFlags.closePool(server.options());
+logger.info("closed etcd server");
 		if (signal != null) {
 			ProcessExit.endBy(signal);
 		}

@@ -1,12 +1,14 @@
 package dev.kvserver.etcd.internal;
 
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import com.zaxxer.hikari.HikariConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +22,7 @@ import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
@@ -36,16 +39,18 @@ class DatabaseFlagsTests {
 	void eachFlagReachesItsOption() throws Exception {
 		FlagValues values = new FlagValues();
 		values.set(EtcdFlag.DATABASE_URL, URL);
-		assertThat(DatabaseFlags.database(values)).isEqualTo(JdbcDatabase.builder(URL).build());
+		JdbcDatabase defaults = DatabaseFlags.database(values);
+assertThat(defaults).isEqualTo(JdbcDatabase.builder(defaults.dataSource()).build());
+assertThat(defaults.address()).isEqualTo(URL);
 		EnvironmentVariables.read(Map.of("ETCD_DATABASE_USER", "u", "ETCD_DATABASE_PASSWORD", "p",
 				"ETCD_DATABASE_TABLE_PREFIX", "a.b_", "ETCD_DATABASE_INITIALIZE_SCHEMA", "false",
 				"ETCD_DATABASE_MIN_REVISION", "7", "ETCD_INITIAL_CLUSTER_TOKEN", "shop", "ETCD_AUTOPILOT", "false"),
 				values);
 		DatabaseFlags.check(values);
 		KvServerOptions options = ServerOptions.of(values, null, null);
-		assertThat(options.store().database()).isEqualTo(JdbcDatabase.builder(URL)
-			.username("u")
-			.password("p")
+		assertThat(DatabaseFlags.connections(values)).extracting(HikariConfig::getUsername, HikariConfig::getPassword).containsExactly("u", "p");
+JdbcDatabase database = (JdbcDatabase) requireNonNull(options.store().database());
+assertThat(database).isEqualTo(JdbcDatabase.builder(database.dataSource())
 			.tablePrefix("a.b_")
 			.initializeSchema(false)
 			.minRevision(7)

@@ -54,7 +54,7 @@ final class DatabaseLogSource implements LogSource {
 	@Override
 	public OpenedData openInMemory(KvServerOptions options, DataStart start, MemoryStorage kept, Build build,
 			Closer closer) {
-		StoreLoader loader = new StoreLoader(options, build, closer.add(this.log.connection()));
+		StoreLoader loader = new StoreLoader(options, build, this.log.connection());
 		MemoryStorage storage = closer.add(new MemoryStorage());
 		closer.add(() -> this.onClose.run());
 		try {

@@ -45,6 +45,7 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 		StoreTable store = new StoreTable(this.connection);
 		String token = this.options.cluster().token();
 		store.checkDurability();
+		store.checkSettings(this.options.port().maxRequestBytes());
 		long found = store.open(token, this.connection.database().initializeSchema());
 		if (found != 0) {
 			if (restore != null) {

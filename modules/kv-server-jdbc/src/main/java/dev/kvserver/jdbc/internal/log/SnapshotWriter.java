@@ -79,7 +79,6 @@ final class SnapshotWriter implements Agent {
 	public int doWork() {
 		this.idleNanos = CHECK_NANOS;
 		if (this.leadership.leaderId() != this.memberId) {
-			this.connection.close();
 			return 0;
 		}
 		try {
@@ -146,11 +145,6 @@ final class SnapshotWriter implements Agent {
 	void stop() {
 		this.stopped = true;
 		this.connection.abort();
-	}
-
-	@Override
-	public void onClose() {
-		this.connection.close();
 	}
 
 }

@@ -1,17 +1,16 @@
 package dev.kvserver.jdbc.internal.sql;
 
 import java.sql.Connection;
-import java.sql.Driver;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLInvalidAuthorizationSpecException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import com.google.common.base.CharMatcher;
 import org.jspecify.annotations.Nullable;
@@ -19,43 +18,54 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.jdbc.internal.pool.DedicatedPool;
+import dev.kvserver.jdbc.internal.pool.PacedLogins;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.support.metrics.Counter;
 
 import static java.util.Objects.requireNonNull;
 
 /**
- * One connection, which is opened when it is needed, and again after each failure. It is
- * never one of the application's pool: threads in a transaction could hold all of those
- * while they wait for the store. Used by one thread at a time; all methods block, except
- * for {@link #abort()}.
+ * Runs statements, each on a connection that it borrows from the data source. Nothing
+ * stays in the session of that connection. A statement that takes too long is cancelled a
+ * second before its connection is given up, since a database that waits for a lock or a
+ * standby does not notice a closed socket. Used by one thread at a time; all methods
+ * block, except for {@link #abort()}.
  */
-public final class DatabaseConnection implements AutoCloseable {
+public final class DatabaseConnection {
 
 	/** A statement up to this size fits into the buffer of the socket. */
 	private static final int BUFFERED_BYTES = 8 << 10;
 
 	private final JdbcDatabase database;
 
-	private final Dialect dialect;
+	private final @Nullable DedicatedPool pool;
 
 	private final int timeoutSeconds;
 
 	private final Counter statements;
 
-	private volatile @Nullable Connection open;
+	private @Nullable Dialect dialect;
+
+	/** Whether the connections of the data source show rows that are not committed. */
+	private boolean dirtyReads;
+
+	private volatile @Nullable Connection borrowed;
+
+	private volatile @Nullable Statement running;
 
 	private volatile boolean aborted;
 
 	/**
 	 * Creates an instance without connecting.
 	 * @param database the database
-	 * @param timeoutSeconds how long the database may be silent during a statement
+	 * @param timeoutSeconds how long the database may be silent during a statement; at
+	 * least 2
 	 * @param statements counts the round trips
 	 */
 	public DatabaseConnection(JdbcDatabase database, int timeoutSeconds, Counter statements) {
 		this.database = database;
-		this.dialect = Dialect.of(database);
+		this.pool = (database.dataSource() instanceof DedicatedPool dedicated) ? dedicated : null;
 		this.timeoutSeconds = timeoutSeconds;
 		this.statements = statements;
 	}
@@ -64,8 +74,8 @@ public final class DatabaseConnection implements AutoCloseable {
 		return this.database;
 	}
 
-	Dialect dialect() {
-		return this.dialect;
+	Dialect dialect() throws SQLException {
+		return (this.dialect != null) ? this.dialect : together(() -> requireNonNull(this.dialect));
 	}
 
 	/** Returns SQL with the configured prefix in place of {@code kv_}. */
@@ -73,31 +83,60 @@ public final class DatabaseConnection implements AutoCloseable {
 		return sql.replace(JdbcDatabase.TABLE_PREFIX_DEFAULT, this.database.tablePrefix());
 	}
 
-	/** Returns the rows of the first statement in the SQL that has any result set. */
+	/** Returns the rows of a query. */
 	<T> List<T> query(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
-		CompletableFuture<Boolean> done = new CompletableFuture<>();
-		try (PreparedStatement statement = prepare(sql, parameters)) {
-			if (Stream.of(parameters)
-				.anyMatch((each) -> each instanceof byte[] bytes && bytes.length > BUFFERED_BYTES)) {
-				abortUnless(done, statement.getConnection());
-			}
-			boolean hasRows = statement.execute();
-			// The update count does not mark the end, since a call has none.
-			for (int rest = CharMatcher.is(';').countIn(sql); rest > 0 && !hasRows; rest--) {
-				hasRows = statement.getMoreResults();
-			}
+		return queryAfter("", sql, reader, parameters);
+	}
+
+	/** Sends a statement that ends with a semicolon in one round trip with a query. */
+	<T> List<T> queryAfter(String first, String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+		String before = first + dialect().settings();
+		return borrow(true, () -> run(before, sql, parameters, (statement) -> {
 			List<T> rows = new ArrayList<>();
-			ResultSet result = hasRows ? statement.getResultSet() : null;
-			while (result != null && result.next()) {
+			ResultSet result = statement.getResultSet();
+			while (result.next()) {
 				rows.add(reader.read(result));
 			}
 			return rows;
-		}
-		catch (SQLException ex) {
-			close();
-			throw ex;
+		}));
+	}
+
+	/** Runs a statement that writes, and returns the number of its rows. */
+	int execute(String sql, Object... parameters) throws SQLException {
+		return borrow(true, () -> {
+			long beginNanos = System.nanoTime();
+			int rows = run(dialect().settings(), sql, parameters, Statement::getUpdateCount);
+			// MariaDB need not report that the timeout has ended its wait for a replica.
+			if (System.nanoTime() - beginNanos >= TimeUnit.SECONDS.toNanos(this.timeoutSeconds - 1L)) {
+				throw new SQLTimeoutException("The database has not confirmed a commit in time");
+			}
+			return rows;
+		});
+	}
+
+	private <T> T run(String before, String sql, Object[] parameters, ResultReader<T> reader) throws SQLException {
+		Connection connection = requireNonNull(this.borrowed);
+		CompletableFuture<Boolean> done = new CompletableFuture<>();
+		try (PreparedStatement statement = dialect().prepare(connection, withPrefix(before + sql))) {
+			statement.setQueryTimeout(this.timeoutSeconds - 1);
+			for (int i = 0; i < parameters.length; i++) {
+				statement.setObject(i + 1, parameters[i]);
+				if (parameters[i] instanceof byte[] bytes && bytes.length > BUFFERED_BYTES) {
+					abortUnless(done, connection);
+				}
+			}
+			this.running = statement;
+			requireNotAborted();
+			this.statements.increment();
+			statement.execute();
+			dialect().requireConfirmed(statement);
+			for (int skipped = CharMatcher.is(';').countIn(before); skipped > 0; skipped--) {
+				statement.getMoreResults();
+			}
+			return reader.read(statement);
 		}
 		finally {
+			this.running = null;
 			done.complete(true);
 		}
 	}
@@ -116,74 +155,129 @@ public final class DatabaseConnection implements AutoCloseable {
 		return query(sql, (row) -> row.getLong(1), parameters).get(0);
 	}
 
-	void execute(String sql, Object... parameters) throws SQLException {
-		query(sql, (row) -> row, parameters);
-	}
-
 	boolean holds(String condition) throws SQLException {
 		return number("SELECT CASE WHEN " + condition + " THEN 1 ELSE 0 END") == 1;
 	}
 
 	/** Fails if the connection leads to a standby, which answers from the past. */
 	void requirePrimary() throws SQLException {
-		if (!holds(this.dialect.primary())) {
-			close();
-			throw new SQLException("The database is a standby or read-only, but the URL must lead to the primary");
-		}
+		together(() -> {
+			if (!holds(dialect().primary())) {
+				throw new SQLException("The database is a standby or read-only, but the URL must lead to the primary");
+			}
+			return true;
+		});
 	}
 
-	private PreparedStatement prepare(String sql, Object... parameters) throws SQLException {
-		Connection connection = this.open;
-		PreparedStatement statement = ((connection != null) ? connection : connect()).prepareStatement(withPrefix(sql));
-		for (int i = 0; i < parameters.length; i++) {
-			statement.setObject(i + 1, parameters[i]);
+	/** Runs several statements on one connection, which is discarded if they fail. */
+	<T> T together(Work<T> work) throws SQLException {
+		return borrow(false, work);
+	}
+
+	/**
+	 * After a failure, a connection may be within a transaction, lead to a former
+	 * primary, or belong to a user who was revoked. It is only kept if a single statement
+	 * has missed its table, as at each first start.
+	 */
+	private <T> T borrow(boolean single, Work<T> work) throws SQLException {
+		if (this.borrowed != null) {
+			return work.run();
 		}
-		this.statements.increment();
-		return statement;
+		Connection connection = connect();
+		this.borrowed = connection;
+		Settings original = null;
+		boolean reusable = false;
+		try {
+			original = adjust(connection);
+			T result = work.run();
+			reusable = true;
+			return result;
+		}
+		catch (SQLException ex) {
+			reusable = single && Dialect.isMissingTable(ex);
+			throw ex;
+		}
+		finally {
+			this.borrowed = null;
+			giveBack(connection, reusable ? original : null);
+		}
 	}
 
 	private Connection connect() throws SQLException {
 		requireNotAborted();
-		Properties properties = new Properties();
-		properties.putAll(this.database.properties());
-		properties.putAll(this.dialect.properties(this.timeoutSeconds));
-		if (this.database.username() != null) {
-			properties.put("user", this.database.username());
+		try {
+			return (this.pool != null) ? this.pool.getConnection(() -> this.aborted)
+					: this.database.dataSource().getConnection();
 		}
-		if (this.database.password() != null) {
-			properties.put("password", this.database.password());
+		catch (SQLException ex) {
+			// A pool reports its own timeout, with the driver's failure as the cause.
+			SQLException reason = (ex.getCause() instanceof SQLException cause) ? cause : ex;
+			throw PacedLogins.isRefusal(reason)
+					? new SQLInvalidAuthorizationSpecException(reason.getMessage(), reason.getSQLState(), ex) : reason;
 		}
-		Connection connection = connect(properties);
-		this.open = connection;
-		requireNotAborted();
-		connection.setAutoCommit(true);
-		// The URL can have another timeout, which is meant for the application's queries.
-		connection.setNetworkTimeout(Runnable::run, 1_000 * this.timeoutSeconds);
-		this.dialect.setUp(connection);
-		requirePrimary();
-		return connection;
 	}
 
-	/** The messages of drivers can contain the URL, and with it a password. */
-	private Connection connect(Properties properties) throws SQLException {
-		Driver driver;
+	private Settings adjust(Connection connection) throws SQLException {
+		Settings original = new Settings(connection.getAutoCommit(), connection.getNetworkTimeout());
+		connection.setNetworkTimeout(Runnable::run, 1_000 * this.timeoutSeconds);
+		if (!original.autoCommit()) {
+			connection.setAutoCommit(true);
+		}
+		if (this.dialect == null) {
+			Dialect found = Dialect.of(connection.getMetaData().getDatabaseProductName());
+			this.dirtyReads = found == Dialect.MYSQL
+					&& connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
+			this.dialect = found;
+		}
+		if (this.dirtyReads) {
+			connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+		}
+		return original;
+	}
+
+	/** Without settings to restore, the connection is discarded. */
+	private void giveBack(Connection connection, @Nullable Settings original) {
 		try {
-			driver = DriverManager.getDriver(this.database.address());
+			if (original == null && this.pool != null) {
+				// The other connection has probably met the same fate, and may hang.
+				if (connection.isClosed()) {
+					this.pool.renew();
+				}
+				else {
+					this.pool.evictConnection(connection);
+					return;
+				}
+			}
+			try (connection) {
+				if (original != null) {
+					restore(connection, original);
+				}
+				else {
+					connection.abort(Runnable::run);
+					// A pool only learns of that from a call that fails.
+					connection.createStatement().close();
+				}
+			}
 		}
 		catch (SQLException ex) {
-			throw new SQLException("No driver on the class path accepts the URL. Correct it, or add the driver", ex);
+			// The connection is broken, which does not change the result of its work.
 		}
-		try {
-			return requireNonNull(driver.connect(this.database.url(), properties));
+	}
+
+	private void restore(Connection connection, Settings original) throws SQLException {
+		if (this.dirtyReads) {
+			connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
 		}
-		catch (SQLException ex) {
-			String message = String.valueOf(ex.getMessage());
-			throw message.contains(this.database.url())
-					? new SQLException(message.replace(this.database.url(), this.database.address()), ex.getSQLState())
-					: ex;
+		if (!original.autoCommit()) {
+			connection.setAutoCommit(false);
 		}
-		catch (IllegalArgumentException ex) {
-			throw new SQLException("The driver cannot read the parameters of the URL");
+		connection.setNetworkTimeout(Runnable::run, original.networkTimeoutMillis());
+	}
+
+	/** Keeps later statements from going back to a server that the database has left. */
+	void serverChanged() {
+		if (this.pool != null) {
+			this.pool.renew();
 		}
 	}
 
@@ -202,7 +296,18 @@ public final class DatabaseConnection implements AutoCloseable {
 	/** Makes the current statement and all later ones fail. Any thread. */
 	public void abort() {
 		this.aborted = true;
-		abort(this.open);
+		Statement statement = this.running;
+		DaemonThreads.ASYNC.execute(() -> {
+			try {
+				if (statement != null) {
+					statement.cancel();
+				}
+			}
+			catch (SQLException ex) {
+				// It has ended meanwhile, or the database cannot be reached.
+			}
+			abort(this.borrowed);
+		});
 	}
 
 	private static void abort(@Nullable Connection connection) {
@@ -216,19 +321,22 @@ public final class DatabaseConnection implements AutoCloseable {
 		}
 	}
 
-	/** Closes the connection, if it is open. The next statement opens another one. */
-	@Override
-	public void close() {
-		Connection connection = this.open;
-		this.open = null;
-		try {
-			if (connection != null) {
-				connection.close();
-			}
-		}
-		catch (SQLException ex) {
-			// It was broken already.
-		}
+	/** What a connection had when it was borrowed. */
+	private record Settings(boolean autoCommit, int networkTimeoutMillis) {
+	}
+
+	/** Runs statements. */
+	interface Work<T> {
+
+		T run() throws SQLException;
+
+	}
+
+	/** Reads the current result of a statement. */
+	private interface ResultReader<T> {
+
+		T read(Statement statement) throws SQLException;
+
 	}
 
 	/** Reads the current row of a result. */

@@ -1,14 +1,10 @@
 package dev.kvserver.jdbc.internal.sql;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Map;
-
-import org.postgresql.PGConnection;
-
-import dev.kvserver.jdbc.JdbcDatabase;
+import java.util.Set;
 
 /** What differs between the databases. In all SQL, {@code kv_} stands for the prefix. */
 enum Dialect {
@@ -21,31 +17,34 @@ enum Dialect {
 			"(EXTRACT(EPOCH FROM pg_postmaster_start_time()) * 1000)::BIGINT") {
 
 		@Override
-		Map<String, String> properties(int timeoutSeconds) {
-			String timeout = Integer.toString(timeoutSeconds);
-			return Map.of("ApplicationName", "kv-server", "prepareThreshold", "0", "targetServerType", "primary",
-					"hostRecheckSeconds", "0", "connectTimeout", timeout, "socketTimeout", timeout);
-		}
-
-		@Override
 		String durability() {
 			return "current_setting('fsync') = 'on'";
 		}
 
 		/**
-		 * Planning takes three quarters of the time of a query, so plans are kept unless
-		 * there is a pool, which makes up the process id that it tells the driver. A plan
-		 * from when the log was short must still use the index when it is long.
+		 * A plan from when the log was short must still use the index when it is long. A
+		 * role can hide the warning that {@link #requireConfirmed} needs.
 		 */
 		@Override
-		void setUp(Connection connection) throws SQLException {
-			PGConnection driver = connection.unwrap(PGConnection.class);
-			try (Statement statement = connection.createStatement(); ResultSet direct = statement.executeQuery("""
-					SELECT set_config('plan_cache_mode', 'force_generic_plan', false),
-						set_config('enable_seqscan', 'off', false), set_config('jit', 'off', false)
-					WHERE pg_backend_pid() =""" + driver.getBackendPID())) {
-				driver.setPrepareThreshold(direct.next() ? 2 : 0);
-			}
+		String settings() {
+			return "SELECT set_config('plan_cache_mode', 'force_generic_plan', true), "
+					+ "set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true), "
+					+ "set_config('client_min_messages', 'warning', true); ";
+		}
+
+		@Override
+		PreparedStatement prepare(Connection connection, String sql) throws SQLException {
+			return PostgresDriver.prepare(connection, sql);
+		}
+
+		@Override
+		void requireConfirmed(Statement statement) throws SQLException {
+			PostgresDriver.requireConfirmed(statement);
+		}
+
+		@Override
+		String now() {
+			return "CURRENT_TIMESTAMP";
 		}
 
 		/** The tool pg_restore adds the primary keys last. */
@@ -72,31 +71,21 @@ enum Dialect {
 			"CRC32(CONCAT_WS(':', @@hostname, @@port, @@server_id))") {
 
 		@Override
-		Map<String, String> properties(int timeoutSeconds) {
-			String timeout = Integer.toString(1_000 * timeoutSeconds);
-			return Map.of("allowMultiQueries", "true", "connectTimeout", timeout, "socketTimeout", timeout);
-		}
-
-		@Override
-		void setUp(Connection connection) throws SQLException {
-			try (Statement statement = connection.createStatement()) {
-				statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
-				statement.execute("SET SESSION innodb_lock_wait_timeout = 4, time_zone = '+00:00'");
-			}
-		}
-
-		@Override
 		String durability() {
 			return "@@innodb_flush_log_at_trx_commit IN (1, 3)";
 		}
 
-		/** The driver sends all statements in one message, which runs to its end. */
+		@Override
+		String now() {
+			return "UTC_TIMESTAMP()";
+		}
+
+		/** A read that locks sees the newest row at each level of isolation. */
 		@Override
 		String append() {
-			return "START TRANSACTION; SELECT id INTO @locked FROM kv_store FOR UPDATE; "
-					+ "INSERT INTO kv_log (seq, id, previous_id, total_bytes, payload) "
-					+ "SELECT seq + 1, ?, id, total_bytes + ?, ? FROM kv_log WHERE " + server()
-					+ " = ? ORDER BY seq DESC LIMIT 1; COMMIT";
+			return "INSERT INTO kv_log (seq, id, previous_id, total_bytes, payload) "
+					+ "SELECT l.seq + 1, ?, l.id, l.total_bytes + ?, ? FROM kv_store s STRAIGHT_JOIN kv_log l "
+					+ "WHERE s.id = 1 AND " + server() + " = ? ORDER BY l.seq DESC LIMIT 1 FOR UPDATE";
 		}
 
 	};
@@ -113,18 +102,42 @@ enum Dialect {
 		this.server = server;
 	}
 
-	static Dialect of(JdbcDatabase database) {
-		return database.address().contains(":postgresql:") ? POSTGRESQL : MYSQL;
+	static Dialect of(String product) throws SQLException {
+		return switch (product) {
+			case "PostgreSQL" -> POSTGRESQL;
+			case "MySQL", "MariaDB" -> MYSQL;
+			default -> throw new SQLException("It is " + product + ", but must be PostgreSQL, MySQL or MariaDB");
+		};
 	}
 
-	/** Returns the defaults for the driver. */
-	abstract Map<String, String> properties(int timeoutSeconds);
+	/** Whether a table or a procedure is missing, in either database. */
+	static boolean isMissingTable(SQLException failure) {
+		return Set.of("42P01", "42883", "42S02").contains(String.valueOf(failure.getSQLState()));
+	}
+
+	/** Whether a column is missing, in either database. */
+	static boolean isMissingColumn(SQLException failure) {
+		return Set.of("42703", "42S22").contains(String.valueOf(failure.getSQLState()));
+	}
 
 	/** Returns the condition for durable commits that a session cannot set. */
 	abstract String durability();
 
-	/** Makes the settings of a new connection. */
-	abstract void setUp(Connection connection) throws SQLException;
+	/** Returns the SQL that precedes a statement, with settings for its transaction. */
+	String settings() {
+		return "";
+	}
+
+	PreparedStatement prepare(Connection connection, String sql) throws SQLException {
+		return connection.prepareStatement(sql);
+	}
+
+	/** Fails if the database says that a commit has not reached its standby. */
+	void requireConfirmed(Statement statement) throws SQLException {
+	}
+
+	/** Returns an expression for the time, whatever the zone of the session. */
+	abstract String now();
 
 	/**
 	 * Returns the SQL that appends a row and commits, without waiting for the client in

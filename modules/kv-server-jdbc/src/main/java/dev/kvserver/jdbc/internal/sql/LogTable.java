@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 import com.google.common.collect.Iterables;
@@ -27,20 +28,11 @@ public final class LogTable implements SharedLog {
 
 	private final DatabaseConnection connection;
 
-	private final String select;
-
-	private final String appendAndSelect;
-
 	/** Identifies the database server that has answered the last query. */
 	private long server;
 
 	public LogTable(DatabaseConnection connection) {
-		Dialect dialect = connection.dialect();
 		this.connection = connection;
-		this.select = "SELECT seq, id, previous_id, total_bytes, " + dialect.server() + ", "
-				+ "CASE WHEN id <> ? AND seq > ? AND (seq = ? OR total_bytes <= ?) THEN payload END "
-				+ "FROM kv_log WHERE seq >= ? AND " + dialect.primary() + " ORDER BY seq LIMIT " + PAGE_ROWS;
-		this.appendAndSelect = dialect.append() + "; " + this.select;
 	}
 
 	/**
@@ -48,21 +40,47 @@ public final class LogTable implements SharedLog {
 	 * @throws StorageException if a row is damaged or missing
 	 */
 	public Page read(LogPosition known) throws SQLException {
-		return page(known, null, this.connection.query(this.select, StoredRow::of, 0L, known.seq(), known.seq() + 1,
-				known.totalBytes() + PAGE_BYTES, known.seq()));
+		return this.connection.together(() -> page(known, null, select("", List.of(), 0, known)));
 	}
 
 	/**
-	 * Appends a row, and then reads like {@link #read}, in one round trip. Nothing is
-	 * appended unless the last query was answered by the same database server. After an
-	 * exception, the row may or may not be in the log, or still be on its way there.
+	 * Appends a row, and then reads like {@link #read}, in one round trip on PostgreSQL.
+	 * If this returns with an unchanged {@link #server()}, the row was committed cleanly.
+	 * Nothing is appended unless the last query was answered by the same database server.
+	 * After an exception, the row may or may not be in the log, or still be on its way
+	 * there.
 	 */
 	public Page append(Batch batch, LogPosition known) throws SQLException {
 		byte[] payload = batch.toByteArray();
 		long id = LogPosition.idOf(payload);
-		return page(known, new Appended(id, batch),
-				this.connection.query(this.appendAndSelect, StoredRow::of, id, (long) payload.length, payload,
-						this.server, id, known.seq(), known.seq() + 1, known.totalBytes() + PAGE_BYTES, known.seq()));
+		Appended own = new Appended(id, batch);
+		long expected = this.server;
+		List<Object> values = List.of(id, (long) payload.length, payload, expected);
+		Dialect dialect = this.connection.dialect();
+		return this.connection.together(() -> {
+			if (dialect == Dialect.POSTGRESQL) {
+				return page(known, own, select(dialect.append() + "; ", values, id, known));
+			}
+			int inserted = this.connection.execute(dialect.append(), values.toArray());
+			Page page = page(known, own, select("", List.of(), id, known));
+			if (inserted == 0 && this.server == expected) {
+				throw emptied();
+			}
+			return page;
+		});
+	}
+
+	/** Reads from the known row on, after a statement with the given values. */
+	private List<StoredRow> select(String first, List<Object> values, long ownId, LogPosition known)
+			throws SQLException {
+		Dialect dialect = this.connection.dialect();
+		List<Object> parameters = new ArrayList<>(values);
+		Collections.addAll(parameters, ownId, known.seq(), known.seq() + 1, known.totalBytes() + PAGE_BYTES,
+				known.seq());
+		String select = "SELECT seq, id, previous_id, total_bytes, " + dialect.server() + ", "
+				+ "CASE WHEN id <> ? AND seq > ? AND (seq = ? OR total_bytes <= ?) THEN payload END "
+				+ "FROM kv_log WHERE seq >= ? AND " + dialect.primary() + " ORDER BY seq LIMIT " + PAGE_ROWS;
+		return this.connection.queryAfter(first, select, StoredRow::of, parameters.toArray());
 	}
 
 	/** Returns a number that changes when another database server answers. */
@@ -72,10 +90,12 @@ public final class LogTable implements SharedLog {
 
 	private Page page(LogPosition known, @Nullable Appended own, List<StoredRow> stored) throws SQLException {
 		if (stored.isEmpty()) {
-			return without(Outcome.LOST);
+			Page lost = without(Outcome.LOST);
+			answeredBy(0);
+			return lost;
 		}
 		LogPosition last = stored.get(0).position();
-		this.server = stored.get(0).server();
+		answeredBy(stored.get(0).server());
 		if (last.seq() != known.seq() || last.id() != known.id()) {
 			return without((last.seq() == known.seq()) ? Outcome.LOST : Outcome.DELETED);
 		}
@@ -101,13 +121,28 @@ public final class LogTable implements SharedLog {
 		return new Page((stored.size() < PAGE_ROWS) ? Outcome.COMPLETE : Outcome.PARTIAL, rows);
 	}
 
+	/** Takes 0 for a result without rows, which does not tell its server. */
+	private void answeredBy(long answering) {
+		if (this.server != 0 && this.server != answering) {
+			this.connection.serverChanged();
+		}
+		this.server = answering;
+	}
+
 	/** The absence of the known row means nothing on a standby, or during a restore. */
 	private Page without(Outcome outcome) throws SQLException {
 		this.connection.requirePrimary();
 		if (this.connection.number("SELECT COUNT(*) FROM kv_store") == 0) {
-			throw new SQLException(this.connection.withPrefix("The table kv_store is empty, as during a restore"));
+			throw emptied();
 		}
 		return new Page(outcome, List.of());
+	}
+
+	private SQLException emptied() {
+		return new SQLException(this.connection.withPrefix("""
+				The table kv_store is empty, as during a restore. If something has emptied the tables, such as the \
+				cleanup of a test, make it leave out kv_store, kv_log and kv_snapshot. To begin a new store, stop \
+				all instances, empty all three tables, and start again"""));
 	}
 
 	private Batch parse(LogPosition position, byte[] payload) {

@@ -69,8 +69,9 @@ public record SnapshotTable(DatabaseConnection connection) {
 	private void insert(long id, int part, LogPosition position, Message content) throws SQLException {
 		byte[] payload = content.toByteArray();
 		this.connection.execute(
-				"INSERT INTO kv_snapshot (id, part, seq, row_id, checksum, payload) VALUES (?, ?, ?, ?, ?, ?)", id,
-				part, position.seq(), position.id(), checksum(payload, position, part), payload);
+				"INSERT INTO kv_snapshot (id, part, seq, row_id, checksum, payload, created) "
+						+ "VALUES (?, ?, ?, ?, ?, ?, " + this.connection.dialect().now() + ")",
+				id, part, position.seq(), position.id(), checksum(payload, position, part), payload);
 	}
 
 	/** Also detects a payload in the place of another one. */
@@ -92,9 +93,10 @@ public record SnapshotTable(DatabaseConnection connection) {
 	 */
 	public @Nullable Snapshot newest() throws SQLException {
 		return Iterables.getFirst(this.connection.query("""
-				SELECT s.id, s.seq, s.row_id, l.total_bytes, s.checksum, s.payload, s.created, CURRENT_TIMESTAMP
+				SELECT s.id, s.seq, s.row_id, l.total_bytes, s.checksum, s.payload, s.created, %s
 				FROM kv_snapshot s JOIN kv_log l ON l.seq = s.seq AND l.id = s.row_id
-				WHERE s.part = 0 ORDER BY s.seq DESC LIMIT 1""", this::snapshot), null);
+				WHERE s.part = 0 ORDER BY s.seq DESC LIMIT 1""".formatted(this.connection.dialect().now()),
+				this::snapshot), null);
 	}
 
 	private Snapshot snapshot(ResultSet row) throws SQLException {

@@ -3,13 +3,14 @@ package dev.kvserver.jdbc.internal.sql;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 
+import com.google.common.math.LongMath;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,10 +31,8 @@ public record StoreTable(DatabaseConnection connection) {
 
 	private static final int ATTEMPTS = 5;
 
-	/**
-	 * The states of PostgreSQL and of MySQL for a table or a procedure that is missing.
-	 */
-	private static final Set<String> NO_TABLE = Set.of("42P01", "42883", "42S02");
+	/** What a row of the log or of a snapshot can have besides one largest request. */
+	private static final long ROW_BYTES_EXTRA = 2 << 20;
 
 	/** The beginning of the states for a violated constraint. */
 	private static final String CONSTRAINT = "23";
@@ -44,11 +43,12 @@ public record StoreTable(DatabaseConnection connection) {
 	 */
 	public static boolean hasStore(JdbcDatabase database, int timeoutSeconds) {
 		DatabaseConnection connection = new DatabaseConnection(database, timeoutSeconds, new Counter());
-		try (connection) {
+		try {
+			connection.requirePrimary();
 			return connection.number("SELECT COUNT(*) FROM kv_store") > 0;
 		}
 		catch (SQLException ex) {
-			if (NO_TABLE.contains(String.valueOf(ex.getSQLState()))) {
+			if (Dialect.isMissingTable(ex)) {
 				return false;
 			}
 			throw connection.unusable(ex);
@@ -63,13 +63,23 @@ public record StoreTable(DatabaseConnection connection) {
 	 * @throws StorageException if they are missing, or belong to another application
 	 */
 	public long open(String token, boolean create) throws SQLException {
+		this.connection.requirePrimary();
+		// Later reports then need no connection for the address.
+		logger.debug("Opening the store in {}", this.connection.database().location());
 		SQLException failure = null;
 		for (int attempt = 0; attempt <= ATTEMPTS; attempt++) {
 			try {
 				return clusterId(token);
 			}
 			catch (SQLException ex) {
-				if (!NO_TABLE.contains(String.valueOf(ex.getSQLState()))) {
+				if (Dialect.isMissingColumn(ex)) {
+					throw new StorageException("""
+							The table %s in %s is not one of KV Server. Give the store other names with \
+							'kv.server.store.jdbc.table-prefix' (the command: --database-table-prefix)\
+							""".formatted(this.connection.withPrefix("kv_store"), this.connection.database().address()),
+							ex);
+				}
+				if (!Dialect.isMissingTable(ex)) {
 					throw ex;
 				}
 			}
@@ -127,7 +137,29 @@ public record StoreTable(DatabaseConnection connection) {
 		}
 	}
 
-	private List<String> script() {
+	/**
+	 * Fails for settings of MySQL with which a write would never succeed, or would not
+	 * reach the replicas.
+	 * @param requestBytesMax the size of the largest request
+	 */
+	public void checkSettings(long requestBytesMax) throws SQLException {
+		if (this.connection.dialect() != Dialect.MYSQL) {
+			return;
+		}
+		// Drivers send a byte as up to two characters.
+		long needed = 2 * (requestBytesMax + ROW_BYTES_EXTRA);
+		long allowed = this.connection.number("SELECT @@max_allowed_packet");
+		if (allowed < needed) {
+			throw new SQLException(
+					"Its max_allowed_packet is %d bytes, which is too small for the largest write. ".formatted(allowed)
+							+ "Set it to at least " + LongMath.divide(needed, 1 << 20, RoundingMode.UP) + "M");
+		}
+		if (this.connection.holds("@@log_bin AND @@binlog_format = 'STATEMENT'")) {
+			throw new SQLException("Its binlog_format is STATEMENT, so replicas would miss writes. Set it to ROW");
+		}
+	}
+
+	private List<String> script() throws SQLException {
 		try (InputStream in = requireNonNull(
 				StoreTable.class.getResourceAsStream("/" + this.connection.dialect().script()))) {
 			String text = new String(in.readAllBytes(), StandardCharsets.UTF_8).replaceAll("(?m)^--.*\\R", "");
@@ -145,10 +177,16 @@ public record StoreTable(DatabaseConnection connection) {
 	 */
 	public boolean create(long clusterId, String token, byte[] first) throws SQLException {
 		try {
-			this.connection.execute("START TRANSACTION; INSERT INTO kv_store (id, cluster_id, token) VALUES (1, ?, ?); "
-					+ "INSERT INTO kv_log (seq, id, previous_id, total_bytes, payload) VALUES (1, ?, 0, 0, ?); COMMIT",
-					clusterId, token, LogPosition.idOf(first), first);
-			return true;
+			return this.connection.together(() -> {
+				this.connection.execute("START TRANSACTION");
+				this.connection.execute("INSERT INTO kv_store (id, cluster_id, token) VALUES (1, ?, ?)", clusterId,
+						token);
+				this.connection.execute(
+						"INSERT INTO kv_log (seq, id, previous_id, total_bytes, payload) VALUES (1, ?, 0, 0, ?)",
+						LogPosition.idOf(first), first);
+				this.connection.execute("COMMIT");
+				return true;
+			});
 		}
 		catch (SQLException ex) {
 			if (String.valueOf(ex.getSQLState()).startsWith(CONSTRAINT)) {

@@ -1,0 +1,27 @@
+package dev.kvserver.jdbc.internal.pool;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.function.BooleanSupplier;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a server can do beyond JDBC with a pool that nobody else uses. This type can be
+ * loaded without HikariCP. Thread-safe.
+ */
+public interface DedicatedPool {
+
+	/** Returns the URL, with its secrets; {@code null} if only a connection can tell. */
+	@Nullable String url();
+
+	/** Borrows a connection. The wait ends early once the condition holds. */
+	Connection getConnection(BooleanSupplier abandoned) throws SQLException;
+
+	/** Takes a borrowed connection out of the pool, and closes it. */
+	void evictConnection(Connection connection);
+
+	/** Replaces all connections, the borrowed ones when they are returned. */
+	void renew();
+
+}

@@ -1,0 +1,157 @@
+package dev.kvserver.jdbc.internal.pool;
+
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+
+import javax.sql.DataSource;
+
+import com.google.common.primitives.Longs;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Logs in for a pool, and tries until that succeeds. HikariCP opens all connections on
+ * one thread, which a login that hangs would block for ever. It would also repeat a wrong
+ * password ten times within five seconds, and then every five. JDBC's timeout for logins
+ * is no remedy, since it is one for the whole JVM, and drivers can ignore it.
+ * <p>
+ * So each attempt has its own thread. One that takes long goes on beside the next, and
+ * the first connection wins. One thread at a time may ask for a connection.
+ */
+public final class PacedLogins implements DataSource {
+
+	private static final long PAUSE_MILLIS_MIN = 100;
+
+	private static final long PAUSE_MILLIS_MAX = 1_000;
+
+	private static final long REFUSED_MILLIS_MIN = 2_000;
+
+	private static final long PATIENCE_MILLIS_MIN = 5_000;
+
+	private static final long WAIT_MILLIS_MAX = 30_000;
+
+	private final Callable<Connection> login;
+
+	private volatile CompletableFuture<Connection> wanted = new CompletableFuture<>();
+
+	private volatile @Nullable SQLException failure;
+
+	private volatile boolean closed;
+
+	PacedLogins(Callable<Connection> login) {
+		this.login = login;
+	}
+
+	/** Whether a failure has the standard's state for an invalid authorization. */
+	public static boolean isRefusal(@Nullable SQLException failure) {
+		return failure != null && String.valueOf(failure.getSQLState()).startsWith("28");
+	}
+
+	/** Returns why the last login has failed, {@code null} if it has not. */
+	@Nullable SQLException failure() {
+		return this.failure;
+	}
+
+	@Override
+	public Connection getConnection() throws SQLException {
+		CompletableFuture<Connection> first = new CompletableFuture<>();
+		this.wanted = first;
+		long pauseMillis = 0;
+		long patienceMillis = PATIENCE_MILLIS_MIN;
+		while (!first.isDone() && !this.closed) {
+			CompletableFuture<SQLException> failed = attempt(first);
+			await(CompletableFuture.anyOf(first, failed), patienceMillis);
+			if (failed.isDone()) {
+				this.failure = failed.join();
+				pauseMillis = isRefusal(this.failure)
+						? Longs.constrainToRange(2 * pauseMillis, REFUSED_MILLIS_MIN, WAIT_MILLIS_MAX)
+						: Longs.constrainToRange(2 * pauseMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
+				await(first, pauseMillis);
+			}
+			else {
+				patienceMillis = Math.min(2 * patienceMillis, WAIT_MILLIS_MAX);
+			}
+		}
+		if (first.cancel(false)) {
+			throw new SQLException("The pool is closed");
+		}
+		this.failure = null;
+		return first.join();
+	}
+
+	/** Starts a login, and returns a future that only completes if it fails. */
+	private CompletableFuture<SQLException> attempt(CompletableFuture<Connection> first) {
+		CompletableFuture<SQLException> failed = new CompletableFuture<>();
+		Thread thread = new Thread(() -> {
+			try {
+				Connection connection = this.login.call();
+				if (!first.complete(connection)) {
+					connection.close();
+				}
+			}
+			catch (Exception ex) {
+				failed.complete((ex instanceof SQLException cause) ? cause : new SQLException(ex));
+			}
+		}, "kv-database-login");
+		thread.setDaemon(true);
+		thread.start();
+		return failed;
+	}
+
+	private static void await(CompletableFuture<?> event, long millis) {
+		event.handle((result, failure) -> true).completeOnTimeout(false, millis, TimeUnit.MILLISECONDS).join();
+	}
+
+	/** Ends the attempts. Any thread. */
+	void close() {
+		this.closed = true;
+		this.wanted.cancel(false);
+	}
+
+	@Override
+	public Connection getConnection(String username, String password) throws SQLException {
+		throw new SQLFeatureNotSupportedException();
+	}
+
+	/** A pool that closes waits this many seconds for its thread. */
+	@Override
+	public int getLoginTimeout() {
+		return 1;
+	}
+
+	@Override
+	public void setLoginTimeout(int seconds) {
+		// Passing it on would change the timeout of the application's logins.
+	}
+
+	@Override
+	public @Nullable PrintWriter getLogWriter() {
+		return null;
+	}
+
+	@Override
+	public void setLogWriter(PrintWriter writer) throws SQLException {
+		throw new SQLFeatureNotSupportedException();
+	}
+
+	@Override
+	public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+		throw new SQLFeatureNotSupportedException();
+	}
+
+	@Override
+	public <T> T unwrap(Class<T> type) throws SQLException {
+		throw new SQLFeatureNotSupportedException();
+	}
+
+	@Override
+	public boolean isWrapperFor(Class<?> type) {
+		return false;
+	}
+
+}

@@ -1,0 +1,165 @@
+package dev.kvserver.jdbc.internal.pool;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientConnectionException;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariCredentialsProvider;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.Credentials;
+import com.zaxxer.hikari.util.DriverDataSource;
+import com.zaxxer.hikari.util.PropertyElf;
+import com.zaxxer.hikari.util.UtilityElf;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.Checks;
+
+/**
+ * The pool of one server. It has two connections, so the log goes on while one of them is
+ * renewed or writes a snapshot. It starts with its first use. Thread-safe.
+ */
+public final class StorePool extends HikariDataSource implements DedicatedPool {
+
+	private static final String NAME = "kv-server";
+
+	/** HikariCP only reports a failed login after this time, which is its minimum. */
+	private static final long WAIT_MILLIS = 250;
+
+	private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+
+	private static final long VALIDATION_MILLIS = 3_000;
+
+	/** A statement whose request to cancel hangs does not return before that ends. */
+	private static final Map<String, String> POSTGRESQL = Map.of("ApplicationName", NAME, "targetServerType", "primary",
+			"hostRecheckSeconds", "0", "cancelSignalTimeout", "1");
+
+	private final @Nullable String url;
+
+	private final PacedLogins logins;
+
+	/**
+	 * Creates a pool without connecting.
+	 * @param template says how to connect, how to prepare a connection, and how long to
+	 * keep it. It can be a running pool, and is asked for its credentials at each login
+	 * @throws IllegalArgumentException if no driver accepts its URL
+	 */
+	public StorePool(HikariConfig template) {
+		boolean byUrl = template.getDataSource() == null && template.getDataSourceClassName() == null;
+		this.url = byUrl ? template.getJdbcUrl() : null;
+		DataSource source = (this.url != null) ? driver(template, this.url) : dataSource(template);
+		this.logins = new PacedLogins(() -> logIn(source, template));
+		setDataSource(this.logins);
+		setConnectionInitSql(template.getConnectionInitSql());
+		setConnectionTestQuery(template.getConnectionTestQuery());
+		setCatalog(template.getCatalog());
+		setSchema(template.getSchema());
+		setMaxLifetime(template.getMaxLifetime());
+		setKeepaliveTime(template.getKeepaliveTime());
+		setExceptionOverride(template.getExceptionOverride());
+		setPoolName(NAME);
+		setMaximumPoolSize(2);
+		setInitializationFailTimeout(-1);
+		setConnectionTimeout(WAIT_MILLIS);
+		setValidationTimeout(VALIDATION_MILLIS);
+	}
+
+	private static DataSource driver(HikariConfig template, String url) {
+		String address = JdbcUrls.address(url);
+		Properties properties = new Properties();
+		properties.putAll(template.getDataSourceProperties());
+		if (address.contains(":postgresql:")) {
+			properties.putAll(POSTGRESQL);
+		}
+		try {
+			// HikariCP logs the URL if it has to look for the driver.
+			String driver = (template.getDriverClassName() != null) ? template.getDriverClassName()
+					: DriverManager.getDriver(address).getClass().getName();
+			return new DriverDataSource(url, driver, properties, null, null);
+		}
+		catch (SQLException | RuntimeException ex) {
+			// The message of the cause has the parameters of the URL.
+			throw new IllegalArgumentException("url: " + address
+					+ " (expected: one that a driver on the class path accepts; correct it, or add the driver)");
+		}
+	}
+
+	private static DataSource dataSource(HikariConfig template) {
+		if (template.getDataSource() != null) {
+			return template.getDataSource();
+		}
+		Checks.require(template.getDataSourceClassName() != null, "url", "none", "a JDBC URL or a data source");
+		DataSource source = UtilityElf.createInstance(template.getDataSourceClassName(), DataSource.class);
+		PropertyElf.setTargetFromProperties(source, template.getDataSourceProperties());
+		return source;
+	}
+
+	/** The messages of drivers can contain the URL, and with it a password. */
+	private Connection logIn(DataSource source, HikariConfig template) throws SQLException {
+		HikariCredentialsProvider provider = template.getCredentialsProvider();
+		Credentials login = (provider != null) ? provider.getCredentials() : template.getCredentials();
+		try {
+			return (login.getUsername() != null || this.url != null)
+					? source.getConnection(login.getUsername(), login.getPassword()) : source.getConnection();
+		}
+		catch (SQLException ex) {
+			String message = String.valueOf(ex.getMessage());
+			throw (this.url != null && message.contains(this.url))
+					? new SQLException(message.replace(this.url, JdbcUrls.address(this.url)), ex.getSQLState()) : ex;
+		}
+		catch (IllegalArgumentException ex) {
+			throw new SQLException("The driver cannot read the parameters of the URL");
+		}
+	}
+
+	@Override
+	public @Nullable String url() {
+		return this.url;
+	}
+
+	@Override
+	public Connection getConnection() throws SQLException {
+		return getConnection(() -> false);
+	}
+
+	/** Waits for a login that is slow, but not for the one after a failure. */
+	@Override
+	public Connection getConnection(BooleanSupplier abandoned) throws SQLException {
+		long beginNanos = System.nanoTime();
+		while (true) {
+			try {
+				return super.getConnection();
+			}
+			catch (SQLTransientConnectionException ex) {
+				SQLException failure = this.logins.failure();
+				if (failure != null && getHikariPoolMXBean().getTotalConnections() == 0) {
+					throw new SQLException(failure.getMessage(), failure.getSQLState(), failure);
+				}
+				if (abandoned.getAsBoolean() || System.nanoTime() - beginNanos > WAIT_NANOS_MAX) {
+					throw (ex.getCause() instanceof SQLException cause) ? cause
+							: new SQLTimeoutException("The database does not answer a login");
+				}
+			}
+		}
+	}
+
+	@Override
+	public void renew() {
+		getHikariPoolMXBean().softEvictConnections();
+	}
+
+	@Override
+	public void close() {
+		this.logins.close();
+		super.close();
+	}
+
+}

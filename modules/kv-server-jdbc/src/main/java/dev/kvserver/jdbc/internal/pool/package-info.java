@@ -1,0 +1,7 @@
+/**
+ * The pool of connections that the command and the starter give to a server.
+ */
+@NullMarked
+package dev.kvserver.jdbc.internal.pool;
+
+import org.jspecify.annotations.NullMarked;

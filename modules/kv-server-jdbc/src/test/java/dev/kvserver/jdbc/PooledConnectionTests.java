@@ -1,0 +1,164 @@
+package dev.kvserver.jdbc;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLInvalidAuthorizationSpecException;
+import java.sql.Statement;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+
+import com.zaxxer.hikari.HikariConfig;
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.api.KvException;
+import dev.kvserver.jdbc.internal.pool.StorePool;
+import dev.kvserver.jdbc.internal.sql.StoreTable;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.Postgres;
+
+import static dev.kvserver.jdbc.Instances.put;
+import static dev.kvserver.jdbc.Instances.value;
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** How instances log in, and what they do when their connections are replaced. */
+class PooledConnectionTests extends OnPostgres {
+
+	private static final String FAILURES = "kvserver_database_failures_total";
+
+	@Test
+	void rotatedPasswordIsRefusedUntilTheTemplateHasIt() {
+		String user = this.instances.database();
+		this.instances.execute("CREATE USER %s SUPERUSER PASSWORD '%s'".formatted(user, DatabaseServer.PASSWORD));
+		CompletableFuture<HikariConfig> template = new CompletableFuture<>();
+		this.instances.configurePools((config) -> {
+			config.setUsername(user);
+			template.complete(config);
+		});
+		KvServer instance = this.instances.start();
+
+		this.instances.execute("ALTER USER %s PASSWORD 'next'".formatted(user));
+		this.instances.network(instance).cut();
+		await().until(() -> instance.health().reason().contains("password authentication failed"));
+		assertThatThrownBy(() -> StoreTable.hasStore(database(instance), 5))
+			.hasCauseInstanceOf(SQLInvalidAuthorizationSpecException.class);
+		assertThat(server.log().lines().filter((line) -> line.contains("failed for user \"" + user))).hasSizeBetween(1,
+				5);
+
+		template.join().setPassword("next");
+		await().ignoreExceptionsInstanceOf(StorageException.class)
+			.until(() -> StoreTable.hasStore(database(instance), 5));
+		awaitDatabase(instance);
+		assertThat(put(instance, "key", "")).isEqualTo(2);
+	}
+
+	@Test
+	void renewalWithASlowLoginDisturbsNothing() throws SQLException {
+		Semaphore logins = new Semaphore(2);
+		this.instances.configurePools((config) -> config.setCredentialsProvider(() -> {
+			logins.acquireUninterruptibly();
+			return config.getCredentials();
+		}));
+		KvServer instance = this.instances.start();
+		awaitDatabase(instance);
+		long term = instance.status().term();
+		StorePool pool = pool(instance);
+
+		for (int i = 0; i < 4; i++) {
+			await().until(() -> pool.getHikariPoolMXBean().getTotalConnections() == 2);
+			pool.evictConnection(pool.getConnection());
+			await().until(logins::hasQueuedThreads);
+			assertThat(put(instance, "key", "")).isEqualTo(i + 2);
+			logins.release();
+		}
+
+		assertThat(instance.status().term()).isEqualTo(term);
+		assertThat(Instances.metric(instance, FAILURES)).isZero();
+	}
+
+	@Test
+	void loginThatHangsInAWrappingDriverIsOvertaken() throws IOException {
+		this.instances.rewriteUrls((url) -> url.replace("jdbc:", "jdbc:aws-wrapper:") + "?sslmode=disable");
+		KvServer instance = this.instances.start();
+		put(instance, "key", "kept");
+
+		try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+			this.instances.redirect(silent.getLocalPort());
+			try (Socket hanging = silent.accept()) {
+				assertThat(hanging.getInputStream().read()).isNotNegative();
+				this.instances.network(instance).move(server.port());
+				await().ignoreExceptionsInstanceOf(KvException.class)
+					.until(() -> value(instance, "key").equals("kept"));
+			}
+		}
+	}
+
+	@Test
+	void instanceFollowsAMovedDatabaseWhoseOldServerStaysUp() {
+		this.instances.configurePools((config) -> config.setMaxLifetime(40_000));
+		KvServer instance = this.instances.start();
+		put(instance, "key", "kept");
+		assertThat(pool(instance).getMaxLifetime()).isEqualTo(40_000);
+		// Only a running pool accepts less than 30 seconds.
+		pool(instance).setMaxLifetime(2_000);
+		pool(instance).renew();
+
+		try (Postgres moved = server.laggingStandby()) {
+			moved.promote();
+			this.instances.network(instance).move(moved.port());
+
+			await().until(() -> backends() == 0);
+			await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(instance, "next", "moved") > 0);
+			assertThat(value(instance, "key")).isEqualTo("kept");
+			assertThat(moved.number(this.instances.database(),
+					"SELECT COUNT(*) FROM kv_log WHERE POSITION('moved'::BYTEA IN payload) > 0"))
+				.isPositive();
+		}
+	}
+
+	@Test
+	void restoreThatLocksTheTablesCollectsNoBackends() throws SQLException {
+		KvServer instance = this.instances.start();
+		try (Connection restore = server.connect(this.instances.database());
+				Statement statement = restore.createStatement()) {
+			restore.setAutoCommit(false);
+			statement.execute("LOCK TABLE kv_store, kv_snapshot, kv_log");
+			await().until(() -> Instances.metric(instance, FAILURES) >= 2);
+			await().until(() -> backends() <= 2);
+			instance.close();
+			await().until(() -> this.instances.number("SELECT COUNT(*) FROM pg_locks WHERE NOT granted") == 0);
+		}
+	}
+
+	@Test
+	void emptiedTablesAreExplained() {
+		KvServer instance = this.instances.start();
+		this.instances.execute("DELETE FROM kv_store", "DELETE FROM kv_log", "DELETE FROM kv_snapshot");
+		await().until(() -> instance.health().reason().contains("cleanup of a test"));
+
+		instance.close();
+		this.instances.execute("TRUNCATE kv_store, kv_log, kv_snapshot");
+		assertThat(put(this.instances.start(), "key", "")).isEqualTo(2);
+	}
+
+	private long backends() {
+		return this.instances.number("SELECT COUNT(*) FROM pg_stat_activity WHERE application_name = 'kv-server'");
+	}
+
+	private static JdbcDatabase database(KvServer instance) {
+		return (JdbcDatabase) requireNonNull(instance.options().store().database());
+	}
+
+	private static StorePool pool(KvServer instance) {
+		return (StorePool) database(instance).dataSource();
+	}
+
+}
