@@ -257,7 +257,7 @@ abstract class SharedStoreContract {
 
 	@Test
 	void wrongPasswordFailsTheStartWithoutShowingIt() {
-		this.instances.rewriteUrls((url) -> url + "?password=not-this-one");
+		this.instances.rewriteUrls((url) -> url + (url.contains("?") ? "&" : "?") + "password=not-this-one");
 		this.instances.configurePools((pool) -> pool.setPassword("not-this-one"));
 
 		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)

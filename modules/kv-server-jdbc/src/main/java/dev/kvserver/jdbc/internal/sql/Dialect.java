@@ -80,12 +80,16 @@ enum Dialect {
 			return "UTC_TIMESTAMP()";
 		}
 
-		/** A read that locks sees the newest row at each level of isolation. */
+		/**
+		 * A read that locks sees the newest row at each level of isolation. Without the
+		 * derived table, an insert would first copy the whole log.
+		 */
 		@Override
 		String append() {
 			return "INSERT INTO kv_log (seq, id, previous_id, total_bytes, payload) "
-					+ "SELECT l.seq + 1, ?, l.id, l.total_bytes + ?, ? FROM kv_store s STRAIGHT_JOIN kv_log l "
-					+ "WHERE s.id = 1 AND " + server() + " = ? ORDER BY l.seq DESC LIMIT 1 FOR UPDATE";
+					+ "SELECT seq + 1, ?, id, total_bytes + ?, ? FROM (SELECT l.seq, l.id, l.total_bytes "
+					+ "FROM kv_store s STRAIGHT_JOIN kv_log l WHERE s.id = 1 ORDER BY l.seq DESC LIMIT 1 FOR UPDATE) "
+					+ "AS newest WHERE " + server() + " = ?";
 		}
 
 	};
