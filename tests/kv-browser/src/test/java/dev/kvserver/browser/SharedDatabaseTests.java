@@ -35,14 +35,14 @@ class SharedDatabaseTests {
 
 	private final String database = POSTGRES.createDatabase();
 
-private final List<StorePool> pools = new ArrayList<>();
+	private final List<StorePool> pools = new ArrayList<>();
 
-@AfterEach
-void closePools() {
-this.pools.forEach(StorePool::close);
-}
+	@AfterEach
+	void closePools() {
+		this.pools.forEach(StorePool::close);
+	}
 
-@Test
+	@Test
 	void thePagesShowTheDatabaseAndItsInstances() {
 		try (ConsoleServer first = start("first", POSTGRES.port());
 				ConsoleServer second = start("second", POSTGRES.port())) {
@@ -101,11 +101,11 @@ this.pools.forEach(StorePool::close);
 
 	private ConsoleServer start(String name, int port) {
 		HikariConfig config = new HikariConfig();
-config.setJdbcUrl(POSTGRES.url(this.database, port) + "?password=" + DatabaseServer.PASSWORD);
-config.setUsername(DatabaseServer.USER);
-StorePool pool = new StorePool(config);
-this.pools.add(pool);
-JdbcDatabase location = JdbcDatabase.builder(pool).build();
+		config.setJdbcUrl(POSTGRES.url(this.database, port) + "?password=" + DatabaseServer.PASSWORD);
+		config.setUsername(DatabaseServer.USER);
+		StorePool pool = new StorePool(config);
+		this.pools.add(pool);
+		JdbcDatabase location = JdbcDatabase.builder(pool).build();
 		return new ConsoleServer(
 				KvServerOptions.builder().name(name).store(StoreOptions.builder().database(location).build()), false);
 	}

@@ -20,21 +20,21 @@ import org.springframework.context.annotation.Profile;
 @ConditionalOnProperty("spring.datasource.url")
 class DatabaseStore implements AutoCloseable {
 
-private final HikariDataSource pool = new HikariDataSource();
+	private final HikariDataSource pool = new HikariDataSource();
 
-@Bean
-StoreOptions storeOptions(@Value("${spring.datasource.url}") String url) {
-this.pool.setJdbcUrl(url);
-this.pool.setUsername(DatabaseServer.USER);
-this.pool.setPassword(DatabaseServer.PASSWORD);
-this.pool.setMaximumPoolSize(2);
-JdbcDatabase database = JdbcDatabase.builder(this.pool).build();
+	@Bean
+	StoreOptions storeOptions(@Value("${spring.datasource.url}") String url) {
+		this.pool.setJdbcUrl(url);
+		this.pool.setUsername(DatabaseServer.USER);
+		this.pool.setPassword(DatabaseServer.PASSWORD);
+		this.pool.setMaximumPoolSize(2);
+		JdbcDatabase database = JdbcDatabase.builder(this.pool).build();
 		return StoreOptions.builder().database(database).build();
 	}
 
-@Override
-public void close() {
-this.pool.close();
-}
+	@Override
+	public void close() {
+		this.pool.close();
+	}
 
 }

@@ -63,11 +63,12 @@ final class DatabaseFlags {
 	 */
 	static JdbcDatabase database(FlagValues values) throws FlagException {
 		try {
-			return JdbcDatabase.builder(new StorePool(connections(values))).tablePrefix(values.text(EtcdFlag.DATABASE_TABLE_PREFIX))
+			return JdbcDatabase.builder(new StorePool(connections(values)))
+				.tablePrefix(values.text(EtcdFlag.DATABASE_TABLE_PREFIX))
 				.initializeSchema(values.bool(EtcdFlag.DATABASE_INITIALIZE_SCHEMA))
 				.minRevision(values.number(EtcdFlag.DATABASE_MIN_REVISION))
 				.build();
-					}
+		}
 		catch (IllegalArgumentException ex) {
 			// The message begins with the name of the option.
 			throw new FlagException(
@@ -79,25 +80,25 @@ final class DatabaseFlags {
 		}
 	}
 
-/** Reads the flags that say how to connect. */
-static HikariConfig connections(FlagValues values) throws SQLException {
-String url = values.text(EtcdFlag.DATABASE_URL);
-JdbcUrls.check(url);
-if (!url.startsWith("jdbc:postgresql:")) {
-DriverManager.getDriver(JdbcUrls.address(url));
-}
-HikariConfig config = new HikariConfig();
-config.setJdbcUrl(url);
-config.setUsername(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_USER)));
-config.setPassword(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_PASSWORD)));
-return config;
-}
+	/** Reads the flags that say how to connect. */
+	static HikariConfig connections(FlagValues values) throws SQLException {
+		String url = values.text(EtcdFlag.DATABASE_URL);
+		JdbcUrls.check(url);
+		if (!url.startsWith("jdbc:postgresql:")) {
+			DriverManager.getDriver(JdbcUrls.address(url));
+		}
+		HikariConfig config = new HikariConfig();
+		config.setJdbcUrl(url);
+		config.setUsername(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_USER)));
+		config.setPassword(Strings.emptyToNull(values.text(EtcdFlag.DATABASE_PASSWORD)));
+		return config;
+	}
 
-/** Closes the pool that {@link #database} has created for these options, if any. */
-static void closePool(KvServerOptions options) {
-if (options.store().database() instanceof JdbcDatabase database) {
-((StorePool) database.dataSource()).close();
-}
-}
+	/** Closes the pool that {@link #database} has created for these options, if any. */
+	static void closePool(KvServerOptions options) {
+		if (options.store().database() instanceof JdbcDatabase database) {
+			((StorePool) database.dataSource()).close();
+		}
+	}
 
 }

@@ -179,12 +179,12 @@ final class ServerProcess {
 			logger.info("Skipping defragmentation");
 		}
 		try {
-return KvServer.open(options);
-}
-catch (RuntimeException ex) {
-DatabaseFlags.closePool(options);
-throw ex;
-}
+			return KvServer.open(options);
+		}
+		catch (RuntimeException ex) {
+			DatabaseFlags.closePool(options);
+			throw ex;
+		}
 	}
 
 	private void checkCluster(EtcdDirectories directories, boolean initialized) throws FlagException, FatalException {
@@ -332,7 +332,7 @@ throw ex;
 		}
 		server.close();
 		DatabaseFlags.closePool(server.options());
-logger.info("closed etcd server");
+		logger.info("closed etcd server");
 		if (signal != null) {
 			ProcessExit.endBy(signal);
 		}

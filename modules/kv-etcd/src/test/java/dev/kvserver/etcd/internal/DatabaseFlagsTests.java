@@ -40,17 +40,18 @@ class DatabaseFlagsTests {
 		FlagValues values = new FlagValues();
 		values.set(EtcdFlag.DATABASE_URL, URL);
 		JdbcDatabase defaults = DatabaseFlags.database(values);
-assertThat(defaults).isEqualTo(JdbcDatabase.builder(defaults.dataSource()).build());
-assertThat(defaults.address()).isEqualTo(URL);
+		assertThat(defaults).isEqualTo(JdbcDatabase.builder(defaults.dataSource()).build());
+		assertThat(defaults.address()).isEqualTo(URL);
 		EnvironmentVariables.read(Map.of("ETCD_DATABASE_USER", "u", "ETCD_DATABASE_PASSWORD", "p",
 				"ETCD_DATABASE_TABLE_PREFIX", "a.b_", "ETCD_DATABASE_INITIALIZE_SCHEMA", "false",
 				"ETCD_DATABASE_MIN_REVISION", "7", "ETCD_INITIAL_CLUSTER_TOKEN", "shop", "ETCD_AUTOPILOT", "false"),
 				values);
 		DatabaseFlags.check(values);
 		KvServerOptions options = ServerOptions.of(values, null, null);
-		assertThat(DatabaseFlags.connections(values)).extracting(HikariConfig::getUsername, HikariConfig::getPassword).containsExactly("u", "p");
-JdbcDatabase database = (JdbcDatabase) requireNonNull(options.store().database());
-assertThat(database).isEqualTo(JdbcDatabase.builder(database.dataSource())
+		assertThat(DatabaseFlags.connections(values)).extracting(HikariConfig::getUsername, HikariConfig::getPassword)
+			.containsExactly("u", "p");
+		JdbcDatabase database = (JdbcDatabase) requireNonNull(options.store().database());
+		assertThat(database).isEqualTo(JdbcDatabase.builder(database.dataSource())
 			.tablePrefix("a.b_")
 			.initializeSchema(false)
 			.minRevision(7)

@@ -39,6 +39,7 @@ public final class LogTable implements SharedLog {
 	 * Reads the rows after a known one.
 	 * @throws StorageException if a row is damaged or missing
 	 */
+	@Override
 	public Page read(LogPosition known) throws SQLException {
 		return this.connection.together(() -> page(known, null, select("", List.of(), 0, known)));
 	}
@@ -50,6 +51,7 @@ public final class LogTable implements SharedLog {
 	 * After an exception, the row may or may not be in the log, or still be on its way
 	 * there.
 	 */
+	@Override
 	public Page append(Batch batch, LogPosition known) throws SQLException {
 		byte[] payload = batch.toByteArray();
 		long id = LogPosition.idOf(payload);
@@ -84,6 +86,7 @@ public final class LogTable implements SharedLog {
 	}
 
 	/** Returns a number that changes when another database server answers. */
+	@Override
 	public long server() {
 		return this.server;
 	}
@@ -166,6 +169,7 @@ public final class LogTable implements SharedLog {
 	}
 
 	/** Returns the row with the highest number, {@code null} if the log is empty. */
+	@Override
 	public @Nullable LogPosition last() throws SQLException {
 		return Iterables
 			.getFirst(this.connection.query("SELECT seq, id, total_bytes FROM kv_log ORDER BY seq DESC LIMIT 1",
