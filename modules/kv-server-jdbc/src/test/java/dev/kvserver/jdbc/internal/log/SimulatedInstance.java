@@ -4,9 +4,11 @@ import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import com.zaxxer.hikari.HikariConfig;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.Scheduler;
@@ -63,7 +65,7 @@ final class SimulatedInstance {
 
 	/** Only snapshots would use the JDBC connection, and none are written. */
 	private DatabaseLog connect(SimulatedDatabase database) {
-		DatabaseConnection unused = new DatabaseConnection(JdbcDatabase.builder("jdbc:postgresql:simulated").build(), 1,
+		DatabaseConnection unused = new DatabaseConnection(JdbcDatabase.builder(unusedPool()).build(), 1,
 				this.metrics.statements());
 		return new DatabaseLog(this.id, unused, database.new LogConnection(this), this.time, this.metrics,
 				this::wakeUp);
@@ -149,6 +151,13 @@ final class SimulatedInstance {
 		this.alive = false;
 		this.engine = null;
 		this.logThread.kill();
+	}
+
+	/** Only gives the database its address, and never starts. */
+	private static StorePool unusedPool() {
+		HikariConfig config = new HikariConfig();
+		config.setJdbcUrl("jdbc:postgresql:simulated");
+		return new StorePool(config);
 	}
 
 }
