@@ -11,6 +11,10 @@
 	<name>KV Server Spring Boot starter for a database</name>
 	<description>Lets all instances of an application share one store through the application's database</description>
 
+	<properties>
+		<spring-cloud.version>5.1.0</spring-cloud.version>
+	</properties>
+
 	<dependencies>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
@@ -37,8 +41,18 @@
 			<artifactId>jspecify</artifactId>
 		</dependency>
 		<dependency>
+			<groupId>com.zaxxer</groupId>
+			<artifactId>HikariCP</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-jdbc</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-jdbc</artifactId>
+			<!-- Together with HikariCP, it would give each application a DataSource, and require a URL for it. -->
+			<optional>true</optional>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
@@ -110,6 +124,12 @@
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-webmvc</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.cloud</groupId>
+			<artifactId>spring-cloud-context</artifactId>
+			<version>${spring-cloud.version}</version>
 			<scope>test</scope>
 		</dependency>
 	</dependencies>

@@ -44,7 +44,8 @@ public final class RestoreOptions extends KvOptions<RestoreOptions.Builder> {
 
 	/**
 	 * Set by the server if it has fetched the file from its backups: the name of that
-	 * backup. Otherwise {@code null}.
+	 * backup. Only a file with such a name can be restored into memory. Default
+	 * {@code null}.
 	 */
 	public @Nullable String backup() {
 		return this.values.backup;

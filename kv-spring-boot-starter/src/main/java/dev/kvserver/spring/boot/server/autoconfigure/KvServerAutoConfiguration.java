@@ -86,9 +86,8 @@ public final class KvServerAutoConfiguration {
 	/** Backs off for the application's own options, which it would not describe. */
 	@Bean
 	@ConditionalOnMissingBean({ StoreOptions.class, KvServerOptions.class })
-	StoreOptions kvStoreOptions(KvServerProperties properties, ConfigurableApplicationContext context) {
-		return StoreOptionsMapper.options(properties.getStore(), Binder.get(context.getEnvironment()),
-				context.getBeanFactory());
+	StoreOptions kvStoreOptions(KvServerProperties properties) {
+		return StoreOptionsMapper.options(properties.getStore());
 	}
 
 	@Bean

@@ -9,18 +9,21 @@ public class JdbcStoreProperties {
 
 	/**
 	 * JDBC URL of the PostgreSQL, MySQL or MariaDB database, with any properties of the
-	 * driver as its parameters. Defaults to the URL of the application's data source.
-	 * With an embedded database, the store is in memory.
+	 * driver as its parameters. If it is set, no setting of the application's data source
+	 * applies. A @KvDataSource bean takes precedence. With an embedded database, the
+	 * store is in memory.
 	 */
 	private @Nullable String url;
 
 	/**
-	 * Login user of the database. Defaults to that of the application's data source.
+	 * Login user of the database. Unless 'kv.server.store.jdbc.url' is set, defaults to
+	 * the current one of the application's data source.
 	 */
 	private @Nullable String username;
 
 	/**
-	 * Login password of the database. Defaults to that of the application's data source.
+	 * Login password of the database. Unless 'kv.server.store.jdbc.url' is set, defaults
+	 * to the current one of the application's data source.
 	 */
 	private @Nullable String password;
 

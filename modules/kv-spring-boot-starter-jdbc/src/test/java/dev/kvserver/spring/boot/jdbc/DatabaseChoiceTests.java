@@ -1,10 +1,14 @@
 package dev.kvserver.spring.boot.jdbc;
 
+import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+
+import javax.sql.DataSource;
 
 import com.google.common.base.Throwables;
-import org.jspecify.annotations.Nullable;
+import com.zaxxer.hikari.HikariDataSource;
+import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,81 +16,128 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.options.KeepaliveOptions;
-import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
-import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.test.context.FilteredClassLoader;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.jdbc.datasource.SimpleDriverDataSource;
-import org.springframework.mock.env.MockEnvironment;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.UserCredentialsDataSourceAdapter;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Which database the properties and beans of an application lead to. */
+/** Which database the properties and beans of an application lead to. None is there. */
 class DatabaseChoiceTests {
 
-	private static final String URL = "spring.datasource.url=jdbc:postgresql://db/shop";
+	private static final String SHOP = "jdbc:postgresql://db/shop";
 
-	private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+	private static final String OWN = "jdbc:postgresql://own/kv";
+
+	private static final String OWN_URL = "kv.server.store.jdbc.url=" + OWN;
+
+	private final ApplicationContextRunner withoutSql = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(KvJdbcAutoConfiguration.class))
+		.withPropertyValues("spring.datasource.url=" + SHOP);
+
+	private final ApplicationContextRunner withSql = this.withoutSql
+		.withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class));
 
 	@Test
-	void theDataSourceIsTheDefault() {
-		assertThat(database(URL, "spring.datasource.username=u", "spring.datasource.password=p"))
-			.isEqualTo(JdbcDatabase.builder("jdbc:postgresql://db/shop").username("u").password("p").build());
+	void theApplicationsPoolIsFollowedButNeitherStartedNorReplaced() {
+		this.withSql.run((context) -> {
+			assertThat(database(context).address()).isEqualTo(SHOP);
+			assertThat(context).hasSingleBean(DataSource.class);
+			assertThat(context.getBean(HikariDataSource.class).isRunning()).isFalse();
+		});
 	}
 
 	@Test
-	void hikariOverridesTheDataSource() {
-		String hikari = "spring.datasource.hikari.";
-		assertThat(database(URL, "spring.datasource.username=u", hikari + "jdbc-url=jdbc:postgresql://pool/shop",
-				hikari + "username=h", hikari + "password=p", hikari + "schema=Stage-1",
-				hikari + "data-source-properties.sslFactory=f"))
-			.isEqualTo(JdbcDatabase.builder("jdbc:postgresql://pool/shop")
-				.username("h")
-				.password("p")
-				.tablePrefix("\"Stage-1\".kv_")
-				.properties(Map.of("sslFactory", "f"))
-				.build());
+	void hikariAndConnectionDetailsOverrideTheUrl() {
+		for (ApplicationContextRunner runner : List.of(this.withSql, this.withoutSql)) {
+			assertAddress(runner.withPropertyValues("spring.datasource.hikari.jdbc-url=" + OWN), OWN);
+			assertAddress(runner.withBean(Login.class, () -> new Login(OWN, "c", "d")), OWN);
+		}
 	}
 
 	@Test
-	void connectionDetailsOverrideTheProperties() {
-		this.beans.registerSingleton("details", new Login("jdbc:postgresql://container/test", "c", "d"));
-		assertThat(database(URL, "spring.datasource.hikari.username=h"))
-			.isEqualTo(JdbcDatabase.builder("jdbc:postgresql://container/test").username("c").password("d").build());
+	void theBeanOverridesThePropertiesAlsoBehindWrappers() {
+		DataSource pool = pool(OWN);
+		for (DataSource bean : List.of(pool, new LazyConnectionDataSourceProxy(pool), observed(pool),
+				observed(new TransactionAwareDataSourceProxy(observed(pool))),
+				(DataSource) new ProxyFactory(pool).getProxy())) {
+			assertAddress(this.withSql.withBean(DataSource.class, () -> bean), OWN);
+		}
 	}
 
 	@Test
-	void ownPropertiesOverrideEverything() {
-		this.beans.registerSingleton("details", new Login("jdbc:oracle:thin:@db", "c", "d"));
+	void whatCannotBeFollowedNamesTwoRemediesThatWork() {
+		UserCredentialsDataSourceAdapter adapter = new UserCredentialsDataSourceAdapter();
+		adapter.setTargetDataSource(pool(SHOP));
+		HikariDataSource jndi = new HikariDataSource();
+		jndi.setDataSourceJNDI("shop");
+		for (DataSource bean : List.of(router(SHOP), router("jdbc:h2:mem:shop"), observed(router(SHOP)),
+				new LazyConnectionDataSourceProxy(router(SHOP)), adapter, jndi,
+				JdbcConnectionPool.create("jdbc:h2:tcp://db/shop", "", ""),
+				new SingleConnectionDataSource(SHOP, true))) {
+			ApplicationContextRunner runner = this.withSql.withBean(DataSource.class, () -> bean);
+			assertRefused(runner, "@KvDataSource");
+			assertAddress(runner.withPropertyValues(OWN_URL), OWN);
+			runner.withUserConfiguration(Qualified.class)
+				.run((context) -> assertThat(database(context).dataSource()).isSameAs(context.getBean("forStore")));
+		}
+	}
+
+	@Test
+	void severalDataSourcesNeedAPrimary() {
+		ApplicationContextRunner runner = this.withSql.withBean("dataSource", DataSource.class, () -> pool(SHOP));
+		assertRefused(runner.withBean("other", DataSource.class, () -> pool(OWN)), "none is primary");
+		assertAddress(runner.withBean("other", DataSource.class, () -> pool(OWN), (bean) -> bean.setPrimary(true)),
+				OWN);
+	}
+
+	@Test
+	void theQualifiedBeanComesFirstAndLeavesTheApplicationItsOwn() {
+		this.withSql.withUserConfiguration(Qualified.class).withPropertyValues(OWN_URL).run((context) -> {
+			assertThat(database(context).dataSource()).isSameAs(context.getBean("forStore"));
+			assertThat(context.getBean("dataSource", HikariDataSource.class).getJdbcUrl()).isEqualTo(SHOP);
+		});
+	}
+
+	@Test
+	void ownPropertiesOverrideTheApplicationsDatabase() {
 		String own = "kv.server.store.jdbc.";
-		assertThat(database("spring.datasource.jndi-name=shop", "spring.datasource.hikari.schema=stage",
-				own + "url=jdbc:mariadb://own/kv", own + "username=u", own + "password=p", own + "table-prefix=shop_",
-				own + "initialize-schema=never", own + "min-revision=7"))
-			.isEqualTo(JdbcDatabase.builder("jdbc:mariadb://own/kv")
-				.username("u")
-				.password("p")
-				.tablePrefix("shop_")
-				.initializeSchema(false)
-				.minRevision(7)
-				.build());
+		this.withSql
+			.withPropertyValues("spring.datasource.url=", OWN_URL, own + "table-prefix=shop_",
+					own + "initialize-schema=never", own + "min-revision=7")
+			.run((context) -> {
+				assertThat(database(context).location()).isEqualTo(OWN + " (shop_*)");
+				assertThat(database(context).initializeSchema()).isFalse();
+				assertThat(database(context).minRevision()).isEqualTo(7);
+			});
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "spring.datasource.url=", "spring.datasource.url=jdbc:h2:mem:shop",
-			"spring.datasource.url=jdbc:h2:./shop", "spring.datasource.url=jdbc:hsqldb:mem:shop",
+			"spring.datasource.url=jdbc:h2:./shop", "kv.server.store.jdbc.url=jdbc:hsqldb:mem:shop",
 			"kv.server.store.jdbc.url=jdbc:derby:memory:shop", "kv.server.store.type=memory",
 			"kv.server.store.type=auto" })
 	void embeddedDatabasesAndOtherTypesAreInMemory(String property) {
-		assertThat(options(URL, property).store().isDurable()).isFalse();
+		this.withSql.withPropertyValues(property)
+			.run((context) -> assertThat(options(context).store().isDurable()).isFalse());
 	}
 
 	@ParameterizedTest
@@ -95,9 +146,6 @@ class DatabaseChoiceTests {
 			spring.datasource.url=jdbc:sqlserver://db;password=s3cret        | jdbc:sqlserver
 			spring.datasource.url=jdbc:h2:tcp://db/shop                      | jdbc:h2
 			spring.datasource.url=jdbc:postgresql://u:s3cret@db/shop         | set them separately
-			spring.datasource.jndi-name=shop                                 | Set 'kv.server.store.jdbc.url'
-			spring.datasource.hikari.data-source-class-name=a.B              | Set 'kv.server.store.jdbc.url'
-			spring.datasource.hikari.connection-init-sql=SET search_path = a | 'myschema.kv_'
 			kv.server.store.jdbc.table-prefix=a-b                            | kv.server.store.jdbc.table-prefix
 			kv.server.store.data-dir=data                                    | 'kv.server.store.type=rocksdb'
 			kv.cluster.members=a=http://a:2380                               | 'kv.cluster.members' is set
@@ -106,44 +154,75 @@ class DatabaseChoiceTests {
 			kv.backup.restore=if-empty                                       | are the database's own
 			""")
 	void whatCannotWorkIsRefused(String property, String message) {
-		assertThatThrownBy(() -> options(URL, property)).hasMessageContaining(message)
-			.satisfies((failure) -> assertThat(Throwables.getStackTraceAsString(failure)).doesNotContain("s3cret"));
+		assertRefused(this.withoutSql.withPropertyValues(property), message);
 	}
 
 	@Test
 	void missingUrlIsRefusedWithoutAnEmbeddedDatabase() {
-		this.beans.setBeanClassLoader(new FilteredClassLoader("org.h2"));
-		assertThatThrownBy(this::options).hasMessageContaining("Set 'spring.datasource.url'");
-	}
-
-	@Test
-	void unknownDataSourceIsNotTakenForTheEmbeddedDatabase() {
-		this.beans.registerSingleton("dataSource", new SimpleDriverDataSource());
-		assertThatThrownBy(this::options).hasMessageContaining("a DataSource bean does not tell it");
+		assertRefused(this.withoutSql.withPropertyValues("spring.datasource.url="), "Set 'spring.datasource.url'");
 	}
 
 	@Test
 	void theApplicationOwnsTheTablesUnlessATokenIsSet() {
-		String name = "spring.application.name=shop";
-		assertThat(options(URL, name).cluster().token()).isEqualTo("shop");
-		assertThat(options(URL, name, "kv.cluster.token=etcd-cluster").cluster().token()).isEqualTo("etcd-cluster");
-		assertThat(options(name).cluster().token()).isEqualTo("etcd-cluster");
+		ApplicationContextRunner shop = this.withSql.withPropertyValues("spring.application.name=shop");
+		shop.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("shop"));
+		for (String property : List.of("kv.cluster.token=etcd-cluster", "spring.datasource.url=")) {
+			shop.withPropertyValues(property)
+				.run((context) -> assertThat(options(context).cluster().token()).isEqualTo("etcd-cluster"));
+		}
 	}
 
-	private @Nullable KvDatabase database(String... properties) {
-		return options(properties).store().database();
+	private static void assertAddress(ApplicationContextRunner runner, String address) {
+		runner.run((context) -> assertThat(database(context).address()).isEqualTo(address));
 	}
 
-	private KvServerOptions options(String... properties) {
-		MockEnvironment environment = new MockEnvironment();
-		TestPropertyValues.of(properties).applyTo(environment);
-		Binder binder = Binder.get(environment);
-		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
-		return ServerOptionsMapper.options(server, binder.bindOrCreate("kv.cluster", KvClusterProperties.class),
+	private static void assertRefused(ApplicationContextRunner runner, String message) {
+		runner.run((context) -> assertThatThrownBy(() -> options(context))
+			.satisfies((failure) -> assertThat(Throwables.getStackTraceAsString(failure)).contains(message)
+				.doesNotContain("s3cret")));
+	}
+
+	private static JdbcDatabase database(ApplicationContext context) {
+		return (JdbcDatabase) requireNonNull(options(context).store().database());
+	}
+
+	private static KvServerOptions options(ApplicationContext context) {
+		Binder binder = Binder.get(context.getEnvironment());
+		return ServerOptionsMapper.options(context.getBean(KvServerProperties.class),
+				binder.bindOrCreate("kv.cluster", KvClusterProperties.class),
 				binder.bindOrCreate("kv.backup", KvBackupProperties.class), binder, null,
-				StoreOptionsMapper.options(server.getStore(), binder, this.beans), KeepaliveOptions.DEFAULTS,
-				(builder) -> {
+				context.getBean(StoreOptions.class), KeepaliveOptions.DEFAULTS, (builder) -> {
 				}, null);
+	}
+
+	private static HikariDataSource pool(String url) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setJdbcUrl(url);
+		return pool;
+	}
+
+	/** Like the proxies that trace statements, it only offers what JDBC has. */
+	private static DataSource observed(DataSource target) {
+		return (DataSource) Proxy.newProxyInstance(Shop.class.getClassLoader(), new Class<?>[] { DataSource.class },
+				(proxy, method, arguments) -> method.invoke(target, arguments));
+	}
+
+	private static DataSource router(String url) {
+		AbstractRoutingDataSource router = new IsolationLevelDataSourceRouter();
+		router.setTargetDataSources(Map.of());
+		router.setDefaultTargetDataSource(pool(url));
+		router.afterPropertiesSet();
+		return router;
+	}
+
+	static class Qualified {
+
+		@Bean(defaultCandidate = false)
+		@KvDataSource
+		HikariDataSource forStore() {
+			return pool("jdbc:postgresql://qualified/kv");
+		}
+
 	}
 
 }

@@ -41,6 +41,7 @@ import org.springframework.cache.CacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.StringUtils;
@@ -116,8 +117,8 @@ class SharedDatabaseTests {
 	void actuatorShowsAnOutageButNoPassword() throws Exception {
 		try (DatabaseProxy proxy = new DatabaseProxy(postgres.port())) {
 			String address = postgres.url(this.database, proxy.port());
-			ConfigurableApplicationContext shop = start(StringUtils.addStringToArray(WEB,
-					"kv.server.store.jdbc.url=" + address + "?password=" + Postgres.PASSWORD));
+			ConfigurableApplicationContext shop = start(StringUtils.addStringToArray(WEB, "kv.server.store.jdbc.url="
+					+ address + "?user=" + Postgres.USER + "&password=" + Postgres.PASSWORD));
 			MeterRegistry meters = shop.getBean(MeterRegistry.class);
 			proxy.redirect(1);
 			await().until(() -> get(shop, "/actuator/health/kv").statusCode() == 503);
@@ -140,7 +141,7 @@ class SharedDatabaseTests {
 			await().until(() -> get(shop, "/actuator/health/kv").statusCode() == 200);
 			assertThat(meters.get("kv.database.up").gauge().value()).isOne();
 			assertThat(meters.getMeters()).filteredOn((meter) -> meter.getId().getName().startsWith("kv.database."))
-				.hasSize(6);
+				.hasSize(7);
 			shop.close();
 		}
 	}
@@ -214,6 +215,12 @@ class SharedDatabaseTests {
 		}
 		String[] restore = { "kv.server.store.restore-from=" + snapshot, "kv.server.store.restore-bump-revision=1000",
 				"kv.server.store.restore-mark-compacted=true" };
+		// The import reads the snapshot, but leaves the tables to the context.
+		assertThatException().isThrownBy(() -> start(application().initializers((context) -> {
+			throw new IllegalStateException(context.getEnvironment().getProperty("greeting"));
+		}), StringUtils.addStringToArray(restore, "spring.config.import=kv:"))).withMessage("hello");
+		assertThat(postgres.number(this.database, "SELECT COUNT(*) FROM pg_tables WHERE schemaname = 'public'"))
+			.isZero();
 		CompletableFuture<ApplicationContext> first = CompletableFuture.supplyAsync(() -> start(restore),
 				(task) -> new Thread(task).start());
 		ApplicationContext second = start(StringUtils.addStringToArray(restore, "spring.config.import=kv:"));
@@ -223,9 +230,24 @@ class SharedDatabaseTests {
 	}
 
 	@Test
+	void loneReplicaRestoresTheSnapshotThatItHasImported(@TempDir Path directory) throws IOException {
+		Path snapshot = directory.resolve("snapshot.db");
+		try (KvServer source = KvServer.open(KvServerOptions.builder().build());
+				KvClient client = KvClient.builder(source.store()).build()) {
+			client.put("a", "1");
+			source.saveSnapshot(snapshot);
+		}
+		ApplicationContext shop = start("kv.server.store.restore-from=" + snapshot, "spring.config.import=kv:");
+		assertThat(client(shop).get("a")).isNotNull();
+		client(shop).put("config/shop/greeting", "hello");
+		await().until(() -> "hello".equals(shop.getEnvironment().getProperty("greeting")));
+	}
+
+	@Test
 	void aBeanCanNameTheDatabase() {
 		StoreOptions store = StoreOptions.builder()
-			.database(JdbcDatabase.builder(this.url).username(Postgres.USER).password(Postgres.PASSWORD).build())
+			.database(JdbcDatabase.builder(new DriverManagerDataSource(this.url, Postgres.USER, Postgres.PASSWORD))
+				.build())
 			.build();
 		this.url = "";
 		client(start(

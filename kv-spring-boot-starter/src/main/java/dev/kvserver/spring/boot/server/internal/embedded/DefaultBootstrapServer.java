@@ -9,13 +9,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
@@ -23,17 +29,14 @@ import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ManagedServer;
-import dev.kvserver.spring.boot.server.internal.options.DatabaseLocator;
+import dev.kvserver.spring.boot.server.internal.options.BootstrapDatabase;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
+import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.FileSystemUtils;
@@ -42,7 +45,8 @@ import org.springframework.util.FileSystemUtils;
  * The embedded server, opened before the application context exists, to import
  * configuration from its data directory, its cluster or its database. The context uses
  * this server unless its final options differ, for example because of customizers or
- * declared users. Thread-safe.
+ * declared users. With a database they always do, since the connections of the context
+ * come from its beans. Thread-safe.
  */
 public final class DefaultBootstrapServer implements BootstrapServer {
 
@@ -56,6 +60,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 
 	/** The store and the backups of the properties that were known at the import. */
 	private final StoreOptions declared;
+
+	private final @Nullable BootstrapDatabase database;
 
 	private final ManagedServer managed;
 
@@ -77,9 +83,10 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	/** Null after it was taken over or closed. Guarded by this. */
 	private @Nullable KvServer server;
 
-	private DefaultBootstrapServer(KvServerOptions options, StoreOptions declared, boolean fresh,
-			Duration startTimeout) {
+	private DefaultBootstrapServer(KvServerOptions options, StoreOptions declared, @Nullable BootstrapDatabase database,
+			boolean fresh, Duration startTimeout) {
 		this.declared = declared;
+		this.database = database;
 		this.options = options;
 		this.foreign = (options.store().restore() != null) ? files() : Set.of();
 		this.managed = new ManagedServer(ManagedServer.DEFAULT_FACTORY, options);
@@ -100,6 +107,26 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		// server instead of a member of a cluster.
 		UnknownPropertyCheck.check(binder);
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
+		StoreProperties store = properties.getStore();
+		BootstrapDatabase.Provider provider = BootstrapDatabase.Provider.find();
+		if (provider == null || store.excludesDatabase()) {
+			return open(binder, bundles, properties, StoreOptionsMapper.options(store), null);
+		}
+		BootstrapDatabase database = provider.open(store.getJdbc(), binder);
+		if (database == null) {
+			return open(binder, bundles, properties, StoreOptionsMapper.options(store, null), null);
+		}
+		try {
+			return open(binder, bundles, properties, StoreOptionsMapper.options(store, database.database()), database);
+		}
+		catch (RuntimeException ex) {
+			database.close();
+			throw ex;
+		}
+	}
+
+	private static @Nullable DefaultBootstrapServer open(Binder binder, SslBundles bundles,
+			KvServerProperties properties, StoreOptions store, @Nullable BootstrapDatabase database) {
 		boolean users = Boolean.TRUE.equals(properties.getAuth().getEnabled());
 		// The files of profiles are read later, and can declare other users.
 		properties.getAuth().setEnabled(null);
@@ -107,8 +134,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		properties.getAuth().setRoles(Map.of());
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		KvServerOptions options = ServerOptionsMapper.options(properties, cluster,
-				binder.bindOrCreate("kv.backup", KvBackupProperties.class), binder, bundles,
-				StoreOptionsMapper.options(properties.getStore(), binder, null),
+				binder.bindOrCreate("kv.backup", KvBackupProperties.class), binder, bundles, store,
 				properties.getGrpc().getKeepalive().options(), (builder) -> withoutFormatRise(builder, Build.CURRENT),
 				null);
 		PeerSecurity.requireProtection(options, users);
@@ -119,21 +145,33 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		if (!options.store().isDurable() && alone && !restores) {
 			return null;
 		}
-		boolean fresh = !hasData(options.store());
+		boolean fresh = (database != null) ? !database.hasStore() : !hasData(options.store());
 		// There is nothing to import, and the final options may have a snapshot or a
 		// cluster for the directory. So it is left alone, and so is a database, whose
 		// migrations have not run yet.
 		boolean empty = alone && fresh && !restores;
-		return new DefaultBootstrapServer(
-				empty ? KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build()
-						: options.toBuilder().backup(deferred).build(),
-				options.toBuilder().backup(backup).build().store(), fresh, cluster.getStartTimeout());
+		KvServerOptions early = options.toBuilder().backup(deferred).build();
+		if (empty) {
+			early = KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build();
+		}
+		else if (fresh && database != null) {
+			early = restoringIntoMemory(options);
+		}
+		return new DefaultBootstrapServer(early, options.toBuilder().backup(backup).build().store(), database, fresh,
+				cluster.getStartTimeout());
+	}
+
+	/**
+	 * Only the context creates tables, since its beans decide about their owner and their
+	 * schema. So the import reads the snapshot into memory, like a backup.
+	 */
+	private static KvServerOptions restoringIntoMemory(KvServerOptions options) {
+		RestoreOptions snapshot = Objects.requireNonNull(options.store().restore());
+		RestoreOptions restore = snapshot.toBuilder().backup(snapshot.from().toString()).build();
+		return options.toBuilder().store(options.store().toBuilder().database(null).restore(restore).build()).build();
 	}
 
 	private static boolean hasData(StoreOptions store) {
-		if (store.database() != null) {
-			return Objects.requireNonNull(DatabaseLocator.load()).hasStore(store.database());
-		}
 		Path data = store.dataDirectory();
 		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, store.walDirectory()) : null;
 		return directory != null && (directory.isOfSingleServer() || directory.isOfCluster());
@@ -160,7 +198,8 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 
 	@Override
 	public boolean restoresIntoMemory() {
-		return this.options.store().backup() != null && this.options.store().dataDirectory() == null
+		StoreOptions store = this.options.store();
+		return (store.backup() != null || store.restore() != null) && !store.isDurable()
 				&& this.options.cluster().peers() == null;
 	}
 
@@ -247,7 +286,11 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	 * bootstrapped without its backup, or from the wrong one.
 	 */
 	private void requireSameStore(KvServerOptions next) {
-		if (!Objects.equals(location(this.declared), location(next.store()))) {
+		KvDatabase ofContext = next.store().database();
+		if (this.database != null && ofContext != null) {
+			this.database.requireSameTables(ofContext);
+		}
+		else if (this.database != null || ofContext != null) {
 			throw new InvalidPropertiesException(
 					"The database has changed after the KV server was opened to import configuration.",
 					"Set 'kv.server.store.type', 'spring.datasource.url' and 'kv.server.store.jdbc.*' to their final "
@@ -266,10 +309,6 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 					"Set 'kv.backup.*' beside 'spring.config.import' or in environment variables. "
 							+ "The files of profiles and customizers come too late.");
 		}
-	}
-
-	private static @Nullable String location(StoreOptions store) {
-		return (store.database() != null) ? store.database().location() : null;
 	}
 
 	private static @Nullable Path directory(StoreOptions store) {
@@ -311,9 +350,12 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		if (open != null) {
 			// An autopilot restores only what is missing, and needs the snapshot until
 			// the cluster has formed.
-			this.restored = open.options().store().restore() != null
+			this.restored = this.database == null && open.options().store().restore() != null
 					&& (open.cluster() == null || (this.fresh && open.hasJoined()));
 			this.managed.close();
+		}
+		if (this.database != null) {
+			this.database.close();
 		}
 	}
 

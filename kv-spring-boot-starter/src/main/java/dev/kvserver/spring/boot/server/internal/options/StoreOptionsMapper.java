@@ -7,9 +7,6 @@ import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties.StoreType;
-
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.StringUtils;
 
 /** Decides where the data is kept: in a database, in a directory or in memory. */
@@ -20,22 +17,23 @@ public final class StoreOptionsMapper {
 	private StoreOptionsMapper() {
 	}
 
-	/**
-	 * Returns the store of the properties.
-	 * @param beans the application's beans, {@code null} during an import of
-	 * configuration
-	 */
-	public static StoreOptions options(StoreProperties properties, Binder binder,
-			@Nullable ConfigurableListableBeanFactory beans) {
-		DatabaseLocator locator = DatabaseLocator.load();
+	/** Returns the store of an application without the starter for databases. */
+	public static StoreOptions options(StoreProperties properties) {
 		StoreType type = properties.getType();
-		if (locator == null
-				&& (type == StoreType.JDBC || (type == null && StringUtils.hasText(properties.getJdbc().getUrl())))) {
+		if (type == StoreType.JDBC || (type == null && StringUtils.hasText(properties.getJdbc().getUrl()))) {
 			throw new InvalidPropertiesException(
 					"The KV store is configured for a database, but the starter for that is not on the class path.",
 					"Add the dependency " + STARTER + ", or set 'kv.server.store.type' to 'auto'.");
 		}
-		if (locator == null || properties.excludesDatabase()) {
+		return PodDefaults.current().store(properties);
+	}
+
+	/**
+	 * Returns the store of an application with the starter for databases.
+	 * @param database {@code null} if it is embedded, or if the type is another one
+	 */
+	public static StoreOptions options(StoreProperties properties, @Nullable KvDatabase database) {
+		if (properties.excludesDatabase()) {
 			return PodDefaults.current().store(properties);
 		}
 		if (properties.getDataDir() != null || properties.getWalDir() != null) {
@@ -46,7 +44,6 @@ public final class StoreOptionsMapper {
 							+ "'dev.kvserver:kv-spring-boot-starter'. To move it into the database, save a snapshot "
 							+ "and set 'kv.server.store.restore-from'.");
 		}
-		KvDatabase database = locator.find(properties.getJdbc(), binder, beans);
 		if (database == null) {
 			// Neither a volume nor a snapshot that is meant for the database applies.
 			properties.setType(StoreType.MEMORY);

@@ -1,6 +1,6 @@
 /**
  * Internal: finds the application's database for the store. Start reading at
- * {@code ApplicationDatabaseLocator}.
+ * {@code DataSourceChoice}.
  */
 @NullMarked
 package dev.kvserver.spring.boot.jdbc.internal;

@@ -1,4 +1,4 @@
-/** Tests of applications with the starter for a database. */
+/** Public: the choice of the database that keeps the store. */
 @NullMarked
 package dev.kvserver.spring.boot.jdbc;
 

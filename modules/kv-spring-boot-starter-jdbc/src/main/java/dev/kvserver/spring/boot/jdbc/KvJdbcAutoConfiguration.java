@@ -1,0 +1,60 @@
+package dev.kvserver.spring.boot.jdbc;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.jdbc.internal.DataSourceChoice;
+import dev.kvserver.spring.boot.jdbc.internal.StoreConnections;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
+import dev.kvserver.spring.boot.server.internal.options.StoreOptionsMapper;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import dev.kvserver.spring.boot.server.properties.StoreProperties;
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.annotation.RegisterReflection;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for a store in a database. Its
+ * connections come from the {@link KvDataSource} bean, from
+ * {@code kv.server.store.jdbc.url}, or else from a pool that follows the application's
+ * data source. That pool is not a bean, so the application does not see it.
+ */
+@AutoConfiguration(before = KvServerAutoConfiguration.class)
+@Conditional(EmbeddedServerCondition.class)
+@ConditionalOnMissingBean({ StoreOptions.class, KvServerOptions.class })
+@EnableConfigurationProperties(KvServerProperties.class)
+@RegisterReflection(classes = { HikariConfig.class, HikariDataSource.class },
+		memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
+public final class KvJdbcAutoConfiguration {
+
+	/** The type of the store is no condition, so it can change after AOT processing. */
+	@Bean
+	@ConditionalOnMissingBean
+	StoreConnections kvStoreConnections(KvServerProperties properties,
+			@KvDataSource ObjectProvider<DataSource> qualified, ObjectProvider<DataSource> ofApplication,
+			ApplicationContext context) {
+		StoreProperties store = properties.getStore();
+		return store.excludesDatabase() ? StoreConnections.NONE
+				: new DataSourceChoice(store.getJdbc(), context).choose(qualified, ofApplication);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	StoreOptions kvJdbcStoreOptions(KvServerProperties properties, StoreConnections connections) {
+		StoreProperties store = properties.getStore();
+		return StoreOptionsMapper.options(store, connections.database(store.getJdbc()));
+	}
+
+}

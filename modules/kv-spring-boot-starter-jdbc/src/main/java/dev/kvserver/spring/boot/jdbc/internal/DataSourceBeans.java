@@ -1,0 +1,146 @@
+package dev.kvserver.spring.boot.jdbc.internal;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SmartDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.util.StringUtils;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Looks behind the wrappers of a data source, without asking it for a connection. Spring
+ * Boot's {@code DataSourceUnwrapper} would pass through a router, to whichever database
+ * is current.
+ */
+final class DataSourceBeans {
+
+	/** These databases also have URLs for their servers, which are not embedded. */
+	private static final Pattern EMBEDDED = Pattern
+		.compile("(?i)jdbc:([\\w-]+:)*(h2|hsqldb|derby):(?!(tcp|ssl|hsqls?|https?):|//).*");
+
+	/** Other subclasses exist to change the login, the schema or the role. */
+	private static final Set<Class<?>> NEUTRAL = Set.of(DelegatingDataSource.class, LazyConnectionDataSourceProxy.class,
+			TransactionAwareDataSourceProxy.class);
+
+	/** What a proxy of another library can be asked for, from the outside inwards. */
+	private static final List<Class<? extends DataSource>> WRAPPED = List.of(AbstractRoutingDataSource.class,
+			DelegatingDataSource.class, HikariDataSource.class, EmbeddedDatabase.class,
+			AbstractDriverBasedDataSource.class);
+
+	private DataSourceBeans() {
+	}
+
+	/**
+	 * Returns where a bean now gets its connections: a pool of HikariCP, or a data source
+	 * that opens a new one for each call.
+	 * @throws InvalidPropertiesException if it is neither
+	 */
+	static DataSource origin(DataSource source) {
+		if (source instanceof Advised proxy) {
+			return origin(target(proxy));
+		}
+		if (source instanceof AbstractRoutingDataSource) {
+			throw cannotFollow("it routes between databases");
+		}
+		if (source instanceof HikariDataSource pool) {
+			if (StringUtils.hasText(pool.getDataSourceJNDI()) || (pool.getDataSource() != null
+					&& unwrap(pool.getDataSource(), AbstractRoutingDataSource.class) != null)) {
+				throw cannotFollow("its pool takes them from JNDI or from a router");
+			}
+			return pool;
+		}
+		if (source instanceof DelegatingDataSource wrapper) {
+			DataSource target = origin(requireNonNull(wrapper.getTargetDataSource()));
+			if (NEUTRAL.contains(wrapper.getClass()) || isEmbedded(target)) {
+				return target;
+			}
+			if (target instanceof HikariDataSource) {
+				throw cannotFollow(wrapper.getClass().getName() + " can change those of its pool");
+			}
+			return wrapper;
+		}
+		if (source instanceof EmbeddedDatabase
+				|| (source instanceof AbstractDriverBasedDataSource && !(source instanceof SmartDataSource))) {
+			return source;
+		}
+		return origin(wrapped(source));
+	}
+
+	private static DataSource target(Advised proxy) {
+		Object target = (proxy instanceof ScopedObject scoped) ? scoped.getTargetObject()
+				: AopProxyUtils.getSingletonTarget(proxy);
+		if (target instanceof DataSource source) {
+			return source;
+		}
+		throw cannotFollow("it is a proxy that chooses its target for each call");
+	}
+
+	private static DataSource wrapped(DataSource source) {
+		DataSource pool = unwrap(source, HikariDataSource.class);
+		for (Class<? extends DataSource> type : WRAPPED) {
+			DataSource inner = type.isInstance(source) ? null : unwrap(source, type);
+			// A running pool also gives out what it wraps itself.
+			if (inner != null && (pool == null || unwrap(inner, HikariDataSource.class) != null)) {
+				return inner;
+			}
+		}
+		throw cannotFollow(source.getClass().getName() + " is not a pool of HikariCP");
+	}
+
+	/** Whether Spring has created the database, as it does for a test. */
+	static boolean isEmbeddedDatabase(DataSource source) {
+		return unwrap(source, EmbeddedDatabase.class) != null;
+	}
+
+	/** Whether the database is known to be in this JVM. */
+	static boolean isEmbedded(DataSource source) {
+		HikariDataSource pool = unwrap(source, HikariDataSource.class);
+		AbstractDriverBasedDataSource driver = unwrap(source, AbstractDriverBasedDataSource.class);
+		String url = (pool != null) ? pool.getJdbcUrl() : (driver != null) ? driver.getUrl() : null;
+		return isEmbeddedDatabase(source) || (url != null && EMBEDDED.matcher(url).matches());
+	}
+
+	private static <T> @Nullable T unwrap(DataSource source, Class<T> type) {
+		if (type.isInstance(source)) {
+			return type.cast(source);
+		}
+		if (source instanceof DelegatingDataSource wrapper && wrapper.getTargetDataSource() != null) {
+			return unwrap(wrapper.getTargetDataSource(), type);
+		}
+		try {
+			return source.isWrapperFor(type) ? source.unwrap(type) : null;
+		}
+		catch (SQLException | RuntimeException ex) {
+			// It does not tell what it wraps, or is a router without a current target.
+			return null;
+		}
+	}
+
+	static InvalidPropertiesException cannotFollow(String reason) {
+		return new InvalidPropertiesException(
+				"The KV store cannot open connections like those of the application's DataSource, since " + reason
+						+ ".",
+				"Define a pool with two connections for the store, with @KvDataSource and "
+						+ "@Bean(defaultCandidate = false). Or set 'url', 'username' and 'password' in "
+						+ "'kv.server.store.jdbc'. " + DataSourceChoice.WITHOUT_DATABASE);
+	}
+
+}

@@ -1,0 +1,112 @@
+package dev.kvserver.spring.boot.jdbc.internal;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Chooses the data source of the store. The store only stays in memory if the database is
+ * known to be embedded.
+ */
+public final class DataSourceChoice {
+
+	static final String WITHOUT_DATABASE = "To run without a database, set 'kv.server.store.type=memory'.";
+
+	/** The bean that {@code @AutoConfigureTestDatabase} adds. */
+	private static final String TEST_DATABASE = "org.springframework.boot.jdbc.test.autoconfigure."
+			+ "TestDatabaseAutoConfiguration";
+
+	private static final String DETAILS = "org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails";
+
+	private static final Log logger = LogFactory.getLog(DataSourceChoice.class);
+
+	private final JdbcStoreProperties properties;
+
+	private final ApplicationContext context;
+
+	public DataSourceChoice(JdbcStoreProperties properties, ApplicationContext context) {
+		this.properties = properties;
+		this.context = context;
+	}
+
+	/**
+	 * Creates the bean that it needs, but does not connect.
+	 * @throws InvalidPropertiesException if the database is not known
+	 */
+	public StoreConnections choose(ObjectProvider<DataSource> qualified, ObjectProvider<DataSource> ofApplication) {
+		boolean replaced = this.context.containsBean(TEST_DATABASE)
+				&& ofApplication.stream().anyMatch(DataSourceBeans::isEmbeddedDatabase);
+		DataSource source = replaced ? null : dataSource(qualified, ofApplication);
+		if (source == null) {
+			logger.info("The KV store is in memory, since the database is embedded");
+		}
+		return new StoreConnections(source);
+	}
+
+	private @Nullable DataSource dataSource(ObjectProvider<DataSource> qualified,
+			ObjectProvider<DataSource> ofApplication) {
+		DataSource dedicated = qualified.getIfAvailable();
+		if (dedicated != null) {
+			return DataSourceBeans.isEmbedded(dedicated) ? null : dedicated;
+		}
+		if (!StringUtils.hasText(this.properties.getUrl())) {
+			DataSource bean = ofApplication.getIfUnique();
+			if (bean != null) {
+				// A router is refused even if its current target is embedded.
+				return DataSourceBeans.isEmbedded(DataSourceBeans.origin(bean)) ? null
+						: new FollowingPool(bean, this.properties);
+			}
+			if (ofApplication.stream().findAny().isPresent()) {
+				throw DataSourceBeans.cannotFollow("there are several, and none is primary");
+			}
+		}
+		return DeclaredDataSource.pool(declared(), this.properties);
+	}
+
+	/** An application that runs no SQL, or only with R2DBC, has no bean to follow. */
+	private HikariDataSource declared() {
+		HikariDataSource declared = DeclaredDataSource.bind(this.properties, Binder.get(this.context.getEnvironment()));
+		if (!StringUtils.hasText(this.properties.getUrl())
+				&& ClassUtils.isPresent(DETAILS, this.context.getClassLoader())) {
+			ServiceConnections.apply(this.context, declared);
+		}
+		if (!StringUtils.hasText(declared.getJdbcUrl())) {
+			throw new InvalidPropertiesException("The KV store needs a database, but no URL is set.",
+					"Set 'spring.datasource.url', or 'kv.server.store.jdbc.url' for a database that only the store "
+							+ "uses. If they are in the file of a profile, activate it. You can also define a "
+							+ "@KvDataSource bean. " + WITHOUT_DATABASE);
+		}
+		return declared;
+	}
+
+	/** Only loaded if the application has Spring Boot's module for JDBC. */
+	private static final class ServiceConnections {
+
+		private ServiceConnections() {
+		}
+
+		static void apply(ApplicationContext context, HikariConfig declared) {
+			context.getBeanProvider(JdbcConnectionDetails.class).ifAvailable((details) -> {
+				declared.setJdbcUrl(details.getJdbcUrl());
+				declared.setUsername(details.getUsername());
+				declared.setPassword(details.getPassword());
+				declared.setDriverClassName(details.getDriverClassName());
+			});
+		}
+
+	}
+
+}

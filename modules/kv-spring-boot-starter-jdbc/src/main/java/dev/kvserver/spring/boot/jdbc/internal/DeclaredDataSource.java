@@ -1,0 +1,81 @@
+package dev.kvserver.spring.boot.jdbc.internal;
+
+import java.sql.Driver;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.function.Consumer;
+
+import com.zaxxer.hikari.HikariDataSource;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.jdbc.internal.pool.JdbcUrls;
+import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.StringUtils;
+
+/** The data source that properties describe, where there is no bean to follow. */
+final class DeclaredDataSource {
+
+	private static final Log logger = LogFactory.getLog(DeclaredDataSource.class);
+
+	private DeclaredDataSource() {
+	}
+
+	/**
+	 * Returns a pool that is never started, and may have no URL. It has the store's own
+	 * URL, or else it is bound as Spring Boot binds the application's.
+	 */
+	static HikariDataSource bind(JdbcStoreProperties properties, Binder binder) {
+		HikariDataSource declared = new HikariDataSource();
+		if (StringUtils.hasText(properties.getUrl())) {
+			declared.setJdbcUrl(properties.getUrl());
+			return declared;
+		}
+		bind(binder, "url", declared::setJdbcUrl);
+		bind(binder, "username", declared::setUsername);
+		bind(binder, "password", declared::setPassword);
+		bind(binder, "driver-class-name", declared::setDriverClassName);
+		binder.bind("spring.datasource.hikari", Bindable.ofInstance(declared));
+		return declared;
+	}
+
+	private static void bind(Binder binder, String name, Consumer<String> setter) {
+		String value = binder.bind("spring.datasource." + name, String.class).orElseGet(() -> "");
+		if (!value.isEmpty()) {
+			setter.accept(value);
+		}
+	}
+
+	/** Returns the pool of the store, or {@code null} for an embedded database. */
+	static @Nullable FollowingPool pool(HikariDataSource declared, JdbcStoreProperties properties) {
+		if (DataSourceBeans.isEmbedded(declared)) {
+			return null;
+		}
+		try {
+			JdbcUrls.check(declared.getJdbcUrl());
+		}
+		catch (IllegalArgumentException ex) {
+			throw FollowingPool.unusable(ex);
+		}
+		registerDrivers();
+		return new FollowingPool(declared, properties);
+	}
+
+	/**
+	 * A driver registers itself when it is loaded. The JDK only looks for drivers once,
+	 * which in a servlet container is before the application is deployed.
+	 */
+	private static void registerDrivers() {
+		try {
+			ServiceLoader.load(Driver.class).forEach((driver) -> logger.debug("Found " + driver.getClass()));
+		}
+		catch (ServiceConfigurationError ex) {
+			// It may be that of another database. Otherwise the pool reports it.
+			logger.debug("A JDBC driver cannot be loaded", ex);
+		}
+	}
+
+}

@@ -1,0 +1,157 @@
+package dev.kvserver.spring.boot.jdbc.internal;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.function.BooleanSupplier;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariCredentialsProvider;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.Credentials;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.jdbc.internal.pool.DedicatedPool;
+import dev.kvserver.jdbc.internal.pool.StorePool;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
+import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.util.StringUtils;
+
+/**
+ * The pool of the store, which connects as another data source does. It never borrows
+ * from that one: if all its connections were held by threads that wait for the store,
+ * nothing would go on. If the pool behind the data source is replaced, as in the refresh
+ * scope, so is this one. Thread-safe.
+ */
+final class FollowingPool extends AbstractDataSource implements DedicatedPool {
+
+	/** With it, HikariCP calls the getters, which a subclass can override. */
+	private static final String LEGACY_LOGIN = "com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride";
+
+	private final DataSource followed;
+
+	private final JdbcStoreProperties properties;
+
+	/** What the pool was made from. Guarded by this. */
+	private Origin origin;
+
+	private volatile StorePool pool;
+
+	/** Does not connect, and needs no closing before its first use. */
+	FollowingPool(DataSource followed, JdbcStoreProperties properties) {
+		this.followed = followed;
+		this.properties = properties;
+		this.origin = Origin.of(followed);
+		this.pool = create(this.origin.source(), properties);
+	}
+
+	private static StorePool create(DataSource source, JdbcStoreProperties properties) {
+		HikariConfig template = new HikariConfig();
+		if (source instanceof HikariDataSource other) {
+			other.copyStateTo(template);
+		}
+		else {
+			template.setDataSource(source);
+		}
+		template.setCredentialsProvider(() -> login(source, properties));
+		try {
+			return new StorePool(template);
+		}
+		catch (IllegalArgumentException ex) {
+			throw unusable(ex);
+		}
+	}
+
+	private static Credentials login(DataSource source, JdbcStoreProperties own) {
+		Credentials login = (source instanceof HikariDataSource other) ? login(other) : Credentials.of(null, null);
+		return Credentials.of(StringUtils.hasText(own.getUsername()) ? own.getUsername() : login.getUsername(),
+				(own.getPassword() != null) ? own.getPassword() : login.getPassword());
+	}
+
+	private static Credentials login(HikariDataSource other) {
+		HikariCredentialsProvider provider = other.getCredentialsProvider();
+		if (provider != null) {
+			return provider.getCredentials();
+		}
+		return Boolean.getBoolean(LEGACY_LOGIN) ? Credentials.of(other.getUsername(), other.getPassword())
+				: other.getCredentials();
+	}
+
+	/** The failure must not be one that shows the URL, which can contain a password. */
+	static InvalidPropertiesException unusable(IllegalArgumentException cause) {
+		return new InvalidPropertiesException("The database cannot keep the KV store. " + cause.getMessage() + ".",
+				"Correct that, or set 'url', 'username' and 'password' in 'kv.server.store.jdbc' to another "
+						+ "database, or define a @KvDataSource bean. " + DataSourceChoice.WITHOUT_DATABASE);
+	}
+
+	@Override
+	public Connection getConnection() throws SQLException {
+		return current().getConnection();
+	}
+
+	@Override
+	public Connection getConnection(BooleanSupplier abandoned) throws SQLException {
+		return current().getConnection(abandoned);
+	}
+
+	@Override
+	public Connection getConnection(String username, String password) throws SQLException {
+		throw new SQLFeatureNotSupportedException();
+	}
+
+	private StorePool current() throws SQLException {
+		try {
+			// This can create a bean, so it must not hold the lock that closing needs.
+			return follow(Origin.of(this.followed));
+		}
+		catch (RuntimeException ex) {
+			throw new SQLException("The application's DataSource is not available: " + ex.getMessage(), ex);
+		}
+	}
+
+	private synchronized StorePool follow(Origin now) {
+		StorePool before = this.pool;
+		if (!now.equals(this.origin) && !before.isClosed()) {
+			this.pool = create(now.source(), this.properties);
+			this.origin = now;
+			before.close();
+		}
+		return this.pool;
+	}
+
+	@Override
+	public @Nullable String url() {
+		return this.pool.url();
+	}
+
+	@Override
+	public void evictConnection(Connection connection) {
+		this.pool.evictConnection(connection);
+	}
+
+	@Override
+	public void renew() {
+		StorePool current = this.pool;
+		if (current.isRunning()) {
+			current.renew();
+		}
+	}
+
+	synchronized void close() {
+		this.pool.close();
+	}
+
+	/** The catalog, which is the database in MySQL, can change while a pool runs. */
+	private record Origin(DataSource source, @Nullable String catalog) {
+
+		static Origin of(DataSource bean) {
+			DataSource source = DataSourceBeans.origin(bean);
+			return new Origin(source, (source instanceof HikariDataSource pool) ? pool.getCatalog() : null);
+		}
+
+	}
+
+}

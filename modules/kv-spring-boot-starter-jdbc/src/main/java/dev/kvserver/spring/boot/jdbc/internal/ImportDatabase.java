@@ -1,0 +1,92 @@
+package dev.kvserver.spring.boot.jdbc.internal;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+import com.zaxxer.hikari.HikariDataSource;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.jdbc.internal.pool.JdbcUrls;
+import dev.kvserver.jdbc.internal.sql.StoreTable;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.options.KvDatabase;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.internal.options.BootstrapDatabase;
+import dev.kvserver.spring.boot.server.properties.JdbcStoreProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.StringUtils;
+
+/** The database of the properties that are known during an import of configuration. */
+final class ImportDatabase implements BootstrapDatabase {
+
+	private static final int TIMEOUT_SECONDS = 10;
+
+	private final FollowingPool pool;
+
+	private final JdbcDatabase database;
+
+	private ImportDatabase(FollowingPool pool, JdbcStoreProperties properties) {
+		this.pool = pool;
+		this.database = StoreConnections.builder(pool, properties).initializeSchema(false).build();
+	}
+
+	@Override
+	public KvDatabase database() {
+		return this.database;
+	}
+
+	@Override
+	public boolean hasStore() {
+		return StoreTable.hasStore(this.database, TIMEOUT_SECONDS);
+	}
+
+	@Override
+	public void requireSameTables(KvDatabase ofContext) {
+		String imported = place(this.database);
+		String used = place((JdbcDatabase) ofContext);
+		if (!imported.equals(used)) {
+			throw new InvalidPropertiesException(
+					"The database has changed after the KV server was opened to import configuration, from " + imported
+							+ " to " + used + ".",
+					"""
+							Set 'spring.datasource.*' or 'kv.server.store.jdbc.*' to lead to the same tables, \
+							beside 'spring.config.import' or in environment variables. The files of profiles, service \
+							connections and beans come too late for the import.""");
+		}
+	}
+
+	/** Only a connection knows the schema, which initial SQL or a role can choose. */
+	private static String place(JdbcDatabase database) {
+		try (Connection connection = database.dataSource().getConnection()) {
+			String schema = connection.getSchema();
+			String prefix = database.tablePrefix();
+			String tables = prefix.contains(".") ? prefix
+					: ((schema != null) ? schema : connection.getCatalog()) + "." + prefix;
+			return JdbcUrls.address(String.valueOf(connection.getMetaData().getURL())) + " (" + tables + "*)";
+		}
+		catch (SQLException ex) {
+			throw new StorageException("The database " + database.location() + " cannot be used: " + ex.getMessage(),
+					ex);
+		}
+	}
+
+	@Override
+	public void close() {
+		this.pool.close();
+	}
+
+	/** Is listed in {@code META-INF/spring.factories}. */
+	static final class OfProperties implements BootstrapDatabase.Provider {
+
+		@Override
+		public @Nullable BootstrapDatabase open(JdbcStoreProperties properties, Binder binder) {
+			HikariDataSource declared = DeclaredDataSource.bind(properties, binder);
+			FollowingPool pool = StringUtils.hasText(declared.getJdbcUrl())
+					? DeclaredDataSource.pool(declared, properties) : null;
+			return (pool != null) ? new ImportDatabase(pool, properties) : null;
+		}
+
+	}
+
+}
