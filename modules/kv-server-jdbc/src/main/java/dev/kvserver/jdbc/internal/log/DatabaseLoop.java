@@ -62,7 +62,7 @@ final class DatabaseLoop implements Agent {
 
 	private final FailoverWait failover;
 
-	private final Backoff backoff = new Backoff();
+	private final RoundBackoff backoff = new RoundBackoff();
 
 	private final LogMetrics appends = LogMetrics.create();
 

@@ -10,7 +10,7 @@ import com.google.common.primitives.Longs;
  * The pauses between failed rounds, which grow with the time since the first of them.
  * Used by the thread of the log.
  */
-final class Backoff {
+final class RoundBackoff {
 
 	private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
 
