@@ -2,10 +2,13 @@ package dev.kvserver.jdbc;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
+import org.junit.jupiter.api.Tag;
+
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.MariaDb;
 
 /** On MariaDB. Every other instance has the driver of MySQL. */
+@Tag("database")
 class MariaDbStoreTests extends SharedStoreContract {
 
 	@Override

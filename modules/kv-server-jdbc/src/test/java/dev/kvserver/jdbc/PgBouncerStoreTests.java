@@ -1,9 +1,12 @@
 package dev.kvserver.jdbc;
 
+import org.junit.jupiter.api.Tag;
+
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
 
 /** Behind a pool that runs each transaction on another connection. */
+@Tag("database")
 class PgBouncerStoreTests extends SharedStoreContract {
 
 	private int port;

@@ -1,9 +1,12 @@
 package dev.kvserver.jdbc;
 
+import org.junit.jupiter.api.Tag;
+
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
 
 /** On a database whose defaults would abort concurrent appends. */
+@Tag("database")
 class PostgresStoreTests extends SharedStoreContract {
 
 	@Override

@@ -8,8 +8,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Debian's PostgreSQL, with a standby and with PgBouncer if a test wants them. */
+/**
+ * PostgreSQL, with a standby and with PgBouncer if a test wants them. Its programs are in
+ * the directory that the system property {@code kv.postgres} names, or else Debian's.
+ */
 public final class Postgres extends DatabaseServer {
+
+	static final String SYNCHRONOUS_STANDBYS = "SELECT COUNT(*) FROM pg_stat_replication WHERE sync_state = 'sync'";
 
 	private final List<String> settings;
 
@@ -31,7 +36,11 @@ public final class Postgres extends DatabaseServer {
 		return server;
 	}
 
-	private static String program(String name) {
+	static String program(String name) {
+		String chosen = System.getProperty("kv.postgres");
+		if (chosen != null) {
+			return new File(chosen, name).toString();
+		}
 		File[] releases = new File("/usr/lib/postgresql").listFiles();
 		return Stream.of((releases != null) ? releases : new File[0])
 			.map((release) -> new File(release, "bin/" + name))
@@ -71,11 +80,30 @@ public final class Postgres extends DatabaseServer {
 	 * lags.
 	 */
 	public Postgres laggingStandby() {
+		Postgres standby = copy();
+		standby.start();
+		return standby;
+	}
+
+	/** Starts a standby for which all later commits of this server wait. */
+	public Postgres synchronousStandby() {
+		Postgres standby = copy();
+		standby.start();
+		standby.set("primary_conninfo", "host=127.0.0.1 port=%d user=%s".formatted(port(), USER));
+		set("synchronous_standby_names", "*");
+		Waiting.await("the standby").until(() -> number(systemDatabase(), SYNCHRONOUS_STANDBYS) == 1);
+		return standby;
+	}
+
+	private void set(String setting, String value) {
+		execute(systemDatabase(), "ALTER SYSTEM SET %s = '%s'".formatted(setting, value), "SELECT pg_reload_conf()");
+	}
+
+	private Postgres copy() {
 		Postgres standby = new Postgres(this.settings.toArray(String[]::new));
 		standby.run(program("pg_basebackup"), "--pgdata=data", "--host=127.0.0.1", "--port=" + port(),
 				"--username=" + USER, "--checkpoint=fast", "--no-sync");
 		standby.run("touch", "data/standby.signal");
-		standby.start();
 		return standby;
 	}
 

@@ -95,7 +95,10 @@ public final class DatabaseCluster extends ServerGroup {
 
 	@Override
 	Connection launch(int member) {
-		CommandProcess instance = member(member);
+		return launch(member(member));
+	}
+
+	static Connection launch(CommandProcess instance) {
 		instance.start();
 		instance.awaitLog("ready to serve client requests");
 		return new Connection(instance.host(), instance.port());
