@@ -1,17 +1,21 @@
 package dev.kvserver.testing;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Debian's MariaDB. */
 public final class MariaDb extends DatabaseServer {
 
-	private MariaDb() {
+	private final List<String> options;
+
+	private MariaDb(String... options) {
+		this.options = List.of(options);
 	}
 
-	/** Creates and starts a server. */
-	public static MariaDb create() {
-		MariaDb server = new MariaDb();
+	/** Creates and starts a server, with further options such as {@code --log-bin}. */
+	public static MariaDb create(String... options) {
+		MariaDb server = new MariaDb(options);
 		server.run("mariadb-install-db", "--no-defaults", "--datadir=" + server.data(), "--skip-test-db");
 		server.start();
 		return server;
@@ -33,11 +37,15 @@ public final class MariaDb extends DatabaseServer {
 
 	@Override
 	List<String> command() {
-		String user = "CREATE USER IF NOT EXISTS %1$s IDENTIFIED BY '%2$s';\nGRANT ALL ON *.* TO %1$s;\n"
-			.formatted(USER, PASSWORD);
-		return List.of("/usr/sbin/mariadbd", "--no-defaults", "--datadir=" + data(), "--bind-address=127.0.0.1",
-				"--port=" + port(), "--socket=" + this.directory.resolve("socket"), "--skip-name-resolve",
-				"--init-file=" + write("user.sql", user));
+		String user = """
+				CREATE USER IF NOT EXISTS %1$s IDENTIFIED BY '%2$s';
+				GRANT ALL ON *.* TO %1$s WITH GRANT OPTION;
+				""".formatted(USER, PASSWORD);
+		List<String> command = new ArrayList<>(List.of("/usr/sbin/mariadbd", "--no-defaults", "--datadir=" + data(),
+				"--bind-address=127.0.0.1", "--port=" + port(), "--socket=" + this.directory.resolve("socket"),
+				"--skip-name-resolve", "--init-file=" + write("user.sql", user)));
+		command.addAll(this.options);
+		return command;
 	}
 
 }

@@ -107,6 +107,16 @@ public final class Postgres extends DatabaseServer {
 		return standby;
 	}
 
+	/** Copies a database into an empty one, with further options for pg_dump. */
+	public void copyDatabase(String database, Postgres target, String copy, String... options) {
+		List<String> dump = new ArrayList<>(List.of(program("pg_dump"), "--host=127.0.0.1", "--port=" + port(),
+				"--username=" + USER, "--format=custom", "--file=copy.dump", "--dbname=" + database));
+		dump.addAll(List.of(options));
+		run(dump.toArray(String[]::new));
+		run(program("pg_restore"), "--host=127.0.0.1", "--port=" + target.port(), "--username=" + USER, "--no-owner",
+				"--single-transaction", "--dbname=" + copy, "copy.dump");
+	}
+
 	/** Makes this standby a primary. */
 	public void promote() {
 		execute(systemDatabase(), "SELECT pg_promote()");

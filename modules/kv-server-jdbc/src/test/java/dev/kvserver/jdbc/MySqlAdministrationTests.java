@@ -1,0 +1,197 @@
+package dev.kvserver.jdbc;
+
+import java.util.concurrent.CompletableFuture;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.api.KvException;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.MariaDb;
+import dev.kvserver.testing.MySql;
+
+import static dev.kvserver.jdbc.Instances.get;
+import static dev.kvserver.jdbc.Instances.join;
+import static dev.kvserver.jdbc.Instances.put;
+import static dev.kvserver.jdbc.OnPostgres.putOf;
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** What the manual tells the administrators of MySQL and of MariaDB. */
+@Tag("mysql")
+class MySqlAdministrationTests {
+
+	@Nested
+	class OnMySql extends Advice {
+
+		@Override
+		DatabaseServer createServer() {
+			MySql server = MySql.create();
+			server.execute("mysql", "INSTALL PLUGIN rpl_semi_sync_source SONAME 'semisync_source.so'");
+			return server;
+		}
+
+		@Override
+		String semiSynchronous() {
+			return "rpl_semi_sync_source_";
+		}
+
+	}
+
+	@Nested
+	class OnMariaDb extends Advice {
+
+		@Override
+		DatabaseServer createServer() {
+			return MariaDb.create("--log-bin=binlog");
+		}
+
+		@Override
+		String semiSynchronous() {
+			return "rpl_semi_sync_master_";
+		}
+
+	}
+
+	/** The server has a binary log, and no replica. */
+	@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+	abstract static class Advice {
+
+		private DatabaseServer server;
+
+		private Instances instances;
+
+		abstract DatabaseServer createServer();
+
+		/** Returns the prefix of the variables for semi-synchronous replication. */
+		abstract String semiSynchronous();
+
+		@BeforeAll
+		void startServer() {
+			this.server = createServer();
+		}
+
+		@AfterAll
+		void stopServer() {
+			this.server.close();
+		}
+
+		@BeforeEach
+		void createDatabase() {
+			this.instances = new Instances(this.server);
+		}
+
+		@AfterEach
+		void stopInstances() {
+			set(semiSynchronous() + "enabled = OFF");
+			set("binlog_format = 'ROW'");
+			set("read_only = OFF");
+			this.instances.close();
+		}
+
+		private void set(String assignment) {
+			this.instances.execute("SET GLOBAL " + assignment);
+		}
+
+		@Test
+		void documentedPrivilegesSuffice() {
+			this.instances.execute("CREATE USER shop IDENTIFIED BY '" + DatabaseServer.PASSWORD + "'",
+					"GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON * TO shop");
+			// This driver prefers the user of the URL.
+			this.instances
+				.rewriteUrls((url) -> withDriver("mariadb", url) + (url.contains("?") ? "&" : "?") + "user=shop");
+			this.instances.start().close();
+			this.instances.execute("REVOKE CREATE ON * FROM shop");
+
+			assertThat(put(this.instances.start(), "key", "")).isEqualTo(2);
+			assertThat(this.instances.number("SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'shop'"))
+				.isPositive();
+		}
+
+		private static String withDriver(String driver, String url) {
+			return url.replaceFirst("mysql|mariadb", driver);
+		}
+
+		@Test
+		void binaryLogMustNotConsistOfStatements() {
+			set("binlog_format = 'STATEMENT'");
+			assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
+				.withMessageMatching("(?is).*binlog_format.*");
+
+			set("binlog_format = 'MIXED'");
+			assertThat(put(this.instances.start(), "key", "")).isEqualTo(2);
+		}
+
+		@Test
+		void readOnlyServerConfirmsNoWriteEvenOfAPrivilegedUser() {
+			KvServer instance = this.instances.start();
+
+			set("read_only = ON");
+
+			assertThatExceptionOfType(KvException.class).isThrownBy(() -> put(instance, "key", ""));
+		}
+
+		@Test
+		void writeIsConfirmedWithoutAReplicaAfterTheTimeoutOfTheDatabase() {
+			KvServer instance = this.instances.start();
+
+			waitForAReplica(500);
+
+			assertThat(put(instance, "key", "")).isEqualTo(2);
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "mysql", "mariadb" })
+		void noWriteIsConfirmedWhileTheDatabaseWaitsForAReplica(String driver) {
+			this.instances.rewriteUrls((url) -> withDriver(driver, url));
+			assertUnconfirmedDespite(() -> {
+			});
+		}
+
+		@Test
+		void killOfTheWaitingConnectionConfirmsNothing() {
+			String waiting = "SELECT id FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%' "
+					+ "AND db = DATABASE()";
+			assertUnconfirmedDespite(() -> this.instances.execute("KILL CONNECTION "
+					+ await("the commit").until(() -> this.instances.number(waiting), (id) -> id != 0)));
+		}
+
+		private void assertUnconfirmedDespite(Runnable meanwhile) {
+			KvServer instance = this.instances.start();
+			CompletableFuture<Boolean> held = this.instances.network(instance)
+				.freezeWithin("unsafe", Integer.MAX_VALUE);
+			CompletableFuture<PutResponse> write = instance.store().put(putOf("key", "unsafe"));
+			join(held);
+
+			waitForAReplica(4_294_967_295L);
+			this.instances.network(instance).thaw();
+			meanwhile.run();
+
+			assertThatExceptionOfType(KvException.class).isThrownBy(() -> join(write));
+			this.server.crash();
+			this.server.start();
+			await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(instance, "next", "") > 0);
+			assertThat(get(instance, "key").getVersion()).as("committed by the restart, without a replica").isOne();
+		}
+
+		private void waitForAReplica(long millis) {
+			set(semiSynchronous() + "wait_point = AFTER_SYNC");
+			set(semiSynchronous() + "timeout = " + millis);
+			set(semiSynchronous() + "enabled = ON");
+		}
+
+	}
+
+}
