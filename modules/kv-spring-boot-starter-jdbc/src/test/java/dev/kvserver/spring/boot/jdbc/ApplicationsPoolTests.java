@@ -16,7 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -110,7 +109,7 @@ class ApplicationsPoolTests {
 
 	/** Takes 30 seconds, which is the shortest lifetime that HikariCP permits. */
 	@Test
-	@EnabledIfSystemProperty(named = "kv.slow", matches = "true")
+	@Tag("failovers")
 	void storeMovesToANewServerAfterTheLifetime() throws InterruptedException {
 		try (DatabaseProxy name = new DatabaseProxy(postgres.port())) {
 			String url = HIKARI + "jdbc-url=" + postgres.url(this.database, name.port());
