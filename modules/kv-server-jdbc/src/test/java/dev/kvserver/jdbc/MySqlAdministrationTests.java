@@ -63,6 +63,21 @@ class MySqlAdministrationTests {
 			return "rpl_semi_sync_master_";
 		}
 
+		@Test
+		void waitForAReplicaThatIsGivenUpEndsOnTheServer() {
+			this.instances.rewriteUrls((url) -> withDriver("mariadb", url));
+			KvServer instance = this.instances.start();
+			set("rpl_semi_sync_master_wait_point = AFTER_COMMIT");
+			set("rpl_semi_sync_master_timeout = 4294967295");
+			set("rpl_semi_sync_master_enabled = ON");
+
+			await().until(() -> Instances.metric(instance, "kvserver_database_failures_total") >= 3);
+
+			assertThat(this.instances
+				.number("SELECT COUNT(*) FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'"))
+				.isLessThan(2);
+		}
+
 	}
 
 	/** The server has a binary log, and no replica. */
@@ -71,7 +86,7 @@ class MySqlAdministrationTests {
 
 		private DatabaseServer server;
 
-		private Instances instances;
+		Instances instances;
 
 		abstract DatabaseServer createServer();
 
@@ -101,7 +116,7 @@ class MySqlAdministrationTests {
 			this.instances.close();
 		}
 
-		private void set(String assignment) {
+		void set(String assignment) {
 			this.instances.execute("SET GLOBAL " + assignment);
 		}
 
@@ -120,7 +135,7 @@ class MySqlAdministrationTests {
 				.isPositive();
 		}
 
-		private static String withDriver(String driver, String url) {
+		static String withDriver(String driver, String url) {
 			return url.replaceFirst("mysql|mariadb", driver);
 		}
 

@@ -145,6 +145,21 @@ class SynchronousStandbyTests {
 		assertThat(this.primary.log()).contains("WARNING:  audited");
 	}
 
+	@Test
+	@Tag("database")
+	void readOfAnotherInstancesWriteFollowsACommitOfTheReader() {
+		KvServer writer = this.instances.start();
+		KvServer reader = this.instances.start();
+		for (int i = 0; i < 5; i++) {
+			put(writer, "key", "value-" + i);
+			assertThat(value(reader, "key")).isEqualTo("value-" + i);
+			assertThat(this.instances
+				.number("SELECT POSITION('value-'::BYTEA IN payload) FROM kv_log ORDER BY seq DESC LIMIT 1"))
+				.as("the write in the last row")
+				.isZero();
+		}
+	}
+
 	private void setForRole(String setting) {
 		this.instances.execute("ALTER ROLE %s IN DATABASE %s SET %s".formatted(DatabaseServer.USER,
 				this.instances.database(), setting));

@@ -48,12 +48,10 @@ public final class DatabaseConsensus implements Consensus {
 	private static final Logger logger = LoggerFactory.getLogger(DatabaseConsensus.class);
 
 	/** As in etcd with its default election timeout. */
-	private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
+	static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
 	/** A database that does not answer must not delay the end of the server. */
 	private static final Executor AFTER_GRACE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
-
-	private static final long NO_LEASE = 0;
 
 	private final ConsensusParts parts;
 
@@ -204,10 +202,9 @@ public final class DatabaseConsensus implements Consensus {
 		wakeUp();
 	}
 
-	/** The answer to a proposal follows a clean commit. This one has no effect. */
 	@Override
 	public void readDurable(ReadBarrier.Reader reader) {
-		propose(LeaseEntries.renewal(NO_LEASE), Completion.of((applied) -> reader.ready(), reader::failed));
+		this.outbox.afterNextCommit(reader);
 	}
 
 	@Override

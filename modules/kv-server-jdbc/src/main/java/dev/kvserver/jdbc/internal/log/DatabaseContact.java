@@ -73,7 +73,16 @@ final class DatabaseContact {
 		return this.failed || nanos - this.lastNanos > STALL_NANOS;
 	}
 
-	/** Whether the gap up to the given time is an outage. Any thread. */
+	/**
+	 * Whether the gap up to the given time is an outage. If slow rounds follow each
+	 * other, but no call times out, only the first one is, or no lease would ever end.
+	 */
+	boolean isOutage(long nanos) {
+		return isLost(nanos)
+				&& (this.failed || !isSlow() || nanos - this.lastNanos > DatabaseConsensus.REQUEST_TIMEOUT_NANOS);
+	}
+
+	/** Whether the database has been silent for as long as an outage. Any thread. */
 	boolean isLost(long nanos) {
 		return nanos - this.lastNanos > OUTAGE_NANOS;
 	}

@@ -177,7 +177,7 @@ final class DatabaseLoop implements Agent {
 			round(writing, nowNanos);
 		}
 		catch (SQLException ex) {
-			failed(ex);
+			failed(ex, nowNanos);
 		}
 		return 1;
 	}
@@ -204,7 +204,11 @@ final class DatabaseLoop implements Agent {
 		}
 		madeContact();
 		this.presence.publish();
-		if (this.caughtUp) {
+		if (this.table.waitsForStandby() && this.follower.hasUnconfirmedWrites()) {
+			// A read can grant a lock, so it must not see a release that can be lost.
+			this.reads.handOver(this.outbox::afterNextCommit);
+		}
+		else if (this.caughtUp) {
 			this.reads.release(mark);
 		}
 	}
@@ -217,12 +221,12 @@ final class DatabaseLoop implements Agent {
 
 	private void madeContact() {
 		long nowNanos = this.clock.nanoTime();
-		long othersLaterNanos = this.backoff.reset();
-		if (this.contact.isLost(nowNanos + othersLaterNanos)) {
+		long othersLaterNanos = this.backoff.reset(nowNanos);
+		if (this.contact.isOutage(nowNanos + othersLaterNanos)) {
 			this.follower.restartLeases(othersLaterNanos);
 			this.presence.endTerm();
 		}
-		else if (this.contact.isStalled(nowNanos) && this.contact.isSlow()) {
+		if (this.contact.isStalled(nowNanos) && this.contact.isSlow()) {
 			logger.warn("Round trips to the database {} fail or take more than a second, again and again. "
 					+ "Look for throttled processors, long garbage collections, a slow network or a slow database",
 					this.log.location());
@@ -297,13 +301,13 @@ final class DatabaseLoop implements Agent {
 		return page;
 	}
 
-	private void failed(SQLException ex) {
+	private void failed(SQLException ex, long beginNanos) {
 		String reason = String.valueOf(ex.getMessage());
 		this.log.metrics().failures().increment();
 		this.inDoubt = true;
 		this.contact.failed();
 		long nowNanos = this.clock.nanoTime();
-		this.nextRoundNanos = nowNanos + this.backoff.pauseNanos(ex, nowNanos);
+		this.nextRoundNanos = nowNanos + this.backoff.pauseNanos(ex, beginNanos, nowNanos);
 		if (!reason.equals(this.failure) && !this.stopped) {
 			logger.warn("The database {} cannot be used. This is tried again: {}", this.log.location(), reason);
 		}

@@ -52,6 +52,9 @@ final class LogFollower {
 	/** The instances that the members and the limit of the heap were last set for. */
 	private @Nullable Map<Long, Instance> listed;
 
+	/** Whether other instances have written since the last row of this one. */
+	private boolean unconfirmed;
+
 	/** Not set after a failure within a page. */
 	private boolean consistent = true;
 
@@ -78,6 +81,11 @@ final class LogFollower {
 		return this.position;
 	}
 
+	/** Whether the state has writes that no commit of this instance has followed yet. */
+	boolean hasUnconfirmedWrites() {
+		return this.unconfirmed;
+	}
+
 	/** Returns whether the rows had more than heartbeats and renewals. */
 	synchronized boolean apply(List<LogTable.Row> rows) {
 		boolean changed = false;
@@ -93,11 +101,14 @@ final class LogFollower {
 				compactAt(row.batch().getCompactRevision());
 			}
 			changed |= updateMembers();
-			changed |= take(counting);
+			boolean written = take(counting);
+			changed |= written;
+			this.unconfirmed |= written;
 			this.position = row.position();
 			if (counting.getWriter() == this.parts.data().memberId()) {
 				// The answers must not show later rows, which may not be durable.
 				flush();
+				this.unconfirmed = false;
 			}
 		}
 		flush();

@@ -11,6 +11,8 @@ import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.replication.consensus.PendingProposals;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.lease.Lease;
 
 /**
@@ -25,6 +27,8 @@ final class ProposalOutbox {
 	 * instance has to read the row.
 	 */
 	private static final int ROW_BYTES = 1 << 20;
+
+	private static final long NO_LEASE = 0;
 
 	private final ConsensusParts parts;
 
@@ -44,6 +48,14 @@ final class ProposalOutbox {
 
 	PendingProposals pending() {
 		return this.pending;
+	}
+
+	/**
+	 * Runs a read as the answer to a proposal without an effect, which is then durable.
+	 */
+	void afterNextCommit(ReadBarrier.Reader reader) {
+		this.pending.propose(LeaseEntries.renewal(NO_LEASE),
+				Completion.of((applied) -> reader.ready(), reader::failed));
 	}
 
 	/**

@@ -21,14 +21,21 @@ final class RoundBackoff {
 
 	private static final long LOGIN_PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
+	/** For how long a statement or a login that hangs can hold up another instance. */
+	private static final long HANGING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
 	private boolean failing;
 
 	private long sinceNanos;
 
-	private long longestNanos;
+	private long nextRoundNanos;
 
-	/** Returns the pause after a failure. */
-	long pauseNanos(SQLException failure, long nowNanos) {
+	private long longestPauseNanos;
+
+	private long longestRoundNanos;
+
+	/** Returns the pause after a failed round with the given beginning. */
+	long pauseNanos(SQLException failure, long beginNanos, long nowNanos) {
 		boolean first = !this.failing;
 		this.failing = true;
 		this.sinceNanos = first ? nowNanos : this.sinceNanos;
@@ -41,19 +48,26 @@ final class RoundBackoff {
 			// Often only the connection is broken.
 			pause = first ? 0 : Longs.constrainToRange(failingNanos / 4, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
 		}
-		this.longestNanos = Math.max(this.longestNanos, pause);
+		this.longestPauseNanos = Math.max(this.longestPauseNanos, pause);
+		this.longestRoundNanos = Math.max(this.longestRoundNanos, nowNanos - beginNanos);
+		this.nextRoundNanos = nowNanos + pause;
 		return pause;
 	}
 
 	/**
 	 * Notes a success.
 	 * @return how much later another instance with the same failures can succeed, since
-	 * its next pause may have just begun; 0 if there were no pauses
+	 * it may have just begun a round that hangs, or a longer pause; 0 without failures
 	 */
-	long reset() {
-		long laterNanos = 2 * this.longestNanos;
+	long reset(long nowNanos) {
+		if (!this.failing) {
+			return 0;
+		}
+		long roundNanos = Math.max(this.longestRoundNanos, nowNanos - this.nextRoundNanos);
+		long laterNanos = Math.min(roundNanos, HANGING_NANOS_MAX) + 2 * this.longestPauseNanos;
 		this.failing = false;
-		this.longestNanos = 0;
+		this.longestPauseNanos = 0;
+		this.longestRoundNanos = 0;
 		return laterNanos;
 	}
 

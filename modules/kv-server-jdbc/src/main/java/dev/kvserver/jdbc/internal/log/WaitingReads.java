@@ -1,7 +1,9 @@
 package dev.kvserver.jdbc.internal.log;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -53,6 +55,16 @@ final class WaitingReads {
 		complete((read) -> read.number() <= mark, ReadBarrier.Reader::ready);
 	}
 
+	/** Takes out all reads, and passes them on as one. Does nothing if there are none. */
+	void handOver(Consumer<ReadBarrier.Reader> next) {
+		List<ReadBarrier.Reader> readers = new ArrayList<>();
+		complete((read) -> true, readers::add);
+		if (!readers.isEmpty()) {
+			next.accept(ReadBarrier.Reader.of(() -> readers.forEach((each) -> tell(each, ReadBarrier.Reader::ready)),
+					(failure) -> readers.forEach((each) -> tell(each, (reader) -> reader.failed(failure)))));
+		}
+	}
+
 	/** Fails the reads that were added before a time. */
 	void expire(long beforeNanos, Counter failures) {
 		complete((read) -> read.sinceNanos() - beforeNanos < 0, (reader) -> {
@@ -71,12 +83,16 @@ final class WaitingReads {
 
 	private void complete(Predicate<WaitingRead> due, Consumer<ReadBarrier.Reader> outcome) {
 		for (WaitingRead read = poll(due); read != null; read = poll(due)) {
-			try {
-				outcome.accept(read.reader());
-			}
-			catch (RuntimeException ex) {
-				FAILURES.report("A read that has waited for the database has failed", ex);
-			}
+			tell(read.reader(), outcome);
+		}
+	}
+
+	private static void tell(ReadBarrier.Reader reader, Consumer<ReadBarrier.Reader> outcome) {
+		try {
+			outcome.accept(reader);
+		}
+		catch (RuntimeException ex) {
+			FAILURES.report("A read that has waited for the database has failed", ex);
 		}
 	}
 

@@ -33,7 +33,9 @@ public final class PacedLogins implements DataSource {
 
 	private static final long PATIENCE_MILLIS_MIN = 5_000;
 
-	private static final long WAIT_MILLIS_MAX = 30_000;
+	private static final long PATIENCE_MILLIS_MAX = 10_000;
+
+	private static final long REFUSED_MILLIS_MAX = 30_000;
 
 	private final Callable<Connection> login;
 
@@ -69,12 +71,12 @@ public final class PacedLogins implements DataSource {
 			if (failed.isDone()) {
 				this.failure = failed.join();
 				pauseMillis = isRefusal(this.failure)
-						? Longs.constrainToRange(2 * pauseMillis, REFUSED_MILLIS_MIN, WAIT_MILLIS_MAX)
+						? Longs.constrainToRange(2 * pauseMillis, REFUSED_MILLIS_MIN, REFUSED_MILLIS_MAX)
 						: Longs.constrainToRange(2 * pauseMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
 				await(first, pauseMillis);
 			}
 			else {
-				patienceMillis = Math.min(2 * patienceMillis, WAIT_MILLIS_MAX);
+				patienceMillis = Math.min(2 * patienceMillis, PATIENCE_MILLIS_MAX);
 			}
 		}
 		if (first.cancel(false)) {

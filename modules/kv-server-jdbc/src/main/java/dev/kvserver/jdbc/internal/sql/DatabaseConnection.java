@@ -125,6 +125,9 @@ public final class DatabaseConnection {
 					abortUnless(done, connection);
 				}
 			}
+			if (dialect() == Dialect.MYSQL) {
+				cancelUnless(done, statement);
+			}
 			this.running = statement;
 			requireNotAborted();
 			this.statements.increment();
@@ -139,6 +142,16 @@ public final class DatabaseConnection {
 			this.running = null;
 			done.complete(true);
 		}
+	}
+
+	/** The timeout of MariaDB's driver does not end the wait for a replica. */
+	private void cancelUnless(CompletableFuture<Boolean> done, Statement statement) {
+		Futures.onDone(done.copy().orTimeout(1_000L * this.timeoutSeconds - 750, TimeUnit.MILLISECONDS),
+				(completed, timeout) -> {
+					if (timeout != null) {
+						DaemonThreads.ASYNC.execute(() -> cancel(statement));
+					}
+				});
 	}
 
 	/** The timeouts of JDBC only cover reads, but sending can block as well. */
@@ -298,16 +311,20 @@ public final class DatabaseConnection {
 		this.aborted = true;
 		Statement statement = this.running;
 		DaemonThreads.ASYNC.execute(() -> {
-			try {
-				if (statement != null) {
-					statement.cancel();
-				}
-			}
-			catch (SQLException ex) {
-				// It has ended meanwhile, or the database cannot be reached.
-			}
+			cancel(statement);
 			abort(this.borrowed);
 		});
+	}
+
+	private static void cancel(@Nullable Statement statement) {
+		try {
+			if (statement != null) {
+				statement.cancel();
+			}
+		}
+		catch (SQLException ex) {
+			// It has ended meanwhile, or the database cannot be reached.
+		}
 	}
 
 	private static void abort(@Nullable Connection connection) {

@@ -43,6 +43,11 @@ enum Dialect {
 		}
 
 		@Override
+		String waitsForStandby() {
+			return "current_setting('synchronous_standby_names') <> ''";
+		}
+
+		@Override
 		String now() {
 			return "CURRENT_TIMESTAMP";
 		}
@@ -73,6 +78,14 @@ enum Dialect {
 		@Override
 		String durability() {
 			return "@@innodb_flush_log_at_trx_commit IN (1, 3)";
+		}
+
+		/**
+		 * Only MariaDB runs the comment. By default, MySQL hides a commit while it waits.
+		 */
+		@Override
+		String waitsForStandby() {
+			return "FALSE /*M! OR @@rpl_semi_sync_master_enabled */";
 		}
 
 		@Override
@@ -139,6 +152,9 @@ enum Dialect {
 	/** Fails if the database says that a commit has not reached its standby. */
 	void requireConfirmed(Statement statement) throws SQLException {
 	}
+
+	/** Returns the condition for {@link SharedLog#waitsForStandby()}. */
+	abstract String waitsForStandby();
 
 	/** Returns an expression for the time, whatever the zone of the session. */
 	abstract String now();

@@ -31,26 +31,17 @@ public final class LogTable implements SharedLog {
 	/** Identifies the database server that has answered the last query. */
 	private long server;
 
+	private boolean waitsForStandby;
+
 	public LogTable(DatabaseConnection connection) {
 		this.connection = connection;
 	}
 
-	/**
-	 * Reads the rows after a known one.
-	 * @throws StorageException if a row is damaged or missing
-	 */
 	@Override
 	public Page read(LogPosition known) throws SQLException {
 		return this.connection.together(() -> page(known, null, select("", List.of(), 0, known)));
 	}
 
-	/**
-	 * Appends a row, and then reads like {@link #read}, in one round trip on PostgreSQL.
-	 * If this returns with an unchanged {@link #server()}, the row was committed cleanly.
-	 * Nothing is appended unless the last query was answered by the same database server.
-	 * After an exception, the row may or may not be in the log, or still be on its way
-	 * there.
-	 */
 	@Override
 	public Page append(Batch batch, LogPosition known) throws SQLException {
 		byte[] payload = batch.toByteArray();
@@ -80,15 +71,20 @@ public final class LogTable implements SharedLog {
 		Collections.addAll(parameters, ownId, known.seq(), known.seq() + 1, known.totalBytes() + PAGE_BYTES,
 				known.seq());
 		String select = "SELECT seq, id, previous_id, total_bytes, " + dialect.server() + ", "
-				+ "CASE WHEN id <> ? AND seq > ? AND (seq = ? OR total_bytes <= ?) THEN payload END "
-				+ "FROM kv_log WHERE seq >= ? AND " + dialect.primary() + " ORDER BY seq LIMIT " + PAGE_ROWS;
+				+ "CASE WHEN id <> ? AND seq > ? AND (seq = ? OR total_bytes <= ?) THEN payload END, "
+				+ dialect.waitsForStandby() + " FROM kv_log WHERE seq >= ? AND " + dialect.primary()
+				+ " ORDER BY seq LIMIT " + PAGE_ROWS;
 		return this.connection.queryAfter(first, select, StoredRow::of, parameters.toArray());
 	}
 
-	/** Returns a number that changes when another database server answers. */
 	@Override
 	public long server() {
 		return this.server;
+	}
+
+	@Override
+	public boolean waitsForStandby() {
+		return this.waitsForStandby;
 	}
 
 	private Page page(LogPosition known, @Nullable Appended own, List<StoredRow> stored) throws SQLException {
@@ -99,6 +95,7 @@ public final class LogTable implements SharedLog {
 		}
 		LogPosition last = stored.get(0).position();
 		answeredBy(stored.get(0).server());
+		this.waitsForStandby = stored.get(0).waitsForStandby();
 		if (last.seq() != known.seq() || last.id() != known.id()) {
 			return without((last.seq() == known.seq()) ? Outcome.LOST : Outcome.DELETED);
 		}
@@ -168,7 +165,6 @@ public final class LogTable implements SharedLog {
 		return StoreTable.damage(this.connection, "Row " + seq + " of the table kv_log " + problem);
 	}
 
-	/** Returns the row with the highest number, {@code null} if the log is empty. */
 	@Override
 	public @Nullable LogPosition last() throws SQLException {
 		return Iterables
@@ -207,11 +203,12 @@ public final class LogTable implements SharedLog {
 
 	/** A row of the result. It has no payload if that would make the page too large. */
 	@SuppressWarnings("ArrayRecordComponent") // never compared
-	private record StoredRow(LogPosition position, long previousId, long server, byte @Nullable [] payload) {
+	private record StoredRow(LogPosition position, long previousId, long server, byte @Nullable [] payload,
+			boolean waitsForStandby) {
 
 		static StoredRow of(ResultSet row) throws SQLException {
 			return new StoredRow(new LogPosition(row.getLong(1), row.getLong(2), row.getLong(4)), row.getLong(3),
-					row.getLong(5), row.getBytes(6));
+					row.getLong(5), row.getBytes(6), row.getBoolean(7));
 		}
 
 	}

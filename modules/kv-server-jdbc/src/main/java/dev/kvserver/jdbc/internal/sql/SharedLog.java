@@ -34,4 +34,10 @@ public interface SharedLog {
 	/** Identifies the database server that has answered last. Does not block. */
 	long server();
 
+	/**
+	 * Whether commits wait for a standby there, so that a visible row may lack the
+	 * promised durability. Does not block.
+	 */
+	boolean waitsForStandby();
+
 }

@@ -115,6 +115,18 @@ class DatabaseSimulationTests {
 		}));
 	}
 
+	@Test
+	void leasesEndWhileTheDatabaseIsSlowForAll() {
+		simulate((run) -> {
+			Holder living = run.grantAndKeepAlive(15);
+			Holder dead = run.grant(5);
+			int roundTrip = run.between(2_500, 4_000);
+			run.instances().forEach((each) -> each.setRoundTrip(roundTrip));
+			run.expect("the end of a lease", 60_000, dead::hasEnded);
+			assertThat(living.hasEnded()).isFalse();
+		});
+	}
+
 	private static void expectProgressWithASlowLeader(DatabaseSimulation run, Consumer<SimulatedInstance> slowDown) {
 		SimulatedInstance slow = run.leader();
 		Holder living = run.grantAndKeepAlive(8);

@@ -92,11 +92,12 @@ final class SimulatedClients {
 
 	void read() {
 		Map.Entry<Long, Write> last = this.writes.lastEntry();
-		this.anyInstance.get()
-			.call((engine) -> engine.consensus()
-				.readIndex(ReadBarrier.Reader.of(() -> require(last == null || isKept(last.getValue(), engine),
-						"a read has missed an acknowledged write"), (failure) -> {
-						})));
+		this.anyInstance.get().call((engine) -> engine.consensus().readIndex(ReadBarrier.Reader.of(() -> {
+			require(last == null || isKept(last.getValue(), engine), "a read has missed an acknowledged write");
+			require(this.database.hasDurableWrites(engine.consensus().position()),
+					"a read has seen a write that the standby lacks");
+		}, (failure) -> {
+		})));
 	}
 
 	void askForReceipt() {

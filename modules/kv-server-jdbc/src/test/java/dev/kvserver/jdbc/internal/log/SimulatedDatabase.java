@@ -12,6 +12,8 @@ import dev.kvserver.jdbc.internal.sql.LogPosition;
 import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.proto.databasepb.Batch;
+import dev.kvserver.proto.databasepb.LogCheckpoint;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 
 /**
  * The log in a primary with a synchronous standby. As in PostgreSQL, a commit whose wait
@@ -62,6 +64,20 @@ final class SimulatedDatabase {
 
 	boolean isDurable(LogPosition position) {
 		return position.seq() <= this.durableRows && contains(position);
+	}
+
+	/**
+	 * Whether the standby has all puts up to a row, unless a failover has removed that.
+	 */
+	boolean hasDurableWrites(LogPosition position) {
+		LogState rules = new LogState(LogCheckpoint.getDefaultInstance());
+		return isDurable(position) || !contains(position)
+				|| this.rows.stream()
+					.limit(position.seq())
+					.noneMatch((row) -> rules.accept(row.position().seq(), row.batch())
+						.getRequestsList()
+						.stream()
+						.anyMatch(InternalRaftRequest::hasPut) && !isDurable(row.position()));
 	}
 
 	private boolean contains(LogPosition position) {
@@ -183,6 +199,11 @@ final class SimulatedDatabase {
 		@Override
 		public long server() {
 			return this.answering;
+		}
+
+		@Override
+		public boolean waitsForStandby() {
+			return true;
 		}
 
 		private void send() throws SQLException {
