@@ -10,8 +10,10 @@ import java.sql.SQLInvalidAuthorizationSpecException;
 import java.sql.Statement;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.api.KvException;
@@ -136,6 +138,43 @@ class PooledConnectionTests extends OnPostgres {
 			instance.close();
 			await().until(() -> this.instances.number("SELECT COUNT(*) FROM pg_locks WHERE NOT granted") == 0);
 		}
+	}
+
+	@Test
+	void cancelledStatementsNeedNoNewLogin() throws SQLException {
+		this.instances.execute("ALTER DATABASE %s SET statement_timeout = 1000".formatted(this.instances.database()));
+		KvServer instance = this.instances.start();
+		try (Connection other = server.connect(this.instances.database());
+				Statement statement = other.createStatement()) {
+			server.execute("postgres",
+					"ALTER DATABASE %s ALLOW_CONNECTIONS false".formatted(this.instances.database()));
+			other.setAutoCommit(false);
+			statement.execute("LOCK TABLE kv_store");
+			await().until(() -> Instances.metric(instance, FAILURES) >= 3);
+		}
+
+		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(instance, "key", "") > 0);
+	}
+
+	@Test
+	void uncheckedExceptionOfTheDriverOnlyFailsOneRound() {
+		AtomicBoolean failing = new AtomicBoolean();
+		this.instances.useDataSources((config) -> new HikariDataSource(config) {
+			@Override
+			public Connection getConnection() throws SQLException {
+				if (Thread.currentThread().getName().equals("kv-apply") && failing.getAndSet(false)) {
+					throw new UnsupportedOperationException();
+				}
+				return super.getConnection();
+			}
+		});
+		KvServer instance = this.instances.start();
+
+		failing.set(true);
+
+		assertThat(put(instance, "key", "")).isEqualTo(2);
+		assertThat(value(instance, "key")).isEmpty();
+		assertThat(Instances.metric(instance, FAILURES)).isOne();
 	}
 
 	@Test

@@ -62,7 +62,7 @@ final class DatabaseLoop implements Agent {
 
 	private final FailoverWait failover;
 
-	private final RoundBackoff backoff = new RoundBackoff();
+	private final RoundBackoff backoff;
 
 	private final LogMetrics appends = LogMetrics.create();
 
@@ -100,6 +100,7 @@ final class DatabaseLoop implements Agent {
 		this.outbox = outbox;
 		this.questions = questions;
 		this.reads = reads;
+		this.backoff = new RoundBackoff(log.connection().pacesLogins());
 		// Renewals have waited too, so the time of all leases has to start again.
 		this.failover = new FailoverWait(follower.log(), () -> follower.restartLeases(0));
 	}

@@ -24,6 +24,8 @@ final class RoundBackoff {
 	/** For how long a statement or a login that hangs can hold up another instance. */
 	private static final long HANGING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
+	private final boolean loginsPaced;
+
 	private boolean failing;
 
 	private long sinceNanos;
@@ -33,6 +35,11 @@ final class RoundBackoff {
 	private long longestPauseNanos;
 
 	private long longestRoundNanos;
+
+	/** If the pool keeps the pauses between logins, they are not added a second time. */
+	RoundBackoff(boolean loginsPaced) {
+		this.loginsPaced = loginsPaced;
+	}
 
 	/** Returns the pause after a failed round with the given beginning. */
 	long pauseNanos(SQLException failure, long beginNanos, long nowNanos) {
@@ -50,6 +57,9 @@ final class RoundBackoff {
 		}
 		this.longestPauseNanos = Math.max(this.longestPauseNanos, pause);
 		this.longestRoundNanos = Math.max(this.longestRoundNanos, nowNanos - beginNanos);
+		if (this.loginsPaced) {
+			pause = Math.min(pause, PAUSE_NANOS_MAX);
+		}
 		this.nextRoundNanos = nowNanos + pause;
 		return pause;
 	}

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,9 @@ public final class PacedLogins implements DataSource {
 
 	private static final long REFUSED_MILLIS_MAX = 30_000;
 
+	/** The codes of MySQL and MariaDB, which come without the standard's state. */
+	private static final Set<Integer> LOCKED_ACCOUNT = Set.of(3118, 3955, 4150, 4151);
+
 	private final Callable<Connection> login;
 
 	private volatile CompletableFuture<Connection> wanted = new CompletableFuture<>();
@@ -49,9 +53,10 @@ public final class PacedLogins implements DataSource {
 		this.login = login;
 	}
 
-	/** Whether a failure has the standard's state for an invalid authorization. */
+	/** Whether a failure is an invalid authorization, or a locked account. */
 	public static boolean isRefusal(@Nullable SQLException failure) {
-		return failure != null && String.valueOf(failure.getSQLState()).startsWith("28");
+		return failure != null && (String.valueOf(failure.getSQLState()).startsWith("28")
+				|| LOCKED_ACCOUNT.contains(failure.getErrorCode()));
 	}
 
 	/** Returns why the last login has failed, {@code null} if it has not. */

@@ -141,7 +141,8 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 			catch (SQLTransientConnectionException ex) {
 				SQLException failure = this.logins.failure();
 				if (failure != null && getHikariPoolMXBean().getTotalConnections() == 0) {
-					throw new SQLException(failure.getMessage(), failure.getSQLState(), failure);
+					throw new SQLException(failure.getMessage(), failure.getSQLState(), failure.getErrorCode(),
+							failure);
 				}
 				if (abandoned.getAsBoolean() || System.nanoTime() - beginNanos > WAIT_NANOS_MAX) {
 					throw (ex.getCause() instanceof SQLException cause) ? cause

@@ -182,17 +182,27 @@ public final class DatabaseConnection {
 		});
 	}
 
-	/** Runs several statements on one connection, which is discarded if they fail. */
+	/** Runs several statements on one connection. */
 	<T> T together(Work<T> work) throws SQLException {
-		return borrow(false, work);
+		return borrow(true, work);
+	}
+
+	/** Runs statements in one transaction, whose connection is discarded if they fail. */
+	<T> T inTransaction(Work<T> work) throws SQLException {
+		return borrow(false, () -> {
+			execute("START TRANSACTION");
+			T result = work.run();
+			execute("COMMIT");
+			return result;
+		});
 	}
 
 	/**
 	 * After a failure, a connection may be within a transaction, lead to a former
-	 * primary, or belong to a user who was revoked. It is only kept if a single statement
-	 * has missed its table, as at each first start.
+	 * primary, or belong to a user who was revoked. It is only kept after a missing table
+	 * or a cancelled wait, since a new login may not be possible.
 	 */
-	private <T> T borrow(boolean single, Work<T> work) throws SQLException {
+	private <T> T borrow(boolean autoCommit, Work<T> work) throws SQLException {
 		if (this.borrowed != null) {
 			return work.run();
 		}
@@ -207,8 +217,14 @@ public final class DatabaseConnection {
 			return result;
 		}
 		catch (SQLException ex) {
-			reusable = single && Dialect.isMissingTable(ex);
+			reusable = autoCommit && (Dialect.isMissingTable(ex) || Dialect.isCancelled(ex));
 			throw ex;
+		}
+		catch (StorageException ex) {
+			throw ex;
+		}
+		catch (RuntimeException ex) {
+			throw ofDriver(ex);
 		}
 		finally {
 			this.borrowed = null;
@@ -228,6 +244,19 @@ public final class DatabaseConnection {
 			throw PacedLogins.isRefusal(reason)
 					? new SQLInvalidAuthorizationSpecException(reason.getMessage(), reason.getSQLState(), ex) : reason;
 		}
+		catch (RuntimeException ex) {
+			throw ofDriver(ex);
+		}
+	}
+
+	/** Wrapping drivers also report broken connections with unchecked exceptions. */
+	private static SQLException ofDriver(RuntimeException failure) {
+		return new SQLException("The driver has failed with " + failure, failure);
+	}
+
+	/** Whether the data source keeps its own pauses between logins. */
+	public boolean pacesLogins() {
+		return this.pool != null;
 	}
 
 	private Settings adjust(Connection connection) throws SQLException {
@@ -272,7 +301,7 @@ public final class DatabaseConnection {
 				}
 			}
 		}
-		catch (SQLException ex) {
+		catch (SQLException | RuntimeException ex) {
 			// The connection is broken, which does not change the result of its work.
 		}
 	}
@@ -322,7 +351,7 @@ public final class DatabaseConnection {
 				statement.cancel();
 			}
 		}
-		catch (SQLException ex) {
+		catch (SQLException | RuntimeException ex) {
 			// It has ended meanwhile, or the database cannot be reached.
 		}
 	}
@@ -333,7 +362,7 @@ public final class DatabaseConnection {
 				connection.abort(DaemonThreads.ASYNC);
 			}
 		}
-		catch (SQLException ex) {
+		catch (SQLException | RuntimeException ex) {
 			// The statement then ends with its timeout.
 		}
 	}

@@ -132,6 +132,11 @@ enum Dialect {
 		return Set.of("42P01", "42883", "42S02").contains(String.valueOf(failure.getSQLState()));
 	}
 
+	/** Whether PostgreSQL has ended a statement, or its wait for a lock, at a timeout. */
+	static boolean isCancelled(SQLException failure) {
+		return Set.of("57014", "55P03").contains(String.valueOf(failure.getSQLState()));
+	}
+
 	/** Whether a column is missing, in either database. */
 	static boolean isMissingColumn(SQLException failure) {
 		return Set.of("42703", "42S22").contains(String.valueOf(failure.getSQLState()));

@@ -177,14 +177,12 @@ public record StoreTable(DatabaseConnection connection) {
 	 */
 	public boolean create(long clusterId, String token, byte[] first) throws SQLException {
 		try {
-			return this.connection.together(() -> {
-				this.connection.execute("START TRANSACTION");
+			return this.connection.inTransaction(() -> {
 				this.connection.execute("INSERT INTO kv_store (id, cluster_id, token) VALUES (1, ?, ?)", clusterId,
 						token);
 				this.connection.execute(
 						"INSERT INTO kv_log (seq, id, previous_id, total_bytes, payload) VALUES (1, ?, 0, 0, ?)",
 						LogPosition.idOf(first), first);
-				this.connection.execute("COMMIT");
 				return true;
 			});
 		}

@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-import com.google.common.collect.Iterables;
-
 import dev.kvserver.jdbc.internal.sql.LogPosition;
 import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.jdbc.internal.sql.SharedLog;
@@ -193,7 +191,7 @@ final class SimulatedDatabase {
 		@Override
 		public LogPosition last() throws SQLException {
 			send();
-			return Iterables.getLast(SimulatedDatabase.this.rows).position();
+			return SimulatedDatabase.this.rows.get(SimulatedDatabase.this.rows.size() - 1).position();
 		}
 
 		@Override

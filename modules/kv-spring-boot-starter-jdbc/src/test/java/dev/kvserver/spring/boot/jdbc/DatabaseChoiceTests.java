@@ -1,6 +1,8 @@
 package dev.kvserver.spring.boot.jdbc;
 
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
@@ -89,8 +91,17 @@ class DatabaseChoiceTests {
 		adapter.setTargetDataSource(pool(SHOP));
 		HikariDataSource jndi = new HikariDataSource();
 		jndi.setDataSourceJNDI("shop");
+		HikariDataSource subclass = new HikariDataSource() {
+			@Override
+			public Connection getConnection() throws SQLException {
+				Connection connection = super.getConnection();
+				connection.setSchema("staging");
+				return connection;
+			}
+		};
+		subclass.setJdbcUrl(SHOP);
 		for (DataSource bean : List.of(router(SHOP), router("jdbc:h2:mem:shop"), observed(router(SHOP)),
-				new LazyConnectionDataSourceProxy(router(SHOP)), adapter, jndi,
+				new LazyConnectionDataSourceProxy(router(SHOP)), adapter, jndi, subclass,
 				JdbcConnectionPool.create("jdbc:h2:tcp://db/shop", "", ""),
 				new SingleConnectionDataSource(SHOP, true))) {
 			ApplicationContextRunner runner = this.withSql.withBean(DataSource.class, () -> bean);

@@ -21,6 +21,7 @@ import org.springframework.jdbc.datasource.SmartDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 import static java.util.Objects.requireNonNull;
@@ -64,6 +65,10 @@ final class DataSourceBeans {
 			if (StringUtils.hasText(pool.getDataSourceJNDI()) || (pool.getDataSource() != null
 					&& unwrap(pool.getDataSource(), AbstractRoutingDataSource.class) != null)) {
 				throw cannotFollow("its pool takes them from JNDI or from a router");
+			}
+			if (ClassUtils.getMethod(pool.getClass(), "getConnection", new Class<?>[0])
+				.getDeclaringClass() != HikariDataSource.class) {
+				throw cannotFollow(pool.getClass().getName() + " can change those of its pool");
 			}
 			return pool;
 		}
