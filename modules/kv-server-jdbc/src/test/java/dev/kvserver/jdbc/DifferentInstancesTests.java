@@ -85,7 +85,7 @@ class DifferentInstancesTests extends OnPostgres {
 
 		small.close();
 		assertThat(value(large, "key")).isEmpty();
-		for (int i = 8; large.status().space().size() < capacity + (1 << 20); i++) {
+		for (int i = 8; large.status().space().size() < capacity + capacity / 4 + (1 << 20); i++) {
 			put(large, "key" + i, LARGE);
 		}
 		assertThat(large.status().alarms()).isEmpty();

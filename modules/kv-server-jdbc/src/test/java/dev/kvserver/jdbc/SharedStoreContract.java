@@ -287,12 +287,13 @@ abstract class SharedStoreContract {
 		});
 	}
 
-	@Test
-	void foreignTableNeedsAnotherPrefix() {
-		this.instances.execute("CREATE TABLE kv_store (name TEXT)");
+	@ParameterizedTest
+	@ValueSource(strings = { "kv_store", "kv_log", "kv_snapshot" })
+	void foreignTableNeedsAnotherPrefix(String table) {
+		this.instances.execute("CREATE TABLE " + table + " (name TEXT)");
 
 		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
-			.withMessageContainingAll("is not one of KV Server", "table-prefix");
+			.withMessageContainingAll(table, "is not one of KV Server", "table-prefix");
 		assertThat(put(this.instances.start((database, options) -> database.tablePrefix("other_")), "key", ""))
 			.isEqualTo(2);
 	}

@@ -1,19 +1,29 @@
 package dev.kvserver.jdbc;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.RestoreOptions;
 
 import static dev.kvserver.jdbc.Instances.get;
 import static dev.kvserver.jdbc.Instances.join;
@@ -21,6 +31,7 @@ import static dev.kvserver.jdbc.Instances.put;
 import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** An instance with less memory than the others. */
@@ -82,11 +93,83 @@ class WeakInstanceTests extends OnPostgres {
 				Long.toHexString(worker.status().memberId()), "23 MB");
 
 		worker.close();
-		put(web, "meanwhile", QUARTER_MEGABYTE);
+		fill(web, 18);
 		assertThat(size(web)).isEqualTo(size);
 		assertThat(web.status().space().limitedBy()).isEmpty();
 
-		assertThat(size(start(SMALL))).isEqualTo(size(web)).isBetween(limited + (1 << 20), limited + (2 << 20));
+		assertThat(size(start(SMALL))).isEqualTo(size(web)).isEqualTo(limited);
+	}
+
+	@Test
+	void largerHeapHelpsAtOnceAndCanBeRolledBackForHalfAnHour() {
+		try (KvServer old = start(SMALL)) {
+			fill(old, 20);
+		}
+		try (KvServer larger = start(LARGE)) {
+			fill(larger, 26);
+		}
+		start(SMALL).close();
+
+		AtomicLong skipped = new AtomicLong();
+		KvServer web = this.instances.start(
+				(database, options) -> options.memoryBytes(LARGE << 20).clock(() -> System.nanoTime() + skipped.get()));
+		skipped.set(TimeUnit.MINUTES.toNanos(31));
+		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(web, "later", "") > 0);
+
+		refusedMegabytes(SMALL);
+	}
+
+	@Test
+	void oneLargeDeletionIsNoReasonAfterTheNextWrite() {
+		KvServer web = start(2 * LARGE);
+		IntStream.range(0, 160).forEach((i) -> put(web, "a" + i + QUARTER_MEGABYTE, ""));
+		join(web.store()
+			.deleteRange(DeleteRangeRequest.newBuilder()
+				.setKey(ByteString.copyFromUtf8("a"))
+				.setRangeEnd(ByteString.copyFromUtf8("b"))
+				.build()));
+		awaitSnapshot();
+		assertThatThrownBy(() -> start(SMALL)).hasMessageContaining("Write any key");
+
+		put(web, "any", "");
+		KvServer job = start(SMALL);
+
+		put(web, "still", "accepted");
+		assertThat(get(job, "still")).isEqualTo(get(web, "still"));
+		assertThat(job.status().space().size()).isEqualTo(web.status().space().size());
+	}
+
+	@Test
+	void advisesTheHeapForTheDataAndNotForTheWholeSize() {
+		fill(start(3 * LARGE), 40);
+		awaitSnapshot();
+
+		long advised = refusedMegabytes(SMALL);
+
+		assertThat(advised).isLessThan(2 * LARGE);
+		assertThatThrownBy(() -> start(SMALL)).hasMessageContaining("-Xmx%dm (the command: -Xmx%dm)", 2 * advised,
+				12 + (8 * advised + 6) / 7);
+		assertThat(start(advised).status().keys()).isEqualTo(160);
+	}
+
+	@Test
+	void fileWithTooMuchHistoryIsRestoredAfterACompaction(@TempDir Path directory) throws IOException {
+		try (KvServer source = KvServer.open(KvServerOptions.builder().memoryBytes(LARGE << 20).build())) {
+			IntStream.range(0, 180).forEach((i) -> put(source, "changing", QUARTER_MEGABYTE));
+			Path whole = source.saveSnapshot(directory.resolve("whole.db")).file();
+			assertThatThrownBy(() -> restore(whole)).hasMessageContaining("etcdctl compact");
+
+			join(source.store()
+				.compact(
+						CompactionRequest.newBuilder().setRevision(put(source, "last", "")).setPhysical(true).build()));
+
+			assertThat(restore(source.saveSnapshot(directory.resolve("less.db")).file()).status().keys()).isEqualTo(2);
+		}
+	}
+
+	private KvServer restore(Path file) {
+		return this.instances.start((database, options) -> options.memoryBytes(SMALL << 20)
+			.store(options.build().store().toBuilder().restore(RestoreOptions.of(file)).build()));
 	}
 
 	@Test
@@ -96,13 +179,13 @@ class WeakInstanceTests extends OnPostgres {
 		KvServer worker = start(SMALL);
 		this.instances.network(worker).redirect(1);
 		await("its removal").until(() -> size(web) == size);
-		fill(web, 10);
+		fill(web, 30);
 
 		this.instances.network(worker).redirect(server.port());
 		await().until(() -> worker.health().reason().contains("too small"));
 		assertThat(size(web)).isEqualTo(size);
 
-		IntStream.range(0, 40).forEach((i) -> web.store().delete("key" + i, Instances.TIMEOUT));
+		IntStream.range(0, 120).forEach((i) -> web.store().delete("key" + i, Instances.TIMEOUT));
 		await("its return").until(() -> size(web) < size);
 	}
 

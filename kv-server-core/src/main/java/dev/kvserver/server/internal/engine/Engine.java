@@ -123,7 +123,7 @@ public final class Engine implements AutoCloseable {
 				consensus.leadership()::term);
 		this.leaseTimes = new LeaseTimes(this.state.lessor(), options.clock(), consensus);
 		this.watches = openWatches(options, store, this.headers, this.data.memberId());
-		resources.heap().count(this.watches::heapBytes);
+		resources.heap().countLocal(this.watches::heapBytes);
 		this.watchThread = resources.scheduler().dedicated("kv-watch", this.watches);
 		this.watches.onWork(this.watchThread::wakeUp);
 		this.watchThread.start();

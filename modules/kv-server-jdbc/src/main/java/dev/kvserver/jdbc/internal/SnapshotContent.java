@@ -3,9 +3,12 @@ package dev.kvserver.jdbc.internal;
 import java.util.HashSet;
 import java.util.Set;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import dev.kvserver.jdbc.internal.log.HeapCapacity;
 import dev.kvserver.proto.databasepb.SnapshotPart;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.failure.StorageException;
@@ -21,17 +24,17 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
  */
 final class SnapshotContent {
 
-	/** What a key takes in the set, besides its bytes. */
-	private static final int ENTRY_BYTES = 88;
+	/** What a hash takes in the set. */
+	private static final long ENTRY_BYTES = 104;
 
 	private final MemoryStorage target;
 
 	private final boolean withHistory;
 
-	/** The keys of which a change was seen, but not yet the creation. */
-	private final Set<ByteString> seen = new HashSet<>();
+	/** The hashes of the keys of which a change was seen, but not yet the creation. */
+	private final Set<HashCode> seen = new HashSet<>();
 
-	private long seenBytes;
+	private long deletionBytes;
 
 	private long lastRevision;
 
@@ -53,19 +56,24 @@ final class SnapshotContent {
 		}
 	}
 
-	/** Like a compaction, this keeps the deletions of the last revision. */
+	/**
+	 * Like a compaction, this keeps the deletions of the last revision, up to a limit.
+	 */
 	private boolean keeps(byte[] storedKey, KeyValue change) {
 		long revision = Revision.decode(storedKey).main();
 		this.lastRevision = Math.max(this.lastRevision, revision);
-		long bytes = ENTRY_BYTES + (long) change.getKey().size();
-		boolean newest = this.seen.add(change.getKey());
-		this.seenBytes += newest ? bytes : 0;
+		HashCode key = Hashing.sha256().hashBytes(change.getKey().asReadOnlyByteBuffer());
+		boolean newest = this.seen.add(key);
 		if (change.getVersion() == 1) {
 			// Only a deletion can precede it.
-			this.seen.remove(change.getKey());
-			this.seenBytes -= bytes;
+			this.seen.remove(key);
 		}
-		return revision == this.lastRevision || (newest && !Revision.isTombstone(storedKey));
+		boolean deletion = Revision.isTombstone(storedKey);
+		if (revision == this.lastRevision && this.deletionBytes < HeapCapacity.DELETION_BYTES_MAX) {
+			this.deletionBytes += deletion ? (long) storedKey.length + change.getKey().size() : 0;
+			return true;
+		}
+		return newest && !deletion;
 	}
 
 	private static KeyValue parse(ByteString stored) {
@@ -79,7 +87,7 @@ final class SnapshotContent {
 
 	/** Returns the memory that loading takes so far. */
 	long heapBytes() {
-		return this.target.heapBytes() + this.seenBytes;
+		return this.target.heapBytes() + this.seen.size() * ENTRY_BYTES;
 	}
 
 }

@@ -109,8 +109,7 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 			}
 			restored.into(target, false);
 		}
-		// The index of the keys is still to be built.
-		HeapCapacity.of(this.options).require(target.heapBytes(), 2 * target.heapBytes());
+		HeapCapacity.of(this.options).requireRestored(target.heapBytes());
 	}
 
 	/** Fills an empty storage, and returns the snapshot that it then contains. */
@@ -127,7 +126,9 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 					header.getWriter(), this.build);
 		}
 		HeapCapacity capacity = HeapCapacity.of(this.options);
-		long sizeBytes = Math.max(header.getSize().getBytes(), header.getHeapBytes());
+		// A snapshot that was restored from a file has no size yet.
+		long sizeBytes = header.hasSize() ? HeapCapacity.ampleBytes(header.getDataBytes(), header.getSize().getBytes())
+				: header.getHeapBytes();
 		boolean withHistory = capacity.holdsHistory(header);
 		capacity.require(Math.min(header.getDataBytes(), header.getHeapBytes()), sizeBytes);
 		SnapshotContent content = new SnapshotContent(target, withHistory);

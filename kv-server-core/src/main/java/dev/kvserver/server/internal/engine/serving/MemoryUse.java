@@ -7,12 +7,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.report.KvMemoryStatus;
-import org.jspecify.annotations.Nullable;
 
 /** Reads how much of its memory plan a server uses. Any thread; does not block. */
 public final class MemoryUse {
@@ -25,7 +26,7 @@ public final class MemoryUse {
 			Map<MemoryShare, Long> others) {
 		KvPort.Usage clients = (port != null) ? port.usage() : new KvPort.Usage(0, 0, 0);
 		Map<MemoryShare, Long> used = new EnumMap<>(MemoryShare.class);
-		used.put(MemoryShare.DATA, (engine != null) ? engine.heap().bytes() : 0);
+		used.put(MemoryShare.DATA, (engine != null) ? engine.heap().totalBytes() : 0);
 		used.put(MemoryShare.RESPONSES, (engine != null) ? engine.memory().bytes() : clients.responseBytes());
 		used.put(MemoryShare.REQUESTS, clients.requestBytes());
 		used.put(MemoryShare.OPEN, clients.openBytes());

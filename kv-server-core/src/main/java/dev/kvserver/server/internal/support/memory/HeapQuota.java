@@ -13,13 +13,20 @@ import org.slf4j.LoggerFactory;
  * all keys, data in memory, leases, users and watches. It includes the memory for
  * deleting all keys at once.
  * <p>
+ * Where the {@linkplain #limit limit} is below the share of this server, what only this
+ * server holds takes the difference first, and just the rest counts against the limit.
+ * <p>
  * Thread-safe; no method blocks.
  */
 public final class HeapQuota {
 
 	private static final Logger logger = LoggerFactory.getLogger(HeapQuota.class);
 
+	private final long shareBytes;
+
 	private volatile long bytesMax;
+
+	private volatile LongSupplier local = () -> 0;
 
 	private volatile String limitedBy = "";
 
@@ -29,6 +36,7 @@ public final class HeapQuota {
 
 	/** Creates a limit of so many bytes. */
 	public HeapQuota(long bytesMax) {
+		this.shareBytes = bytesMax;
 		this.bytesMax = bytesMax;
 	}
 
@@ -38,6 +46,11 @@ public final class HeapQuota {
 	 */
 	public void count(LongSupplier bytes) {
 		this.parts.add(bytes);
+	}
+
+	/** Sets the part that is not replicated. It is called often, by any thread. */
+	public void countLocal(LongSupplier bytes) {
+		this.local = bytes;
 	}
 
 	/**
@@ -60,8 +73,18 @@ public final class HeapQuota {
 		return this.bytesMax;
 	}
 
-	/** Returns the approximate memory in use, in bytes. */
+	/** Returns the approximate memory that counts against the limit, in bytes. */
 	public long bytes() {
+		long spare = Math.max(0, this.shareBytes - this.bytesMax);
+		return replicatedBytes() + Math.max(0, this.local.getAsLong() - spare);
+	}
+
+	/** Returns the approximate memory in use, in bytes. */
+	public long totalBytes() {
+		return replicatedBytes() + this.local.getAsLong();
+	}
+
+	private long replicatedBytes() {
 		long bytes = 0;
 		for (int i = 0; i < this.parts.size(); i++) {
 			bytes += this.parts.get(i).getAsLong();
@@ -100,8 +123,8 @@ public final class HeapQuota {
 	private void log(boolean now, long used) {
 		if (now) {
 			logger.warn("Keys, leases and watches use {} MB of the heap, and the limit is {} MB. Writes that need "
-					+ "memory are rejected until keys are deleted and compacted, " + "or the server gets more memory",
-					used >> 20, this.bytesMax >> 20);
+					+ "memory are rejected until keys are deleted and compacted, or the server gets more memory{}",
+					used >> 20, this.bytesMax >> 20, this.limitedBy.isEmpty() ? "" : ". " + this.limitedBy);
 		}
 		else {
 			logger.info("The heap has memory for further keys again. Writes are accepted");

@@ -39,9 +39,9 @@ public final class HealthRoute {
 		}
 		boolean serializable = request.first("serializable").equals("true");
 		if (!serializable && !check.hasLeader()) {
-			String outage = check.databaseOutage();
+			// This needs no login, so the address and the message are left out.
 			return CompletableFuture
-				.completedFuture(unhealthy(outage.isEmpty() ? "RAFT NO LEADER" : "DATABASE ERROR:" + outage));
+				.completedFuture(unhealthy(check.databaseOutage().isEmpty() ? "RAFT NO LEADER" : "DATABASE ERROR"));
 		}
 		return check.readError(serializable)
 			.thenApply((error) -> error.isEmpty() ? KvHttpResponse.text(200, body("true", ""))

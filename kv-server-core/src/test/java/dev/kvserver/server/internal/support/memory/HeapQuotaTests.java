@@ -15,9 +15,28 @@ class HeapQuotaTests {
 	private final HeapQuota memory = new HeapQuota(160);
 
 	@Test
+	void watchesCountAgainstTheOwnShareAndKeysAgainstTheLimit() {
+		this.memory.count(this.keys::get);
+		this.memory.countLocal(this.watches::get);
+		this.memory.limit(40, "another server");
+		this.keys.set(10);
+		this.watches.set(120);
+		assertThat(this.memory.isFull()).isFalse();
+		assertThat(this.memory.bytes()).isEqualTo(10);
+		assertThat(this.memory.totalBytes()).isEqualTo(130);
+
+		this.watches.set(150);
+		assertThat(this.memory.isFull()).isTrue();
+
+		this.watches.set(0);
+		this.keys.set(40);
+		assertThat(this.memory.isFull()).isTrue();
+	}
+
+	@Test
 	void isFullUntilASixteenthIsReleased() {
 		this.memory.count(this.keys::get);
-		this.memory.count(this.watches::get);
+		this.memory.countLocal(this.watches::get);
 		this.keys.set(100);
 		this.watches.set(59);
 		assertThat(this.memory.isFull()).isFalse();

@@ -1,5 +1,8 @@
 package dev.kvserver.jdbc.internal.log;
 
+import java.util.function.LongUnaryOperator;
+
+import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.options.KvServerOptions;
@@ -8,6 +11,12 @@ import dev.kvserver.server.options.MemoryShare;
 
 /** The memory that this instance has for the data. Immutable. */
 public final class HeapCapacity {
+
+	/** How much of the last revision's deletions a start without history loads. */
+	public static final long DELETION_BYTES_MAX = 1 << 20;
+
+	static final String JOB_ADVICE = "A job can instead use a running instance, with 'kv.server.mode=external' and "
+			+ "'kv.client.endpoints'";
 
 	private static final long MEGABYTE = 1 << 20;
 
@@ -25,6 +34,11 @@ public final class HeapCapacity {
 
 	public static HeapCapacity of(KvServerOptions options) {
 		return new HeapCapacity(options);
+	}
+
+	/** Returns the lowest size at which data is as safe from eviction as it is now. */
+	public static long ampleBytes(long dataBytes, long sizeBytes) {
+		return Math.min(sizeBytes, SpaceFields.AMPLE_FACTOR * dataBytes);
 	}
 
 	/** Returns the share of the heap for keys, leases and watchers. */
@@ -54,26 +68,44 @@ public final class HeapCapacity {
 	/**
 	 * Refuses data before it fills the heap, which the application needs, too.
 	 * @param usedBytes the heap that the data takes so far
-	 * @param sizeBytes the size of the store, within which the rest of it has kept
+	 * @param sizeBytes the size that the data is known to need
 	 */
 	public void require(long usedBytes, long sizeBytes) {
 		if (!holds(usedBytes)) {
-			throw tooSmall(Math.max(usedBytes, sizeBytes));
+			throw tooSmall(Math.max(usedBytes, sizeBytes), JOB_ADVICE);
+		}
+	}
+
+	/** Refuses the content of a file, for which the index is still to be built. */
+	public void requireRestored(long usedBytes) {
+		if (!holds(usedBytes)) {
+			throw tooSmall(2 * usedBytes, "The history in the restored file counts as data. To leave it out, run "
+					+ "'etcdctl compact --physical' with the current revision before 'etcdctl snapshot save'");
 		}
 	}
 
 	/** Returns the failure that names the memory for a store of a size. */
-	StorageException tooSmall(long sizeBytes) {
+	StorageException tooSmall(long sizeBytes, String alternative) {
 		long megabytes = this.options.memoryBytes() / MEGABYTE;
 		for (long lack = sizeBytes - this.bytes; lack > 0; lack = sizeBytes - bytesWith(megabytes)) {
 			megabytes += lack / MEGABYTE + 1;
 		}
 		return new StorageException("""
 				The heap of this instance is too small for the store in the database. It has %d MB for the data, \
-				which needs %d MB so that nothing is evicted or refused. Start it with -Xmx%dm. If you set \
-				'kv.server.memory' (the command: --memory-bytes), raise that to %dMB. A job can instead use a running \
-				instance, with 'kv.server.mode=external' and 'kv.client.endpoints'""".formatted(this.bytes / MEGABYTE,
-				sizeBytes / MEGABYTE, 2 * megabytes, megabytes), null);
+				which needs %d MB so that nothing is evicted or refused. Start it with -Xmx%dm (the command: \
+				-Xmx%dm). If you set 'kv.server.memory' (the command: --memory-bytes), raise that to %dMB. %s\
+				""".formatted(this.bytes / MEGABYTE, sizeBytes / MEGABYTE,
+				heapFor(megabytes, MemoryPlan::inApplication), heapFor(megabytes, MemoryPlan::inOwnProcess), megabytes,
+				alternative), null);
+	}
+
+	/** Returns the megabytes of the heap of which a server gets so many. */
+	private static long heapFor(long megabytes, LongUnaryOperator share) {
+		long heap = megabytes;
+		while (share.applyAsLong(heap * MEGABYTE) < megabytes * MEGABYTE) {
+			heap++;
+		}
+		return heap;
 	}
 
 	private long bytesWith(long megabytes) {

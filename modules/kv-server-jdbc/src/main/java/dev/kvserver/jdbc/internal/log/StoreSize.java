@@ -3,9 +3,11 @@ package dev.kvserver.jdbc.internal.log;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-import com.google.common.primitives.Longs;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.databasepb.Batch;
@@ -23,17 +25,21 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
  * size, and evict long before the store is full, so it is not enough that the data fits.
  * The size therefore follows the smallest heap, but never falls below what the data
  * <em>needs</em>, and an instance that cannot hold that size does not join. The data
- * needs the least of three sizes:
- * <ul>
- * <li>The current one.
- * <li>{@link SpaceFields#AMPLE_FACTOR} times the data, without its history.
- * <li>What it needed when the size last changed, plus that factor times its growth since
- * then. So the smallest instance can restart, and a larger heap can be rolled back.
- * </ul>
+ * needs {@link SpaceFields#AMPLE_FACTOR} times its bytes without the history, and at most
+ * the current size.
+ * <p>
+ * The size rises at once, since the store may be full. For half an hour, it can return to
+ * the previous one if the data merely fits. So the smallest instance can pause or
+ * restart, and a larger heap can be rolled back.
+ * <p>
  * All instances derive the same size from the log, and it outlasts them. Used by the
  * thread of the log, or under the lock of the {@link LogFollower}.
  */
 final class StoreSize {
+
+	private static final Logger logger = LoggerFactory.getLogger(StoreSize.class);
+
+	private static final long RETURN_NANOS = TimeUnit.MINUTES.toNanos(30);
 
 	/** The index does not add up the lengths of keys apart from those of their values. */
 	private static final int KEY_BYTES = 80;
@@ -45,6 +51,9 @@ final class StoreSize {
 	private final HeapCapacity capacity;
 
 	private SizeCheckpoint size;
+
+	/** When this engine has learned of the current size. */
+	private long changedNanos;
 
 	private Map<Long, Instance> instances;
 
@@ -63,8 +72,29 @@ final class StoreSize {
 		this.capacity = HeapCapacity.of(parts.options());
 		this.size = loaded.getSize();
 		this.instances = instances;
+		this.changedNanos = nanoTime();
 		if (!this.capacity.holdsHistory(loaded)) {
 			discardHistory();
+			if (this.store.historySize().obsoleteBytes() >= HeapCapacity.DELETION_BYTES_MAX) {
+				// A watcher of the last revision would miss some of its deletions.
+				this.discardedRevision++;
+			}
+		}
+	}
+
+	private long nanoTime() {
+		return this.parts.options().clock().nanoTime();
+	}
+
+	/** Follows what {@link #admit} has added to a row of any instance. */
+	void follow(Batch row) {
+		if (row.getForgetsSize()) {
+			this.size = this.size.toBuilder().clearPreviousBytes().build();
+		}
+		if (row.getCompactRevision() != 0 && !this.loading) {
+			logger.warn("{} (member {}) has no room for the history, and compacts it on all instances at revision {}",
+					this.instances.getOrDefault(row.getWriter(), row.getJoin()).getMember().getName(),
+					Long.toHexString(row.getWriter()), row.getCompactRevision());
 		}
 	}
 
@@ -72,16 +102,12 @@ final class StoreSize {
 	void list(Map<Long, Instance> listed) {
 		boolean joined = !this.instances.keySet().containsAll(listed.keySet());
 		this.instances = listed;
-		long needed = neededBytes();
 		// Only an instance that joins has seen to it that the history fits a lower size.
-		long bytes = Math.max(capacities().min().orElse(0), joined ? needed : this.size.getBytes());
+		long bytes = Math.max(capacities().min().orElse(0), joined ? neededBytes() : this.size.getBytes());
 		if (bytes != this.size.getBytes()) {
-			// Nothing is known about data that was restored from a file.
-			this.size = SizeCheckpoint.newBuilder()
-				.setBytes(bytes)
-				.setNeededBytes((this.size.getBytes() != 0) ? needed : Math.min(bytes, ampleBytes()))
-				.setDataBytes(dataBytes())
-				.build();
+			long previous = (lowestBytes() < bytes) ? lowestBytes() : 0;
+			this.size = SizeCheckpoint.newBuilder().setBytes(bytes).setPreviousBytes(previous).build();
+			this.changedNanos = nanoTime();
 		}
 		this.parts.heap().limit(bytes, limitedBy());
 	}
@@ -91,18 +117,22 @@ final class StoreSize {
 	}
 
 	private long neededBytes() {
-		long growth = Math.max(0, dataBytes() - this.size.getDataBytes());
-		return Longs.min(this.size.getBytes(), ampleBytes(),
-				this.size.getNeededBytes() + SpaceFields.AMPLE_FACTOR * growth);
+		return Math.min(ampleBytes(), Math.max(lowestBytes(), dataBytes()));
+	}
+
+	/** Returns the lowest size that the store has had recently. */
+	private long lowestBytes() {
+		return (this.size.getPreviousBytes() != 0) ? this.size.getPreviousBytes() : this.size.getBytes();
 	}
 
 	private long ampleBytes() {
-		return SpaceFields.AMPLE_FACTOR * dataBytes();
+		return HeapCapacity.ampleBytes(dataBytes(), this.size.getBytes());
 	}
 
 	/** Estimates the current data, whatever the history and the JVM are. Any thread. */
 	long dataBytes() {
 		return this.store.historySize().liveBytes() + this.parts.state().lessor().heapBytes()
+				+ this.parts.state().auth().heapBytes()
 				+ this.store.view().keyCount() * this.store.keyCost(KEY_BYTES).heapBytes();
 	}
 
@@ -131,7 +161,7 @@ final class StoreSize {
 		}
 		// Otherwise the others keep within a size that this instance can hold.
 		if (!isListed() || this.size.getBytes() > this.capacity.sizeMax()) {
-			this.capacity.require(this.parts.heap().bytes(), this.size.getBytes());
+			this.capacity.require(this.parts.heap().bytes(), ampleBytes());
 		}
 	}
 
@@ -141,20 +171,26 @@ final class StoreSize {
 
 	private void discardHistory() {
 		this.parts.apply().discardHistory();
-		this.discardedRevision = this.store.revision();
+		this.discardedRevision = Math.max(this.discardedRevision, this.store.revision());
 	}
 
 	/**
 	 * Checks a row of this instance before it is sent, and adds a compaction if this
-	 * instance has no room for the history.
+	 * instance has no room for the history, or the end of the previous size.
 	 * @throws StorageException if the instance is not listed, and its heap is too small
 	 */
 	Batch admit(Batch row) {
+		if (this.store.revision() < this.discardedRevision) {
+			throw new StorageException("""
+					The heap of this instance is too small for the keys that the last write has deleted, which the \
+					store keeps until the next one. Write any key through another instance, or increase the heap \
+					(-Xmx)""", null);
+		}
 		boolean compacting = lacksHistory();
 		if (!isListed()) {
 			long bytes = Math.max(capacities().reduce(this.capacity.bytes(), Math::min), neededBytes());
 			if (bytes > this.capacity.sizeMax()) {
-				throw this.capacity.tooSmall(bytes);
+				throw this.capacity.tooSmall(ampleBytes(), HeapCapacity.JOB_ADVICE);
 			}
 			compacting |= bytes < this.size.getBytes() && this.store.heapBytes() - dataBytes() > bytes / 8;
 		}
@@ -163,7 +199,11 @@ final class StoreSize {
 			discardHistory();
 		}
 		this.loading = false;
-		return compacting ? row.toBuilder().setCompactRevision(this.store.revision()).build() : row;
+		if (compacting) {
+			return row.toBuilder().setCompactRevision(this.store.revision()).build();
+		}
+		boolean forgetting = this.size.getPreviousBytes() != 0 && nanoTime() - this.changedNanos > RETURN_NANOS;
+		return (forgetting && isListed()) ? row.toBuilder().setForgetsSize(true).build() : row;
 	}
 
 	/** Whether clients could ask for revisions that this engine has discarded. */

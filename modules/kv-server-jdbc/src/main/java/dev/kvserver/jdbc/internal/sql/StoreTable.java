@@ -72,17 +72,10 @@ public record StoreTable(DatabaseConnection connection) {
 				return clusterId(token);
 			}
 			catch (SQLException ex) {
-				if (Dialect.isMissingColumn(ex)) {
-					throw new StorageException("""
-							The table %s in %s is not one of KV Server. Give the store other names with \
-							'kv.server.store.jdbc.table-prefix' (the command: --database-table-prefix)\
-							""".formatted(this.connection.withPrefix("kv_store"), this.connection.database().address()),
-							ex);
-				}
-				if (!Dialect.isMissingTable(ex)) {
-					throw ex;
-				}
+				requireMissing("kv_store", ex);
 			}
+			requireOwn("kv_log", "seq, id, previous_id, total_bytes, payload");
+			requireOwn("kv_snapshot", "id, part, seq, row_id, created, checksum, payload");
 			if (!create) {
 				throw missing("Run the script %s, or let the server create them by not setting "
 					.formatted(this.connection.dialect().script())
@@ -100,6 +93,28 @@ public record StoreTable(DatabaseConnection connection) {
 		}
 		throw missing("They could not be created: %s. Allow the user to create them, or run the script %s"
 			.formatted(requireNonNull(failure).getMessage(), this.connection.dialect().script()), failure);
+	}
+
+	/** Keeps the script from changing a table of somebody else. */
+	private void requireOwn(String table, String columns) throws SQLException {
+		try {
+			this.connection.query("SELECT " + columns + " FROM " + table + " WHERE 1 = 0", (row) -> true);
+		}
+		catch (SQLException ex) {
+			requireMissing(table, ex);
+		}
+	}
+
+	private void requireMissing(String table, SQLException failure) throws SQLException {
+		if (Dialect.isMissingColumn(failure)) {
+			throw new StorageException("""
+					The table %s in %s is not one of KV Server. Give the store other names with \
+					'kv.server.store.jdbc.table-prefix' (the command: --database-table-prefix)\
+					""".formatted(this.connection.withPrefix(table), this.connection.database().address()), failure);
+		}
+		if (!Dialect.isMissingTable(failure)) {
+			throw failure;
+		}
 	}
 
 	private StorageException missing(String remedy, @Nullable SQLException cause) {

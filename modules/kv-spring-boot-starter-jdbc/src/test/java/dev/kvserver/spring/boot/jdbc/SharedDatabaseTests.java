@@ -131,8 +131,8 @@ class SharedDatabaseTests {
 			URI health = URI.create("http://127.0.0.1:" + shop.getBean(KvServer.class).port() + "/health");
 			assertThat(
 					this.http.send(HttpRequest.newBuilder(health).build(), HttpResponse.BodyHandlers.ofString()).body())
-				.contains("DATABASE ERROR:The database " + address)
-				.doesNotContain(Postgres.PASSWORD);
+				.contains("\"DATABASE ERROR\"")
+				.doesNotContain(address, Postgres.PASSWORD);
 			assertThat(get(shop, "/actuator/health/liveness").statusCode()).isEqualTo(200);
 			assertThat(get(shop, "/actuator/health/readiness").statusCode()).isEqualTo(200);
 			assertThat(meters.get("kv.database.up").gauge().value()).isZero();
