@@ -3,8 +3,6 @@ package dev.kvserver.jdbc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
@@ -14,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -93,7 +90,7 @@ class WeakInstanceTests extends OnPostgres {
 				Long.toHexString(worker.status().memberId()), "23 MB");
 
 		worker.close();
-		fill(web, 18);
+		fill(web, 14);
 		assertThat(size(web)).isEqualTo(size);
 		assertThat(web.status().space().limitedBy()).isEmpty();
 
@@ -101,20 +98,24 @@ class WeakInstanceTests extends OnPostgres {
 	}
 
 	@Test
-	void largerHeapHelpsAtOnceAndCanBeRolledBackForHalfAnHour() {
+	void largerHeapHelpsAtOnceAndCanBeRolledBackUntilTheDataHasGrown() {
 		try (KvServer old = start(SMALL)) {
 			fill(old, 20);
 		}
 		try (KvServer larger = start(LARGE)) {
-			fill(larger, 26);
+			fill(larger, 22);
 		}
 		start(SMALL).close();
 
-		AtomicLong skipped = new AtomicLong();
-		KvServer web = this.instances.start(
-				(database, options) -> options.memoryBytes(LARGE << 20).clock(() -> System.nanoTime() + skipped.get()));
-		skipped.set(TimeUnit.MINUTES.toNanos(31));
-		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(web, "later", "") > 0);
+		fill(start(LARGE), 26);
+		refusedMegabytes(SMALL);
+	}
+
+	@Test
+	void jobThatHasRunOnAnEmptyStoreIsRefusedOnceThereIsData() {
+		KvServer web = start(LARGE);
+		start(SMALL).close();
+		fill(web, 10);
 
 		refusedMegabytes(SMALL);
 	}

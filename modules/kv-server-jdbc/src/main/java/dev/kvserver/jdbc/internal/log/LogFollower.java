@@ -100,7 +100,7 @@ final class LogFollower {
 			if (row.batch().getCompactRevision() != 0) {
 				compactAt(row.batch().getCompactRevision());
 			}
-			this.size.follow(row.batch());
+			this.size.report(row.batch());
 			changed |= updateMembers();
 			boolean written = take(counting);
 			changed |= written;

@@ -3,7 +3,6 @@ package dev.kvserver.jdbc.internal.log;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 import org.slf4j.Logger;
@@ -28,8 +27,8 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
  * needs {@link SpaceFields#AMPLE_FACTOR} times its bytes without the history, and at most
  * the current size.
  * <p>
- * The size rises at once, since the store may be full. For half an hour, it can return to
- * the previous one if the data merely fits. So the smallest instance can pause or
+ * The size rises at once, since the store may be full. It can return to the previous one
+ * until the data has grown by an eighth of that. So the smallest instance can pause or
  * restart, and a larger heap can be rolled back.
  * <p>
  * All instances derive the same size from the log, and it outlasts them. Used by the
@@ -38,8 +37,6 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
 final class StoreSize {
 
 	private static final Logger logger = LoggerFactory.getLogger(StoreSize.class);
-
-	private static final long RETURN_NANOS = TimeUnit.MINUTES.toNanos(30);
 
 	/** The index does not add up the lengths of keys apart from those of their values. */
 	private static final int KEY_BYTES = 80;
@@ -51,9 +48,6 @@ final class StoreSize {
 	private final HeapCapacity capacity;
 
 	private SizeCheckpoint size;
-
-	/** When this engine has learned of the current size. */
-	private long changedNanos;
 
 	private Map<Long, Instance> instances;
 
@@ -72,7 +66,6 @@ final class StoreSize {
 		this.capacity = HeapCapacity.of(parts.options());
 		this.size = loaded.getSize();
 		this.instances = instances;
-		this.changedNanos = nanoTime();
 		if (!this.capacity.holdsHistory(loaded)) {
 			discardHistory();
 			if (this.store.historySize().obsoleteBytes() >= HeapCapacity.DELETION_BYTES_MAX) {
@@ -82,15 +75,8 @@ final class StoreSize {
 		}
 	}
 
-	private long nanoTime() {
-		return this.parts.options().clock().nanoTime();
-	}
-
-	/** Follows what {@link #admit} has added to a row of any instance. */
-	void follow(Batch row) {
-		if (row.getForgetsSize()) {
-			this.size = this.size.toBuilder().clearPreviousBytes().build();
-		}
+	/** Logs a compaction that {@link #admit} has added to a row of any instance. */
+	void report(Batch row) {
 		if (row.getCompactRevision() != 0 && !this.loading) {
 			logger.warn("{} (member {}) has no room for the history, and compacts it on all instances at revision {}",
 					this.instances.getOrDefault(row.getWriter(), row.getJoin()).getMember().getName(),
@@ -105,9 +91,14 @@ final class StoreSize {
 		// Only an instance that joins has seen to it that the history fits a lower size.
 		long bytes = Math.max(capacities().min().orElse(0), joined ? neededBytes() : this.size.getBytes());
 		if (bytes != this.size.getBytes()) {
-			long previous = (lowestBytes() < bytes) ? lowestBytes() : 0;
-			this.size = SizeCheckpoint.newBuilder().setBytes(bytes).setPreviousBytes(previous).build();
-			this.changedNanos = nanoTime();
+			SizeCheckpoint.Builder next = this.size.toBuilder();
+			if (bytes <= lowestBytes()) {
+				next.clear();
+			}
+			else if (!canReturn()) {
+				next.setPreviousBytes(this.size.getBytes()).setPreviousDataBytes(dataBytes());
+			}
+			this.size = next.setBytes(bytes).build();
 		}
 		this.parts.heap().limit(bytes, limitedBy());
 	}
@@ -120,9 +111,14 @@ final class StoreSize {
 		return Math.min(ampleBytes(), Math.max(lowestBytes(), dataBytes()));
 	}
 
-	/** Returns the lowest size that the store has had recently. */
+	/** Returns the lowest size that the store has had with about as much data. */
 	private long lowestBytes() {
-		return (this.size.getPreviousBytes() != 0) ? this.size.getPreviousBytes() : this.size.getBytes();
+		return canReturn() ? this.size.getPreviousBytes() : this.size.getBytes();
+	}
+
+	private boolean canReturn() {
+		long previous = this.size.getPreviousBytes();
+		return previous != 0 && dataBytes() - this.size.getPreviousDataBytes() <= previous / 8;
 	}
 
 	private long ampleBytes() {
@@ -176,7 +172,7 @@ final class StoreSize {
 
 	/**
 	 * Checks a row of this instance before it is sent, and adds a compaction if this
-	 * instance has no room for the history, or the end of the previous size.
+	 * instance has no room for the history.
 	 * @throws StorageException if the instance is not listed, and its heap is too small
 	 */
 	Batch admit(Batch row) {
@@ -199,11 +195,7 @@ final class StoreSize {
 			discardHistory();
 		}
 		this.loading = false;
-		if (compacting) {
-			return row.toBuilder().setCompactRevision(this.store.revision()).build();
-		}
-		boolean forgetting = this.size.getPreviousBytes() != 0 && nanoTime() - this.changedNanos > RETURN_NANOS;
-		return (forgetting && isListed()) ? row.toBuilder().setForgetsSize(true).build() : row;
+		return compacting ? row.toBuilder().setCompactRevision(this.store.revision()).build() : row;
 	}
 
 	/** Whether clients could ask for revisions that this engine has discarded. */

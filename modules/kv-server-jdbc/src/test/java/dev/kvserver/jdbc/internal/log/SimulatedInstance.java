@@ -4,11 +4,10 @@ import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.jdbc.JdbcDatabase;
-import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.Scheduler;
@@ -154,10 +153,10 @@ final class SimulatedInstance {
 	}
 
 	/** Only gives the database its address, and never starts. */
-	private static StorePool unusedPool() {
-		HikariConfig config = new HikariConfig();
-		config.setJdbcUrl("jdbc:postgresql:simulated");
-		return new StorePool(config);
+	private static HikariDataSource unusedPool() {
+		HikariDataSource closed = new HikariDataSource();
+		closed.close();
+		return closed;
 	}
 
 }
