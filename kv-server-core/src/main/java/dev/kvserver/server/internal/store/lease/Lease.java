@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,9 @@ public final class Lease {
 	private final long ttlSeconds;
 
 	private volatile long deadlineNanos = NOT_STARTED;
+
+	/** The deadline that was replaced by {@link #EXPIRED}. */
+	private volatile long missedNanos;
 
 	private volatile KeySet keys = KeySet.EMPTY;
 
@@ -225,7 +229,11 @@ public final class Lease {
 		if (deadline == EXPIRED) {
 			return true;
 		}
-		return deadline != NOT_STARTED && nowNanos - deadline >= 0 && DEADLINE.compareAndSet(this, deadline, EXPIRED);
+		if (deadline == NOT_STARTED || nowNanos - deadline < 0) {
+			return false;
+		}
+		this.missedNanos = deadline;
+		return DEADLINE.compareAndSet(this, deadline, EXPIRED);
 	}
 
 	/**
@@ -295,6 +303,19 @@ public final class Lease {
 		while ((deadline == NOT_STARTED || deadline == EXPIRED || deadline - extended < 0)
 				&& !DEADLINE.compareAndSet(this, deadline, extended));
 		refuseWaiters();
+	}
+
+	/**
+	 * See {@link Lessor#prolongAll}. A lease that is still past its deadline expires
+	 * again.
+	 */
+	void prolong(long nanos, long renewalNanos) {
+		long latest = deadlineAfter(this.ttlSeconds, renewalNanos);
+		DEADLINE.updateAndGet(this, (deadline) -> {
+			long from = (deadline == EXPIRED) ? this.missedNanos : deadline;
+			return (deadline == NOT_STARTED) ? deadline
+					: (from + Longs.constrainToRange(latest - from, 0, nanos)) | REAL;
+		});
 	}
 
 	/**

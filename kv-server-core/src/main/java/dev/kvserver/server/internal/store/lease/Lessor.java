@@ -329,6 +329,17 @@ public final class Lessor {
 	}
 
 	/**
+	 * Moves the deadlines of all leases, also of those that have expired here, since
+	 * renewals were held up. Any thread; O(n).
+	 * @param nanos the time to add
+	 * @param renewalNanos no lease gains more than by a renewal at this time of the clock
+	 */
+	public void prolongAll(long nanos, long renewalNanos) {
+		this.published.values().forEach((lease) -> lease.prolong(nanos, renewalNanos));
+		changed();
+	}
+
+	/**
 	 * Finds a lease as of the published revision. Any thread.
 	 * @param id the id
 	 * @return the lease, or {@code null} if there is none

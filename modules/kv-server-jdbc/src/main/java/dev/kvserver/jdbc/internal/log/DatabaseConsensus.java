@@ -48,7 +48,7 @@ public final class DatabaseConsensus implements Consensus {
 	private static final Logger logger = LoggerFactory.getLogger(DatabaseConsensus.class);
 
 	/** As in etcd with its default election timeout. */
-	static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
+	private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
 	/** A database that does not answer must not delay the end of the server. */
 	private static final Executor AFTER_GRACE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);

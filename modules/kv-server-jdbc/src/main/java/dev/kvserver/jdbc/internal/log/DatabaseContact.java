@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
  * slow itself or the database was, so it assumes that the renewals of all instances were
  * held up.
  * <ul>
- * <li>After a <b>stall</b>, they are still on their way. Decisions about leases wait
- * until the contact is steady again, or until they are older than any stall.
- * <li>After an <b>outage</b>, their callers may have given up, so the time of all leases
- * has to start again.
+ * <li>A <b>stall</b> only takes half a second from each lease. So a renewal that waits
+ * still arrives in time, and leases also end if each round stalls.
+ * <li>In an <b>outage</b>, calls have failed, and holders may not try again soon. So the
+ * time of all leases starts again.
  * </ul>
  * Used by the thread of the log, unless a method says otherwise.
  */
@@ -20,45 +20,50 @@ final class DatabaseContact {
 	static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	/** A longer gap is an outage. */
-	private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-	private static final long FOREVER_NANOS = Long.MAX_VALUE / 2;
+	static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(DatabaseLog.TIMEOUT_SECONDS);
 
 	private volatile long lastNanos;
+
+	/** The end of the last stall, or of a later round that has appended a row. */
+	private long writableNanos;
+
+	/** The end of the last stall. */
+	private long stalledNanos;
 
 	private long observedNanos;
 
 	/** Whether a round has failed since the last one that has succeeded. */
 	private boolean failed;
 
-	/** The end of the last stall. */
-	private long stalledNanos;
-
-	/** The last round in which the contact was steady. */
-	private long steadyNanos;
-
 	DatabaseContact(long nowNanos) {
 		this.lastNanos = nowNanos;
-		this.stalledNanos = nowNanos - STALL_NANOS;
-		this.steadyNanos = nowNanos;
+		this.writableNanos = nowNanos;
+		this.stalledNanos = nowNanos;
 	}
 
-	/** Counts as a stall, since writes can have failed while this instance only read. */
+	/** Makes the current gap a stall, however short it is. */
 	void failed() {
 		this.failed = true;
 	}
 
-	/** Notes that a round has succeeded, and that its rows were applied. */
-	void made(long nowNanos) {
+	/**
+	 * Notes that a round has succeeded, and that its rows were applied.
+	 * @return the time that does not count for leases, 0 without a stall. That is taken
+	 * to begin with the last append, since reads can work while writes wait
+	 */
+	long made(long nowNanos, boolean appended) {
+		long uncountedNanos = 0;
 		if (isStalled(nowNanos)) {
+			uncountedNanos = Math.max(0, nowNanos - this.writableNanos - STALL_NANOS / 2);
 			this.stalledNanos = nowNanos;
 		}
-		this.failed = false;
-		this.observedNanos += Math.min(nowNanos - this.lastNanos, STALL_NANOS);
-		this.lastNanos = nowNanos;
-		if (isSteadyFor(STALL_NANOS)) {
-			this.steadyNanos = nowNanos;
+		if (appended || isStalled(nowNanos)) {
+			this.writableNanos = nowNanos;
 		}
+		this.observedNanos += Math.min(gapNanos(nowNanos), STALL_NANOS);
+		this.lastNanos = nowNanos;
+		this.failed = false;
+		return uncountedNanos;
 	}
 
 	/**
@@ -68,41 +73,18 @@ final class DatabaseContact {
 		return this.observedNanos;
 	}
 
-	/** Whether the gap up to the given time is at least a stall. */
-	boolean isStalled(long nanos) {
-		return this.failed || nanos - this.lastNanos > STALL_NANOS;
+	/** Returns the time since the last round that has succeeded. Any thread. */
+	long gapNanos(long nowNanos) {
+		return nowNanos - this.lastNanos;
 	}
 
-	/**
-	 * Whether the gap up to the given time is an outage. If slow rounds follow each
-	 * other, but no call times out, only the first one is, or no lease would ever end.
-	 */
-	boolean isOutage(long nanos) {
-		return isLost(nanos)
-				&& (this.failed || !isSlow() || nanos - this.lastNanos > DatabaseConsensus.REQUEST_TIMEOUT_NANOS);
+	boolean isStalled(long nowNanos) {
+		return this.failed || gapNanos(nowNanos) > STALL_NANOS;
 	}
 
-	/** Whether the database has been silent for as long as an outage. Any thread. */
-	boolean isLost(long nanos) {
-		return nanos - this.lastNanos > OUTAGE_NANOS;
-	}
-
-	/** Whether the rounds of so long a time had no stall. */
-	boolean isSteadyFor(long nanos) {
-		return this.lastNanos - this.stalledNanos >= nanos;
-	}
-
-	/** Whether stalls have followed each other for as long as an outage takes. */
-	boolean isSlow() {
-		return this.lastNanos - this.steadyNanos > OUTAGE_NANOS;
-	}
-
-	/** Returns the age from which a decision of the leader may be sent. */
-	long decisionDelayNanos(long nowNanos) {
-		if (isStalled(nowNanos)) {
-			return FOREVER_NANOS;
-		}
-		return isSteadyFor(STALL_NANOS) ? 0 : OUTAGE_NANOS + STALL_NANOS;
+	/** Returns the time since the last stall. */
+	long steadyNanos(long nowNanos) {
+		return isStalled(nowNanos) ? 0 : nowNanos - this.stalledNanos;
 	}
 
 }

@@ -133,7 +133,7 @@ final class DatabaseLoop implements Agent {
 			this.follower.compact();
 		}
 		while (!this.caughtUp);
-		madeContact();
+		madeContact(false);
 		// An earlier engine of this server may have been the leader.
 		this.presence.endTerm();
 	}
@@ -146,7 +146,7 @@ final class DatabaseLoop implements Agent {
 			this.presence.addTo(row, this.clock.nanoTime());
 			requireFollowed(follow(exchange(this.caughtUp ? row.build() : null)));
 		}
-		madeContact();
+		madeContact(true);
 	}
 
 	private static void requireFollowed(boolean followed) {
@@ -169,7 +169,7 @@ final class DatabaseLoop implements Agent {
 		}
 		int work = this.follower.compact();
 		long nowNanos = this.clock.nanoTime();
-		boolean writing = (this.outbox.hasProposals(decidedNanos(nowNanos)) || this.questions.isUrgent()) && mayWrite();
+		boolean writing = (this.outbox.hasProposals() || this.questions.isUrgent()) && mayWrite();
 		boolean wanted = this.failure.isEmpty() && (writing || !this.caughtUp || !this.reads.isEmpty());
 		if (!wanted && nowNanos - this.nextRoundNanos < 0) {
 			return work;
@@ -190,7 +190,8 @@ final class DatabaseLoop implements Agent {
 			return;
 		}
 		long server = this.table.server();
-		LogTable.Page page = exchange(this.inDoubt ? row().build() : nextRow(writing, nowNanos));
+		Batch row = this.inDoubt ? row().build() : nextRow(writing, nowNanos);
+		LogTable.Page page = exchange(row);
 		this.inDoubt = this.table.server() != server;
 		if (this.inDoubt) {
 			return;
@@ -203,7 +204,7 @@ final class DatabaseLoop implements Agent {
 			this.failure = "";
 			logger.info("The database {} can be used again", this.log.location());
 		}
-		madeContact();
+		madeContact(row != null);
 		this.presence.publish();
 		if (this.table.waitsForStandby() && this.follower.hasUnconfirmedWrites()) {
 			// A read can grant a lock, so it must not see a release that can be lost.
@@ -220,25 +221,24 @@ final class DatabaseLoop implements Agent {
 		this.log.reload().run();
 	}
 
-	private void madeContact() {
+	private void madeContact(boolean appended) {
 		long nowNanos = this.clock.nanoTime();
 		long othersLaterNanos = this.backoff.reset(nowNanos);
-		if (this.contact.isOutage(nowNanos + othersLaterNanos)) {
+		boolean outage = this.contact.gapNanos(nowNanos) > DatabaseContact.OUTAGE_NANOS;
+		long uncountedNanos = this.contact.made(nowNanos, appended) + othersLaterNanos;
+		if (outage) {
 			this.follower.restartLeases(othersLaterNanos);
 			this.presence.endTerm();
 		}
-		if (this.contact.isStalled(nowNanos) && this.contact.isSlow()) {
-			logger.warn("Round trips to the database {} fail or take more than a second, again and again. "
-					+ "Look for throttled processors, long garbage collections, a slow network or a slow database",
-					this.log.location());
+		else if (uncountedNanos > 0) {
+			this.follower.prolongLeases(uncountedNanos, othersLaterNanos);
 		}
-		this.contact.made(nowNanos);
-		this.presence.update();
-	}
-
-	/** Returns the time up to which the decisions of the leader may be sent. */
-	private long decidedNanos(long nowNanos) {
-		return nowNanos - this.contact.decisionDelayNanos(nowNanos);
+		this.presence.update(uncountedNanos);
+		if (uncountedNanos > 0 && this.presence.isGivingWay()) {
+			logger.warn("Leases end late, since round trips to the database {} fail or take more than a second. "
+					+ "A faster instance can take over as the leader. Look for throttled processors, long garbage "
+					+ "collections, a slow network or a slow database", this.log.location());
+		}
 	}
 
 	/** Returns {@code null} if there is nothing to append. */
@@ -252,7 +252,7 @@ final class DatabaseLoop implements Agent {
 			return null;
 		}
 		if (mayWrite()) {
-			this.outbox.addTo(row, decidedNanos(nowNanos));
+			this.outbox.addTo(row, this.contact.isStalled(nowNanos));
 			this.questions.addTo(row);
 		}
 		this.appendedNanos = nowNanos;

@@ -188,6 +188,11 @@ final class LogFollower {
 			.restartAll(this.parts.options().clock().nanoTime() + DatabaseContact.STALL_NANOS + delayNanos);
 	}
 
+	/** Adds time to all leases, up to what a renewal after the delay would give them. */
+	void prolongLeases(long nanos, long delayNanos) {
+		this.parts.state().lessor().prolongAll(nanos, this.parts.options().clock().nanoTime() + delayNanos);
+	}
+
 	private void add(InternalRaftRequest request, boolean own) {
 		long index = this.parts.appliedIndex() + 1 + this.entries.size();
 		LogEntry proposed = own ? this.pending.take(request.getHeader().getID(), index, this.log.term()) : null;

@@ -16,8 +16,9 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
  * harm: the leader only decides about leases, and an instance that was removed joins
  * again.
  * <p>
- * A leader that is slow, but not silent, offers to give way. Only an instance that has
- * had no stall itself takes over, so the leader stays if the database is slow for all.
+ * A leader whose stalls have prolonged the leases by three seconds offers to give way.
+ * Only an instance that has had no stall for as long takes over, so the leader stays
+ * while the database is slow for all.
  * <p>
  * Used by the thread of the log, unless a method says otherwise.
  */
@@ -45,6 +46,9 @@ final class Presence {
 
 	/** This instance does not lead in terms up to this one. */
 	private long endedTerm;
+
+	/** By how much this instance has prolonged the leases in its term. */
+	private long prolongedNanos;
 
 	Presence(Instance description, LogState log, Leadership leadership, DatabaseContact contact) {
 		this.self = description.getMember().getID();
@@ -74,11 +78,16 @@ final class Presence {
 	}
 
 	/** Notes which instances have written, after a round has succeeded. */
-	void update() {
+	void update(long uncountedNanos) {
+		this.prolongedNanos = isLeading() ? this.prolongedNanos + uncountedNanos : 0;
 		this.heard.keySet().retainAll(this.log.lastRows().keySet());
 		this.log.lastRows()
 			.forEach((id, row) -> this.heard.merge(id, new Heard(row, this.contact.observedNanos()),
 					(before, now) -> (before.row() == now.row()) ? before : now));
+	}
+
+	boolean isGivingWay() {
+		return this.prolongedNanos > LEADER_SILENCE_NANOS;
 	}
 
 	private boolean isLeading() {
@@ -97,7 +106,7 @@ final class Presence {
 
 	/** Tells the engine that nobody leads while the database is away. Any thread. */
 	synchronized void checkOutage(long nowNanos) {
-		if (this.contact.isLost(nowNanos)) {
+		if (this.contact.gapNanos(nowNanos) > LEADER_SILENCE_NANOS) {
 			this.leadership.follow(this.leadership.term(), Leadership.NO_LEADER);
 		}
 	}
@@ -113,8 +122,7 @@ final class Presence {
 		}
 		long leader = this.log.leader();
 		if (!isLeading()) {
-			boolean faster = this.log.isLeaderGivingWay() && this.contact.isSteadyFor(LEADER_SILENCE_NANOS)
-					&& !this.contact.isStalled(nowNanos);
+			boolean faster = this.log.isLeaderGivingWay() && this.contact.steadyNanos(nowNanos) >= LEADER_SILENCE_NANOS;
 			if (faster || leader == 0 || leader == this.self || isSilent(leader, LEADER_SILENCE_NANOS)) {
 				row.setClaim(this.log.term() + 1);
 			}
@@ -123,7 +131,7 @@ final class Presence {
 			row.setTerm(this.log.term());
 			this.heard.keySet().stream().filter((id) -> isSilent(id, INSTANCE_SILENCE_NANOS)).forEach(row::addLeave);
 		}
-		row.setGivesWay(leader == this.self && this.contact.isSlow());
+		row.setGivesWay(isGivingWay());
 		return row.hasJoin() || row.getClaim() != 0 || row.getLeaveCount() > 0;
 	}
 

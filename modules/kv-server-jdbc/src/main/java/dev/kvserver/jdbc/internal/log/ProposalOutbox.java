@@ -40,7 +40,7 @@ final class ProposalOutbox {
 		this.parts = parts;
 		this.pending = new PendingProposals(parts.data().memberId(), clock.now().toEpochMilli(),
 				(id, request, term) -> {
-					this.queue.add(new Queued(id, term, clock.nanoTime()));
+					this.queue.add(new Queued(id, term));
 					wakeUp.run();
 				}, parts::appliedIndex, parts::appliedIndex, parts.limits(), clock, timeoutNanos,
 				(sinceNanos) -> EtcdError.TIMEOUT);
@@ -58,19 +58,13 @@ final class ProposalOutbox {
 				Completion.of((applied) -> reader.ready(), reader::failed));
 	}
 
-	/**
-	 * Forgets proposals that are complete, and returns whether there is one to send.
-	 * @param decidedNanos later decisions of the leader have to wait
-	 */
-	boolean hasProposals(long decidedNanos) {
-		for (Iterator<Queued> all = this.queue.iterator(); all.hasNext();) {
-			Queued next = all.next();
-			if (this.pending.find(next.id()) == null) {
-				all.remove();
-			}
-			else if (next.isDue(decidedNanos)) {
+	/** Forgets the proposals that are complete, and returns whether there are others. */
+	boolean hasProposals() {
+		for (Queued first = this.queue.peek(); first != null; first = this.queue.peek()) {
+			if (this.pending.find(first.id()) != null) {
 				return true;
 			}
+			this.queue.remove();
 		}
 		return false;
 	}
@@ -78,14 +72,14 @@ final class ProposalOutbox {
 	/**
 	 * Adds the oldest proposals to a row. All earlier rows must have been looked up.
 	 * @param row has the term in which this instance may decide, or 0
-	 * @param decidedNanos later decisions of the leader have to wait
+	 * @param stalled whether decisions wait, since the leases are about to be prolonged
 	 */
-	void addTo(Batch.Builder row, long decidedNanos) {
+	void addTo(Batch.Builder row, boolean stalled) {
 		long bytes = 0;
 		for (Iterator<Queued> all = this.queue.iterator(); all.hasNext() && bytes < ROW_BYTES;) {
 			Queued next = all.next();
 			InternalRaftRequest request = this.pending.find(next.id());
-			if (request == null || !next.isDue(decidedNanos)) {
+			if (request == null || (stalled && next.term() != PendingProposals.ANY_TERM)) {
 				continue;
 			}
 			bytes += request.getSerializedSize();
@@ -111,12 +105,7 @@ final class ProposalOutbox {
 	/**
 	 * A proposal, whose request is not referred to, since it can time out in an outage.
 	 */
-	private record Queued(long id, long term, long sinceNanos) {
-
-		boolean isDue(long decidedNanos) {
-			return this.term == PendingProposals.ANY_TERM || this.sinceNanos - decidedNanos <= 0;
-		}
-
+	private record Queued(long id, long term) {
 	}
 
 }

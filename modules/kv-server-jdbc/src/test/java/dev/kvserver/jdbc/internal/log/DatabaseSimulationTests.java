@@ -127,12 +127,36 @@ class DatabaseSimulationTests {
 		});
 	}
 
+	@Test
+	void leasesEndUnderALeaderThatStallsNowAndThen() {
+		simulate((run) -> expectProgressWithASlowLeader(run, (leader) -> {
+			leader.pause(1_900);
+			run.pass(run.between(3_500, 4_500));
+		}));
+	}
+
+	@Test
+	void seriesOfStallsEndsOnlyTheLeaseOfADeadHolder() {
+		simulate((run) -> {
+			Holder living = run.grantAndKeepAlive(run.between(2, 3));
+			Holder dead = run.grant(5);
+			run.anyInstance().setRoundTrip(20);
+			run.expect("the end of a lease", 60_000, dead::hasEnded, () -> {
+				run.database().set(Condition.HANGING);
+				run.pass(run.between(1_200, 3_900));
+				run.database().set(Condition.HEALTHY);
+				run.pass(300);
+			});
+			assertThat(living.hasEnded()).isFalse();
+		});
+	}
+
 	private static void expectProgressWithASlowLeader(DatabaseSimulation run, Consumer<SimulatedInstance> slowDown) {
 		SimulatedInstance slow = run.leader();
 		Holder living = run.grantAndKeepAlive(8);
 		Holder dead = run.grant(5);
 		boolean alone = run.instances().size() == 1;
-		run.expect("the end of a lease", alone ? 20_000 : 12_000, dead::hasEnded, () -> slowDown.accept(slow));
+		run.expect("the end of a lease", alone ? 40_000 : 12_000, dead::hasEnded, () -> slowDown.accept(slow));
 		run.expect("another leader", 5_000, () -> alone || !run.leader().equals(slow), () -> slowDown.accept(slow));
 		assertThat(living.hasEnded()).isFalse();
 	}

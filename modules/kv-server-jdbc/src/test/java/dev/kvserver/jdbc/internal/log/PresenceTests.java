@@ -42,20 +42,18 @@ class PresenceTests {
 		this.nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
 		Batch.Builder row = Batch.newBuilder();
 		this.presence.addTo(row, this.nowNanos);
-		this.contact.made(this.nowNanos);
-		this.presence.update();
+		this.presence.update(this.contact.made(this.nowNanos, true));
 		return row.build();
 	}
 
 	@Test
-	void stallDelaysDecisionsButKeepsTheTerm() {
+	void stallDelaysDecisionsAndRepeatedOnesOfferTheTerm() {
 		assertThat(roundAfter(0).getTerm()).isEqualTo(1);
 
 		assertThat(roundAfter(2_000)).isEqualTo(Batch.getDefaultInstance());
 		assertThat(roundAfter(600).getTerm()).isEqualTo(1);
-		assertThat(this.contact.decisionDelayNanos(this.nowNanos)).isEqualTo(TimeUnit.SECONDS.toNanos(4));
-		assertThat(roundAfter(600).getGivesWay()).isFalse();
-		assertThat(this.contact.decisionDelayNanos(this.nowNanos)).isZero();
+		assertThat(roundAfter(2_100).getGivesWay()).isFalse();
+		assertThat(roundAfter(0).getGivesWay()).isTrue();
 	}
 
 	@Test
