@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -80,12 +81,11 @@ class WeakInstanceTests extends OnPostgres {
 	}
 
 	@Test
-	void isNamedWhileItLimitsTheOthersAndCanRestart() {
+	void isNamedWhileItLimitsTheOthers() {
 		KvServer web = start(LARGE);
 		long size = size(web);
 		KvServer worker = start(SMALL);
 		fill(web, 12);
-		long limited = size(worker);
 		assertThat(web.status().space().limitedBy()).contains(worker.options().name(),
 				Long.toHexString(worker.status().memberId()), "23 MB");
 
@@ -94,28 +94,28 @@ class WeakInstanceTests extends OnPostgres {
 		assertThat(size(web)).isEqualTo(size);
 		assertThat(web.status().space().limitedBy()).isEmpty();
 
-		assertThat(size(start(SMALL))).isEqualTo(size(web)).isEqualTo(limited);
 	}
 
 	@Test
-	void largerHeapHelpsAtOnceAndCanBeRolledBackUntilTheDataHasGrown() {
+	void largerHeapHelpsAtOnce() {
 		try (KvServer old = start(SMALL)) {
 			fill(old, 20);
 		}
-		try (KvServer larger = start(LARGE)) {
-			fill(larger, 22);
-		}
-		start(SMALL).close();
+		KvServer larger = start(LARGE);
 
-		fill(start(LARGE), 26);
-		refusedMegabytes(SMALL);
+		fill(larger, 30);
+
+		assertThat(larger.status().keys()).isEqualTo(120);
 	}
 
 	@Test
-	void jobThatHasRunOnAnEmptyStoreIsRefusedOnceThereIsData() {
+	void recurringJobIsRefusedBeforeItWouldEvict() {
 		KvServer web = start(LARGE);
-		start(SMALL).close();
-		fill(web, 10);
+		for (int megabytes = 0; megabytes <= 6; megabytes += 2) {
+			fill(web, megabytes);
+			start(SMALL).close();
+		}
+		fill(web, 8);
 
 		refusedMegabytes(SMALL);
 	}
@@ -174,20 +174,20 @@ class WeakInstanceTests extends OnPostgres {
 	}
 
 	@Test
-	void doesNotReturnFromAPauseUntilTheDataHasShrunk() {
+	void returnsFromAPauseWithoutHarmAndStopsWhenTheDataOutgrowsIt() {
 		KvServer web = start(LARGE);
 		long size = size(web);
 		KvServer worker = start(SMALL);
 		this.instances.network(worker).redirect(1);
 		await("its removal").until(() -> size(web) == size);
-		fill(web, 30);
+		fill(web, 22);
 
 		this.instances.network(worker).redirect(server.port());
+		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(worker, "back", "") > 0);
+		fill(web, 45);
 		await().until(() -> worker.health().reason().contains("too small"));
 		assertThat(size(web)).isEqualTo(size);
 
-		IntStream.range(0, 120).forEach((i) -> web.store().delete("key" + i, Instances.TIMEOUT));
-		await("its return").until(() -> size(web) < size);
 	}
 
 	@ParameterizedTest

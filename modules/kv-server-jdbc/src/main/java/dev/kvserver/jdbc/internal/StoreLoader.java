@@ -127,8 +127,8 @@ record StoreLoader(KvServerOptions options, Build build, DatabaseConnection conn
 		}
 		HeapCapacity capacity = HeapCapacity.of(this.options);
 		// A snapshot that was restored from a file has no size yet.
-		long sizeBytes = header.hasSize() ? HeapCapacity.ampleBytes(header.getDataBytes(), header.getSize().getBytes())
-				: header.getHeapBytes();
+		long sizeBytes = (header.getLimitBytes() != 0)
+				? HeapCapacity.ampleBytes(header.getDataBytes(), header.getLimitBytes()) : header.getHeapBytes();
 		boolean withHistory = capacity.holdsHistory(header);
 		capacity.require(Math.min(header.getDataBytes(), header.getHeapBytes()), sizeBytes);
 		SnapshotContent content = new SnapshotContent(target, withHistory);

@@ -233,7 +233,7 @@ final class DatabaseLoop implements Agent {
 		else if (uncountedNanos > 0) {
 			this.follower.prolongLeases(uncountedNanos, othersLaterNanos);
 		}
-		this.presence.update(uncountedNanos);
+		this.presence.update(nowNanos, uncountedNanos);
 		if (uncountedNanos > 0 && this.presence.isGivingWay()) {
 			logger.warn("Leases end late, since round trips to the database {} fail or take more than a second. "
 					+ "A faster instance can take over as the leader. Look for throttled processors, long garbage "

@@ -62,7 +62,7 @@ public final class HeapCapacity {
 	/** Whether a snapshot can be loaded with its history. */
 	public boolean holdsHistory(SnapshotHeader header) {
 		// In the regions of a much smaller heap, large values can take twice the room.
-		return holds(header.getHeapBytes() * ((header.getSize().getBytes() > sizeMax()) ? 2 : 1));
+		return holds(header.getHeapBytes() * ((header.getLimitBytes() > sizeMax()) ? 2 : 1));
 	}
 
 	/**

@@ -31,6 +31,9 @@ final class Presence {
 
 	private static final long INSTANCE_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+	/** After so long without a stall, the earlier ones are no reason to give way. */
+	private static final long FORGIVEN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
 	private final long self;
 
 	private final LogState log;
@@ -78,8 +81,9 @@ final class Presence {
 	}
 
 	/** Notes which instances have written, after a round has succeeded. */
-	void update(long uncountedNanos) {
-		this.prolongedNanos = isLeading() ? this.prolongedNanos + uncountedNanos : 0;
+	void update(long nowNanos, long uncountedNanos) {
+		boolean recent = this.contact.steadyNanos(nowNanos) < FORGIVEN_NANOS;
+		this.prolongedNanos = (isLeading() && recent) ? this.prolongedNanos + uncountedNanos : 0;
 		this.heard.keySet().retainAll(this.log.lastRows().keySet());
 		this.log.lastRows()
 			.forEach((id, row) -> this.heard.merge(id, new Heard(row, this.contact.observedNanos()),

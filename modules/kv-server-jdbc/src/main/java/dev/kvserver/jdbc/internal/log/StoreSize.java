@@ -11,7 +11,6 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.databasepb.Instance;
-import dev.kvserver.proto.databasepb.SizeCheckpoint;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
@@ -27,9 +26,8 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
  * needs {@link SpaceFields#AMPLE_FACTOR} times its bytes without the history, and at most
  * the current size.
  * <p>
- * The size rises at once, since the store may be full. It can return to the previous one
- * until the data has grown by an eighth of that. So the smallest instance can pause or
- * restart, and a larger heap can be rolled back.
+ * A running instance that returns from a pause only has to hold the present data. It
+ * lowers the size no further than any other, and fails if the data outgrows it.
  * <p>
  * All instances derive the same size from the log, and it outlasts them. Used by the
  * thread of the log, or under the lock of the {@link LogFollower}.
@@ -47,7 +45,7 @@ final class StoreSize {
 
 	private final HeapCapacity capacity;
 
-	private SizeCheckpoint size;
+	private long sizeBytes;
 
 	private Map<Long, Instance> instances;
 
@@ -64,7 +62,7 @@ final class StoreSize {
 		this.parts = parts;
 		this.store = parts.state().store();
 		this.capacity = HeapCapacity.of(parts.options());
-		this.size = loaded.getSize();
+		this.sizeBytes = loaded.getLimitBytes();
 		this.instances = instances;
 		if (!this.capacity.holdsHistory(loaded)) {
 			discardHistory();
@@ -89,18 +87,8 @@ final class StoreSize {
 		boolean joined = !this.instances.keySet().containsAll(listed.keySet());
 		this.instances = listed;
 		// Only an instance that joins has seen to it that the history fits a lower size.
-		long bytes = Math.max(capacities().min().orElse(0), joined ? neededBytes() : this.size.getBytes());
-		if (bytes != this.size.getBytes()) {
-			SizeCheckpoint.Builder next = this.size.toBuilder();
-			if (bytes <= lowestBytes()) {
-				next.clear();
-			}
-			else if (!canReturn()) {
-				next.setPreviousBytes(this.size.getBytes()).setPreviousDataBytes(dataBytes());
-			}
-			this.size = next.setBytes(bytes).build();
-		}
-		this.parts.heap().limit(bytes, limitedBy());
+		this.sizeBytes = Math.max(capacities().min().orElse(0), joined ? neededBytes() : this.sizeBytes);
+		this.parts.heap().limit(this.sizeBytes, limitedBy());
 	}
 
 	private LongStream capacities() {
@@ -108,21 +96,7 @@ final class StoreSize {
 	}
 
 	private long neededBytes() {
-		return Math.min(ampleBytes(), Math.max(lowestBytes(), dataBytes()));
-	}
-
-	/** Returns the lowest size that the store has had with about as much data. */
-	private long lowestBytes() {
-		return canReturn() ? this.size.getPreviousBytes() : this.size.getBytes();
-	}
-
-	private boolean canReturn() {
-		long previous = this.size.getPreviousBytes();
-		return previous != 0 && dataBytes() - this.size.getPreviousDataBytes() <= previous / 8;
-	}
-
-	private long ampleBytes() {
-		return HeapCapacity.ampleBytes(dataBytes(), this.size.getBytes());
+		return HeapCapacity.ampleBytes(dataBytes(), this.sizeBytes);
 	}
 
 	/** Estimates the current data, whatever the history and the JVM are. Any thread. */
@@ -139,14 +113,13 @@ final class StoreSize {
 
 	private String limitedBy() {
 		long largest = capacities().max().orElse(0);
-		if (largest >> 20 <= this.size.getBytes() >> 20) {
+		if (largest >> 20 <= this.sizeBytes >> 20) {
 			return "";
 		}
 		Instance smallest = Collections.min(this.instances.values(),
 				Comparator.comparingLong(Instance::getCapacityBytes));
 		return "%s (member %x) limits the store to %d MB, while another instance could hold %d MB".formatted(
-				smallest.getMember().getName(), smallest.getMember().getID(), this.size.getBytes() >> 20,
-				largest >> 20);
+				smallest.getMember().getName(), smallest.getMember().getID(), this.sizeBytes >> 20, largest >> 20);
 	}
 
 	/** Keeps the data within the heap. Called after each page of the log. */
@@ -156,8 +129,8 @@ final class StoreSize {
 			discardHistory();
 		}
 		// Otherwise the others keep within a size that this instance can hold.
-		if (!isListed() || this.size.getBytes() > this.capacity.sizeMax()) {
-			this.capacity.require(this.parts.heap().bytes(), ampleBytes());
+		if (!isListed() || this.sizeBytes > this.capacity.sizeMax()) {
+			this.capacity.require(this.parts.heap().bytes(), neededBytes());
 		}
 	}
 
@@ -186,9 +159,14 @@ final class StoreSize {
 		if (!isListed()) {
 			long bytes = Math.max(capacities().reduce(this.capacity.bytes(), Math::min), neededBytes());
 			if (bytes > this.capacity.sizeMax()) {
-				throw this.capacity.tooSmall(ampleBytes(), HeapCapacity.JOB_ADVICE);
+				StorageException tooSmall = this.capacity.tooSmall(neededBytes(), HeapCapacity.JOB_ADVICE);
+				if (this.loading) {
+					throw tooSmall;
+				}
+				logger.warn("The store has become larger while this instance was silent. It continues until the data "
+						+ "and its history exceed its heap. {}", tooSmall.getMessage());
 			}
-			compacting |= bytes < this.size.getBytes() && this.store.heapBytes() - dataBytes() > bytes / 8;
+			compacting |= bytes < this.sizeBytes && this.store.heapBytes() - dataBytes() > bytes / 8;
 		}
 		if (compacting && this.loading) {
 			// The rows that arrive before this one need room, too.
@@ -207,7 +185,7 @@ final class StoreSize {
 	SnapshotHeader.Builder beginSnapshot() {
 		this.peakBytes = dataBytes();
 		return SnapshotHeader.newBuilder()
-			.setSize(this.size)
+			.setLimitBytes(this.sizeBytes)
 			.setDataBytes(dataBytes())
 			.setHeapBytes(this.store.heapBytes());
 	}

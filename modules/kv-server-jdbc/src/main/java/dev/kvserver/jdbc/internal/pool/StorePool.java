@@ -40,7 +40,7 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 
 	/** A statement whose request to cancel hangs does not return before that ends. */
 	private static final Map<String, String> POSTGRESQL = Map.of("ApplicationName", NAME, "targetServerType", "primary",
-			"hostRecheckSeconds", "0", "cancelSignalTimeout", "1");
+			"hostRecheckSeconds", "0", "cancelSignalTimeout", "1", "tcpKeepAlive", "true");
 
 	private final @Nullable String url;
 
@@ -145,8 +145,9 @@ public final class StorePool extends HikariDataSource implements DedicatedPool {
 							failure);
 				}
 				if (abandoned.getAsBoolean() || System.nanoTime() - beginNanos > WAIT_NANOS_MAX) {
-					throw (ex.getCause() instanceof SQLException cause) ? cause
-							: new SQLTimeoutException("The database does not answer a login");
+					throw new SQLTimeoutException(
+							"The database has not completed a login in time" + ((ex.getCause() != null)
+									? ". The last failure of a connection was: " + ex.getCause().getMessage() : ""));
 				}
 			}
 		}

@@ -42,7 +42,7 @@ class PresenceTests {
 		this.nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
 		Batch.Builder row = Batch.newBuilder();
 		this.presence.addTo(row, this.nowNanos);
-		this.presence.update(this.contact.made(this.nowNanos, true));
+		this.presence.update(this.nowNanos, this.contact.made(this.nowNanos, true));
 		return row.build();
 	}
 

@@ -64,7 +64,7 @@ class KvServerMetricsAutoConfigurationTests {
 		.complementOf(EnumSet.of(KvMeter.FAILURES_TOLERATED, KvMeter.DECISION_NEEDED, KvMeter.BACKUP_UNARCHIVED,
 				KvMeter.BACKUP_VERIFIED, KvMeter.BACKUP_SNAPSHOT, KvMeter.BACKUP_PROBLEMS, KvMeter.BACKUP_FAILURES,
 				KvMeter.DATABASE_UP, KvMeter.DATABASE_INSTANCES, KvMeter.DATABASE_STATEMENTS, KvMeter.DATABASE_FAILURES,
-				KvMeter.DATABASE_SNAPSHOT_FAILURES, KvMeter.DATABASE_LOSSES));
+				KvMeter.DATABASE_SNAPSHOT_FAILURES, KvMeter.DATABASE_LOSSES, KvMeter.DATABASE_LEASE_OVERDUE));
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner().withConfiguration(
 			AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerMetricsAutoConfiguration.class,
