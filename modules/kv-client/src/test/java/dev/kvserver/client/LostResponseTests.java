@@ -40,6 +40,7 @@ import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvTxn;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
@@ -168,6 +169,81 @@ class LostResponseTests {
 		this.instances.awaitKeys("a/", 0);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "true, true", "true, false", "false, true", "false, false" })
+	void putIsAppliedOnceAndUndoesNoLaterWrite(boolean applied, boolean receipts) {
+		if (!receipts) {
+			this.store.dropReceipts();
+		}
+		this.far.put("v/a", "mine");
+		long before = this.far.put("v/a", "earlier");
+		this.store.loseWrite(applied, () -> this.far.put("v/a", "meanwhile"));
+		long revision = values(this.near).put("a", "mine");
+		assertThat(values(this.far).get("a")).isEqualTo(applied ? "meanwhile" : "mine");
+		assertThat(revision).isEqualTo(applied ? before + 1 : requireNonNull(this.far.get("v/a")).modRevision());
+		this.far.put("v/a", "later");
+		this.store.deliverLostWrite();
+		assertThat(values(this.far).get("a")).isEqualTo("later");
+		assertThat(requireNonNull(this.far.get("v/a")).version()).isEqualTo(5);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, true", "true, false", "false, true", "false, false" })
+	void putThatExpiresDoesNotReturnAfterADeletion(boolean applied, boolean receipts) {
+		if (!receipts) {
+			this.store.dropReceipts();
+		}
+		this.store.loseWrite(applied, () -> this.far.delete("v/a"));
+		values(this.near).put("a", "x", Duration.ofHours(1));
+		assertThat(values(this.far).delete("a")).isEqualTo(!applied);
+		this.store.deliverLostWrite();
+		assertThat(this.far.get("v/a")).isNull();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void oneOfTwoDeletionsSucceedsAndSparesTheNextValue(boolean applied) {
+		this.far.put("v/a", "x");
+		AtomicBoolean other = new AtomicBoolean();
+		this.store.loseWrite(applied, () -> {
+			other.set(values(this.far).delete("a"));
+			this.far.put("v/a", "next");
+		});
+		assertThat(values(this.near).delete("a")).isEqualTo(applied).isNotEqualTo(other.get());
+		this.store.deliverLostWrite();
+		assertThat(values(this.far).get("a")).isEqualTo("next");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void typedTransactionLearnsItsBranch(boolean applied) {
+		KvValues<String> values = values(this.near);
+		this.store.loseWrite(applied, () -> values(this.far).putIfAbsent("a", "x"));
+		KvTxn.Branch txn = KvTxn.begin(this.near).ifAbsent(values, "a").then().put(values, "a", "x");
+		assertThat(txn.otherwise().get(values, "a").commit().succeeded()).isEqualTo(applied);
+		this.far.delete("v/a");
+		this.store.deliverLostWrite();
+		assertThat(values.get("a")).isNull();
+	}
+
+	@Test
+	void typedTransactionThatWritesOtherwiseIsNotRepeated() {
+		KvValues<String> values = values(this.near);
+		this.store.loseWrite(true);
+		KvTxn.Branch txn = KvTxn.begin(this.near).ifAbsent(values, "a").then().put(values, "a", "x");
+		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(txn.otherwise().delete(values, "a")::commit)
+			.matches(KvException::isOutcomeUnknown);
+		assertThat(values.get("a")).isEqualTo("x");
+	}
+
+	@Test
+	void putNeedsNoPermissionToRead() {
+		try (TestServer server = new TestServer(); GrpcKvStore user = workerOf(server, Permission.Type.WRITE)) {
+			KvClient client = this.instances.client(user, (builder) -> builder.namespace(""));
+			assertThat(KvValues.of(client, "fences/", KvCodec.text()).put("a", "x")).isPositive();
+		}
+	}
+
 	@Test
 	void valueGetsALeaseAfterALostGrant() {
 		this.store.loseGrant();
@@ -257,6 +333,10 @@ class LostResponseTests {
 			.isThrownBy(() -> Futures.await(context.repeat(() -> context.txnAsync(delete))))
 			.matches(KvException::isOutcomeUnknown);
 		assertThat(this.far.get("a")).isNull();
+	}
+
+	private static KvValues<String> values(KvClient client) {
+		return KvValues.of(client, "v/", KvCodec.text());
 	}
 
 	private static KvCounter counter(KvClient client) {

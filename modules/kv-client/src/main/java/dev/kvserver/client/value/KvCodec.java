@@ -18,7 +18,7 @@ public interface KvCodec<T> {
 	 * Encodes a value.
 	 * @param value the value
 	 * @return its bytes
-	 * @throws IllegalArgumentException if they would not be decoded to the same value
+	 * @throws IllegalArgumentException if the codec cannot store it
 	 */
 	ByteString encode(T value);
 

@@ -13,10 +13,12 @@ import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ExpiringLeases;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.internal.update.BufferedWrite;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
@@ -40,8 +42,9 @@ import org.jspecify.annotations.Nullable;
  *     .commit();
  * }</pre>
  *
- * The transaction is never repeated. If you need logic between reading and writing, use
- * {@link KvStm} instead.
+ * The transaction is never applied twice. It survives a lost response if its first branch
+ * only writes, and its second one at most reads. If you need logic between reading and
+ * writing, use {@link KvStm} instead.
  * <p>
  * All {@link KvValues} must belong to the client of the transaction, and keys are given
  * without their prefix. A branch can write each key only once. By default, a transaction
@@ -160,14 +163,15 @@ public final class KvTxn {
 	}
 
 	private Result commit() {
-		Map<ByteString, KvEntry> stored = readCompared();
+		Map<ByteString, KvEntry> stored = new HashMap<>();
+		WriteEvidence evidence = new WriteEvidence(readCompared(stored), false);
 		List<Compare> compares = this.conditions.stream().map((condition) -> condition.apply(stored)).toList();
 		ExpiringLeases expiring = this.client.expiring();
 		TxnResponse response = expiring.write((leases) -> {
 			TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(compares);
 			this.success.operations.forEach((each) -> request.addSuccess(each.apply(leases)));
 			this.failure.operations.forEach((each) -> request.addFailure(each.apply(leases)));
-			return this.client.txn(request.build());
+			return isRecoverable() ? this.client.txnOnce(request.build(), evidence) : this.client.txn(request.build());
 		});
 		Branch taken = response.getSucceeded() ? this.success : this.failure;
 		Map<ByteString, @Nullable KvEntry> read = new HashMap<>();
@@ -176,15 +180,23 @@ public final class KvTxn {
 		return new Result(this.client, response.getSucceeded(), response.getHeader().getRevision(), read);
 	}
 
-	/** Also deletes expired keys, since the server's comparisons would see them. */
-	private Map<ByteString, KvEntry> readCompared() {
-		Map<ByteString, KvEntry> stored = new HashMap<>();
+	/** After a loss, the store only tells whether the first branch has written. */
+	private boolean isRecoverable() {
+		return this.success.writes && this.success.reads.isEmpty() && !this.failure.writes;
+	}
+
+	/**
+	 * Fills the map, and returns the revision of the read, or 0 if none is needed. Also
+	 * deletes expired keys, since the server's comparisons would see them.
+	 */
+	private long readCompared(Map<ByteString, KvEntry> stored) {
 		if (this.compared.isEmpty()) {
-			return stored;
+			return 0;
 		}
 		TxnRequest.Builder reads = TxnRequest.newBuilder();
 		this.compared.forEach((key) -> reads.addSuccess(Requests.getOp(key)));
-		for (ResponseOp each : this.client.txn(reads.build()).getResponsesList()) {
+		TxnResponse response = this.client.txn(reads.build());
+		for (ResponseOp each : response.getResponsesList()) {
 			RangeResponse found = each.getResponseRange();
 			KvEntry live = this.client.liveEntry(found);
 			if (live != null) {
@@ -192,11 +204,12 @@ public final class KvTxn {
 			}
 			else if (found.getKvsCount() > 0) {
 				ByteString key = found.getKvs(0).getKey();
-				this.client.txn(Requests.txnIf(Requests.modifiedAt(key, found.getKvs(0).getModRevision()),
-						Requests.deleteOp(key)));
+				TxnRequest delete = Requests.txnIf(Requests.modifiedAt(key, found.getKvs(0).getModRevision()),
+						Requests.deleteOp(key));
+				BlockingCall.run(() -> this.client.repeat(() -> this.client.txnAsync(delete)));
 			}
 		}
-		return stored;
+		return response.getHeader().getRevision();
 	}
 
 	/** The operations of one outcome, in their order. */
@@ -206,6 +219,8 @@ public final class KvTxn {
 
 		/** The index of the last read of each key. */
 		private final Map<ByteString, Integer> reads = new HashMap<>();
+
+		private boolean writes;
 
 		private Branch() {
 		}
@@ -247,6 +262,7 @@ public final class KvTxn {
 		}
 
 		private Branch add(BufferedWrite write) {
+			this.writes = true;
 			this.operations.add(write::toOp);
 			return this;
 		}

@@ -32,13 +32,12 @@ import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.update.BufferedWrite;
 import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.internal.update.KeyUpdates;
+import dev.kvserver.client.internal.update.UnconditionalWrites;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +56,9 @@ import org.slf4j.LoggerFactory;
  * <p>
  * This class is thread-safe, and cheap to create. Except for {@code updateAsync}, its
  * methods block. They wait for each request at most for the request timeout, and throw a
- * {@link KvException} if a request fails. A stored value is never {@code null}.
+ * {@link KvException} if a request fails. A stored value is never {@code null}. If the
+ * response to a write is lost, the client tries to find out its outcome, and never
+ * applies it twice.
  *
  * @param <T> the type of the values
  */
@@ -171,8 +172,7 @@ public final class KvValues<T> {
 	}
 
 	private long put(BufferedWrite write) {
-		return this.client.expiring()
-			.write((leases) -> BlockingCall.run(() -> this.client.putAsync(write.toOp(leases).getRequestPut())));
+		return UnconditionalWrites.put(this.client, write);
 	}
 
 	/**
@@ -331,13 +331,9 @@ public final class KvValues<T> {
 	 */
 	public boolean delete(String key) {
 		if (this.companions != null) {
-			DeleteRangeRequest companion = Requests.delete(Keys.of(this.companions + key));
-			BlockingCall.run(() -> this.client.deleteAsync(companion));
+			UnconditionalWrites.delete(this.client, Keys.of(this.companions + key));
 		}
-		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
-		DeleteRangeResponse response = BlockingCall
-			.run(() -> this.client.withTimeout(this.client.store().deleteRange(request)));
-		return response.getPrevKvsCount() > 0 && isLive(KvEntry.of(response.getPrevKvs(0)));
+		return UnconditionalWrites.delete(this.client, name(key));
 	}
 
 	/**

@@ -64,11 +64,13 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 
 	@Override
 	public void put(String key, String value) {
-		// Unlike a plain put, a transaction outlasts a failover.
-		KvStm.atomically(this.client, (stm) -> {
-			put(stm, key, value);
-			return true;
-		});
+		noteUse();
+		if (this.timeToLive != null) {
+			this.values.put(key, value, this.timeToLive);
+		}
+		else {
+			this.values.put(key, value);
+		}
 	}
 
 	@Override
@@ -93,8 +95,12 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 		});
 	}
 
-	private void put(KvStm stm, String key, String value) {
+	private void noteUse() {
 		KvClient.contextOf(this.client).features().use("Spring Integration's metadata");
+	}
+
+	private void put(KvStm stm, String key, String value) {
+		noteUse();
 		if (this.timeToLive != null) {
 			stm.put(this.values, key, value, this.timeToLive);
 		}
