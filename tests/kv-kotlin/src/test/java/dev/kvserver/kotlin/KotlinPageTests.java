@@ -53,6 +53,14 @@ class KotlinPageTests {
 
 			data class Extended(val item: String, val count: Int, val wrapping: String = "paper", val note: String?)
 
+			@JvmInline
+			value class Sku(val text: String)
+
+			data class Article(val sku: Sku, val isActive: Boolean, val size: Pair<Int, UInt>) {
+				val label by lazy { sku.text.uppercase() }
+				var isSold = false
+			}
+
 			@EnableAutoConfiguration
 			@Import(Orders::class, Dashboard::class, Indexer::class)
 			class Application(private val kv: KvTemplate, private val client: KvClient) : SearchIndex {
@@ -66,6 +74,13 @@ class KotlinPageTests {
 				fun firstFlag(): String = runBlocking { flagChanges(client).first().keyText() }
 
 				fun extended(id: String): Extended? = kv.values("orders/", Extended::class.java).get(id)
+
+				fun keepsArticle(): Boolean {
+					val articles = kv.values("articles/", Article::class.java)
+					val article = Article(Sku("a"), true, 1 to 2u).apply { isSold = true }
+					articles.put("a", article)
+					return articles.get("a")?.takeIf { it.isSold } == article
+				}
 
 				fun firstOfList(): Order? {
 					val lists = kv.values("lists/", object : ParameterizedTypeReference<List<Order>>() {})
@@ -114,6 +129,7 @@ class KotlinPageTests {
 		assertThat(call("Orders", "addTea", "values")).isEqualTo("Order(item=tea, count=2)");
 		assertThat(call("Orders", "find", "values")).isEqualTo("Order(item=tea, count=2)");
 		assertThat(call("Application", "firstOfList")).isEqualTo("Order(item=tea, count=3)");
+		assertThat(call("Application", "keepsArticle")).isEqualTo("true");
 	}
 
 	@Test

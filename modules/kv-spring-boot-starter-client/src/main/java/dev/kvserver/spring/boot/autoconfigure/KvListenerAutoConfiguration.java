@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.function.Function;
 
 import dev.kvserver.client.KvClient;
@@ -106,7 +107,7 @@ public final class KvListenerAutoConfiguration {
 		@ConditionalOnBean(JsonMapper.class)
 		@ConditionalOnMissingBean
 		JsonValues kvJsonValues(ObjectProvider<JsonMapper> mappers) {
-			Function<Type, KvCodec<?>> codecs = JsonCodec.codecs(mappers::getObject);
+			Function<Type, KvCodec<?>> codecs = JsonCodec.codecs(mappers::getObject, List.of());
 			return (value, type) -> codecs.apply(type).decode(value);
 		}
 

@@ -2,13 +2,13 @@ package dev.kvserver.spring.boot.internal.codec;
 
 import java.lang.reflect.Type;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.value.KvCodec;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
@@ -22,8 +22,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Values as JSON, by Jackson. Reading is lenient, for the sake of other versions of a
- * class. That would hide what Jackson loses, so each value is read back before it is
- * written. Thread-safe.
+ * class. That would hide what Jackson loses, so a type must pass the {@link ClassCheck}
+ * before it is written. Thread-safe.
  *
  * @param <T> the type of the values
  */
@@ -33,12 +33,15 @@ public final class JsonCodec<T> implements KvCodec<T> {
 
 	private final ObjectWriter writer;
 
-	private final RoundTrip roundTrip;
+	private final ClassCheck check;
+
+	private final JavaType type;
 
 	private JsonCodec(Storage storage, Type type) {
 		JsonMapper mapper = storage.mapper();
-		this.roundTrip = storage.roundTrip();
+		this.check = storage.check();
 		JavaType resolved = mapper.constructType(type);
+		this.type = resolved;
 		this.reader = mapper.readerFor(resolved);
 		// Only the declared type says that elements need the names of their subtypes.
 		// Other values are written by their own class, so that no property is dropped.
@@ -51,10 +54,11 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	 * accept added and removed properties.
 	 * @param application provides the mapper whose modules, serializers and mix-ins are
 	 * used; called for the first codec
+	 * @param unchecked the classes that are exempt from the check
 	 * @return the codec for each type
 	 */
-	public static Function<Type, KvCodec<?>> codecs(Supplier<JsonMapper> application) {
-		SingletonSupplier<Storage> storage = SingletonSupplier.of(() -> forStorage(application.get()));
+	public static Function<Type, KvCodec<?>> codecs(Supplier<JsonMapper> application, List<Class<?>> unchecked) {
+		SingletonSupplier<Storage> storage = SingletonSupplier.of(() -> forStorage(application.get(), unchecked));
 		return (type) -> new JsonCodec<>(storage.obtain(), type);
 	}
 
@@ -62,13 +66,12 @@ public final class JsonCodec<T> implements KvCodec<T> {
 	 * Begins with Jackson's defaults, and only takes from the application what teaches
 	 * Jackson its types. So no setting applies, not even one of a later Jackson.
 	 */
-	private static Storage forStorage(JsonMapper application) {
+	private static Storage forStorage(JsonMapper application, List<Class<?>> unchecked) {
 		JsonMapper.Builder source = application.rebuild();
-		BeanFields fields = new BeanFields();
 		JsonMapper mapper = JsonMapper.builder()
 			.addModules(application.registeredModules())
-			.addModule(new SimpleModule(BeanFields.class.getName()).setSerializerModifier(fields)
-				.addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+			.addModule(
+					new SimpleModule(JsonCodec.class.getName()).addAbstractTypeMapping(Set.class, LinkedHashSet.class))
 			.mixInHandler(source.mixInHandler())
 			.subtypeResolver(source.subtypeResolver())
 			.typeFactory(source.typeFactory())
@@ -84,27 +87,13 @@ public final class JsonCodec<T> implements KvCodec<T> {
 					DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
 			.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
 			.build();
-		return new Storage(mapper, new RoundTrip(mapper, fields));
+		return new Storage(mapper, new ClassCheck(mapper, unchecked));
 	}
 
 	@Override
 	public ByteString encode(T value) {
-		byte[] json = this.writer.writeValueAsBytes(value);
-		String problem;
-		try {
-			problem = this.roundTrip.difference(value, this.reader.readValue(json));
-		}
-		catch (JacksonException ex) {
-			throw new IllegalArgumentException(refusal(value, this.roundTrip.failure(ex)), ex);
-		}
-		if (problem != null) {
-			throw new IllegalArgumentException(refusal(value, problem));
-		}
-		return ByteString.copyFrom(json);
-	}
-
-	private static String refusal(Object value, String problem) {
-		return "A " + value.getClass().getName() + " is not stored, since it would not come back as it is. " + problem;
+		this.check.require(this.type);
+		return ByteString.copyFrom(this.writer.writeValueAsBytes(value));
 	}
 
 	@Override
@@ -112,7 +101,7 @@ public final class JsonCodec<T> implements KvCodec<T> {
 		return this.reader.readValue(bytes.toByteArray());
 	}
 
-	private record Storage(JsonMapper mapper, RoundTrip roundTrip) {
+	private record Storage(JsonMapper mapper, ClassCheck check) {
 	}
 
 }

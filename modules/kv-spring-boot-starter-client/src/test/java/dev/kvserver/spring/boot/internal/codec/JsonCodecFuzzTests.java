@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Values as JSON, with the types whose parsers can take long. */
 class JsonCodecFuzzTests extends DecoderFuzzing {
 
-	private final KvCodec<?> codec = JsonCodec.codecs(JsonMapper::new).apply(Order.class);
+	private final KvCodec<?> codec = JsonCodec.codecs(JsonMapper::new, List.of()).apply(Order.class);
 
 	@Override
 	protected List<ByteString> samples() {

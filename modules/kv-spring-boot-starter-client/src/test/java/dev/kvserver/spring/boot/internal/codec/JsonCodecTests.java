@@ -12,7 +12,6 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Currency;
@@ -23,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -30,7 +30,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -75,7 +74,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** A value is either refused, or comes back as it was written. */
+/** A class is refused or stored, whatever its values are. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JsonCodecTests {
 
@@ -84,7 +83,8 @@ class JsonCodecTests {
 	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 
 	JsonCodecTests() {
-		TestPropertyValues.of("kv.client.request-timeout=1m").applyTo(this.context);
+		TestPropertyValues.of("kv.client.request-timeout=1m", "kv.json.unchecked-classes=" + Cached.class.getName())
+			.applyTo(this.context);
 		this.context.register(InMemoryServer.class, KvClientAutoConfiguration.class, KvTemplateAutoConfiguration.class);
 		this.context.refresh();
 	}
@@ -99,7 +99,8 @@ class JsonCodecTests {
 		assertRefused(Account.class, new Account("ada", true), "'isLocked' of " + Account.class.getName(),
 				"@JsonProperty");
 		assertRefused(Hidden.class, new Hidden(1), "'count'");
-		assertRefused(Day.class, new Day(LocalDate.of(1930, 1, 1)), "'date'");
+		assertRefused(Account.class, new Account("ada", false), "'isLocked'", "kv.json.unchecked-classes");
+		assertRefused(type(List.class, Account.class), List.of(), "'isLocked'");
 		assertRefused(type(List.class, Account.class), List.of(new Account("ada", false), new Account("ada", true)),
 				"'isLocked'");
 		assertRefused(type(Set.class, Account.class), Set.of(new Account("ada", true)), "'isLocked'");
@@ -109,28 +110,7 @@ class JsonCodecTests {
 	}
 
 	@Test
-	void leniencyHidesNoLoss() {
-		assertRefused(type(AtomicReference.class, Hidden.class), new AtomicReference<>(new Hidden(1)), "'count'");
-		assertRefused(Masked.class, new Masked("1234"), "'number'");
-		assertRefused(Owner.class, new Owner(new Account("ada", true)), "'isLocked'");
-		assertRefused(BitSet.class, BitSet.valueOf(new long[] { 1 }), "another value");
-		Tally tally = new Tally();
-		tally.steps.count++;
-		assertRefused(Tally.class, tally, "'count'");
-	}
-
-	@Test
-	void accessForTheWebLosesNoField() {
-		assertRefused(Access.class, new Access("a", null, new Connection(1)), "'password'", "without an access");
-		assertRefused(Access.class, new Access(null, "b", new Connection(1)), "'id'");
-	}
-
-	@Test
-	void orderIsKeptOrRefused() {
-		Map<String, Integer> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-		anyCase.put("Ada", 1);
-		assertRefused(type(Map.class, String.class, Integer.class), anyCase, "no comparator");
-		assertRefused(type(TreeSet.class, Integer.class), new TreeSet<>(Set.of(1, 9)).descendingSet(), "no comparator");
+	void setKeepsItsOrder() {
 		KvCodec<Set<Integer>> sets = this.context.getBean(KvTemplate.class)
 			.codec(new ParameterizedTypeReference<Set<Integer>>() {
 			});
@@ -161,21 +141,25 @@ class JsonCodecTests {
 	}
 
 	@Test
-	void typeThatWouldChangeIsNamed() {
-		assertRefused(Details.class, new Details(Map.of("price", EXACT)), "'values'",
-				"a java.lang.Double in place of a java.math.BigDecimal");
-		assertRefused(Details.class, new Details(Map.of("price", new BigDecimal("1.5"))), "java.math.BigDecimal");
-		assertRefused(Details.class, new Details(Map.of("at", Instant.EPOCH)), "java.time.Instant");
-		assertRefused(Map.class, Map.of(1, "one"), "other keys");
-		assertRefused(JsonNode.class, JsonNodeFactory.instance.objectNode().put("price", EXACT), "another value");
-		assertRefused(Animal.class, new Dog(), Dog.class.getName(), "@JsonTypeInfo");
-		assertStored(type(Map.class, String.class, BigDecimal.class), Map.of("price", EXACT));
-		assertStored(Shape.class, new Circle(1));
+	void whatDependsOnTheValueIsStoredAsJacksonWritesIt() {
+		assertThat(assertStored(Details.class, new Details(Map.of("price", new BigDecimal("1.50"), "count", 5L))))
+			.isEqualTo(new Details(Map.of("price", 1.5, "count", 5)));
+		assertThat(assertStored(Animal.class, new Dog())).isExactlyInstanceOf(Animal.class);
+		assertThat(assertStored(Day.class, new Day(LocalDate.of(1930, 1, 1))))
+			.isEqualTo(new Day(LocalDate.of(2030, 1, 1)));
+		assertThat(assertStored(Access.class, new Access("a", "b", new Connection(1))))
+			.hasAllNullFieldsOrPropertiesExcept("connection");
+	}
+
+	@Test
+	void refusedClassCanBeRead() {
+		this.context.getBean(KvTemplate.class).client().put("foreign", "{}");
+		assertThat(values(Hidden.class).get("foreign")).isNotNull();
 	}
 
 	@Test
 	void valueThatCouldNotBeReadAtAllIsRefused() {
-		assertRefused(Comparable.class, LocalDate.of(2030, 1, 1), "Its JSON cannot be read");
+		assertRefused(Comparable.class, LocalDate.of(2030, 1, 1), "@JsonTypeInfo");
 		assertRefused(String.class, "\uD83D\uDE00".substring(0, 1), "surrogate pair");
 	}
 
@@ -236,22 +220,12 @@ class JsonCodecTests {
 	}
 
 	@Test
-	void cachedResultsAreNoState() {
+	void settingExemptsAClass() {
 		Cached cached = new Cached("a");
 		assertStored(Cached.class, cached);
 		assertThat(Set.of(cached.hashCode(), cached.toString())).hasSize(2);
 		assertStored(Cached.class, cached);
 		assertStored(type(Set.class, Cached.class), new HashSet<>(List.of(cached, new Cached("b"))));
-	}
-
-	@Test
-	void elementsWithoutEqualsAreNotComparedWithAllOthers() {
-		Set<Item> items = new HashSet<>();
-		for (int id = 0; id < 1000; id++) {
-			items.add(new Item(new Counted("same"), id));
-		}
-		assertStored(type(Set.class, Item.class), items);
-		assertThat(Counted.comparisons).hasValueBetween(1000, 2000);
 	}
 
 	private static Type type(Class<?> container, Class<?>... elements) {
@@ -262,9 +236,9 @@ class JsonCodecTests {
 		return this.context.getBean(KvTemplate.class).values("", ParameterizedTypeReference.<Object>forType(type));
 	}
 
-	private void assertStored(Type type, Object value) {
+	private Object assertStored(Type type, Object value) {
 		values(type).put("stored", value);
-		assertThat(values(type).get("stored")).isNotNull();
+		return Objects.requireNonNull(values(type).get("stored"));
 	}
 
 	private void assertRefused(Type type, Object value, String... texts) {
@@ -284,9 +258,6 @@ class JsonCodecTests {
 	}
 
 	record Pair(String left, String right) {
-	}
-
-	record Owner(@JsonIncludeProperties("locked") Account account) {
 	}
 
 	@JsonIgnoreType
@@ -353,37 +324,6 @@ class JsonCodecTests {
 
 		public String getTitle() {
 			return (this.title != null) ? this.title : "none";
-		}
-
-	}
-
-	public static class Masked {
-
-		private final String number;
-
-		@JsonCreator
-		public Masked(@JsonProperty("number") String number) {
-			this.number = number;
-		}
-
-		public String getNumber() {
-			return "**" + this.number.substring(2);
-		}
-
-	}
-
-	static class Tally {
-
-		final Steps steps = new Steps();
-
-		static class Steps {
-
-			int count;
-
-			public boolean isEnabled() {
-				return true;
-			}
-
 		}
 
 	}
@@ -473,36 +413,6 @@ class JsonCodecTests {
 
 	}
 
-	record Counted(@JsonValue String text) {
-
-		static final AtomicLong comparisons = new AtomicLong();
-
-		@Override
-		public boolean equals(@Nullable Object other) {
-			comparisons.incrementAndGet();
-			return other instanceof Counted counted && this.text.equals(counted.text);
-		}
-
-		@Override
-		public int hashCode() {
-			return this.text.hashCode();
-		}
-
-	}
-
-	public static class Item {
-
-		public final Counted counted;
-
-		public final int id;
-
-		public Item(Counted counted, int id) {
-			this.counted = counted;
-			this.id = id;
-		}
-
-	}
-
 	static class Hidden {
 
 		final int count;
@@ -529,7 +439,7 @@ class JsonCodecTests {
 	@JsonIgnoreProperties("ignoredByName")
 	static class Node {
 
-		final Object lock = new Object();
+		final transient Object lock = new Object();
 
 		@JsonManagedReference
 		public List<Node> children = new ArrayList<>();
