@@ -1,6 +1,7 @@
 package dev.kvserver.server;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -10,8 +11,11 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.spacepb.SpaceLimit;
@@ -42,13 +46,40 @@ class SpaceReserveTests {
 			LeaseGrantRequest grant = Requests.leaseGrant(TIMEOUT);
 			assertNoSpace(() -> store.leaseGrant(grant).join());
 			assertNoSpace(() -> store.txn(put("lock", 10)).join());
-			assertNoSpace(() -> store.txn(SpaceFields.fromReserve(put("lock", 5_000))).join());
+			assertNoSpace(() -> store.txn(SpaceFields.fromReserve(put("lock", 10))).join());
 
-			store.leaseGrant(SpaceFields.fromReserve(grant)).join();
-			store.txn(SpaceFields.fromReserve(put("lock", 10))).join();
+			long lease = store.leaseGrant(SpaceFields.fromReserve(grant)).join().getID();
+			assertNoSpace(() -> store.txn(put("lock", 10, lease)).join());
+			assertNoSpace(() -> store.txn(SpaceFields.fromReserve(put("lock", 5_000, lease))).join());
+			store.txn(SpaceFields.fromReserve(put("lock", 10, lease))).join();
 			assertNoSpace(() -> IntStream.range(0, 1_000)
-				.mapToObj((key) -> store.txn(SpaceFields.fromReserve(put("lock/" + key, 3_500))))
+				.mapToObj((key) -> store.txn(SpaceFields.fromReserve(put("lock/" + key, 3_500, lease))))
 				.forEach(CompletableFuture::join));
+		}
+	}
+
+	@Test
+	void reserveNeedsAPermission() {
+		try (AuthServer auth = AuthServer.open()) {
+			for (String user : List.of("restricted", "trusted")) {
+				auth.addUser(user);
+				auth.grant(user, Permission.Type.READWRITE, "locks/", "locks0");
+			}
+			auth.grant("restricted", Permission.Type.READ, "lock-reserve", "");
+			auth.grant("trusted", Permission.Type.WRITE, "lock-reserve", "");
+			auth.enable();
+			auth.server().controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
+			LeaseGrantRequest grant = SpaceFields.fromReserve(Requests.leaseGrant(TIMEOUT));
+			long lease = auth.server().store().leaseGrant(grant).join().getID();
+			TxnRequest lock = SpaceFields.fromReserve(put("locks/a", 10, lease));
+			auth.server().store().txn(lock).join();
+
+			assertNoSpace(() -> LeaseGrpc.newBlockingStub(auth.login("restricted")).leaseGrant(grant));
+			assertNoSpace(() -> KVGrpc.newBlockingStub(auth.login("restricted")).txn(lock));
+			for (String user : List.of("root", "trusted")) {
+				assertThat(LeaseGrpc.newBlockingStub(auth.login(user)).leaseGrant(grant).getID()).isNotZero();
+				assertThat(KVGrpc.newBlockingStub(auth.login(user)).txn(lock).getSucceeded()).isTrue();
+			}
 		}
 	}
 
@@ -114,8 +145,12 @@ class SpaceReserveTests {
 	}
 
 	private static TxnRequest put(String key, int bytes) {
+		return put(key, bytes, 0);
+	}
+
+	private static TxnRequest put(String key, int bytes, long lease) {
 		return TxnRequest.newBuilder()
-			.addSuccess(Requests.putOp(Keys.of(key), ByteString.copyFrom(new byte[bytes]), 0))
+			.addSuccess(Requests.putOp(Keys.of(key), ByteString.copyFrom(new byte[bytes]), lease))
 			.build();
 	}
 

@@ -14,7 +14,8 @@ import dev.kvserver.proto.spacepb.SpaceReport;
 /**
  * Two additions to etcd's messages, by which our client and our server deal with a lack
  * of space. A count of keys can ask for a {@link SpaceReport}, and a write of a lock can
- * ask for the reserve of a full store.
+ * ask for the reserve of a full store. The server grants that by the permissions of the
+ * caller and the effect of the write.
  * <p>
  * Both use a field that etcd does not define. So etcd ignores them, etcd's clients never
  * see them, and they pass namespaces, permissions and forwarding like any other request.

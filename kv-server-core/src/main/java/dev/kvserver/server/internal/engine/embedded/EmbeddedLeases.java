@@ -30,8 +30,9 @@ public record EmbeddedLeases(Lessor lessor, LeaseTimes times, Proposer proposer,
 		SpaceQuota quota, Authorizer authorizer, Credentials caller, ReadBarrier barrier) {
 
 	CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
-		return FutureCompletion.of(LeaseGrantResponse.class, (done) -> LeaseService.grant(request, this.lessor,
-				this.quota, (granted) -> propose(granted, done), done));
+		return FutureCompletion.of(LeaseGrantResponse.class,
+				(done) -> LeaseService.grant(request, this.lessor, this.quota,
+						() -> this.authorizer.mayUseReserve(this.caller), (granted) -> propose(granted, done), done));
 	}
 
 	CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request) {

@@ -63,6 +63,8 @@ public final class Effect {
 
 	private boolean grantsLease;
 
+	private boolean putsWithoutLease;
+
 	/** Creates an empty effect, whose cost lacks all that depends on the store. */
 	public Effect() {
 		this(null);
@@ -194,6 +196,7 @@ public final class Effect {
 	private RequestCost walk(PutRequest request) {
 		KvKeyRange key = new KvKeyRange(request.getKey(), ByteString.EMPTY);
 		add(Operation.PUT, key);
+		this.putsWithoutLease |= request.getLease() == 0;
 		if (request.getLease() != 0) {
 			add(Operation.ATTACH, key).addLease(Operation.USE_LEASE, request.getLease());
 		}
@@ -234,6 +237,11 @@ public final class Effect {
 
 	public RequestCost cost() {
 		return this.cost;
+	}
+
+	/** Whether each key that the request can put gets a lease, and so ends with it. */
+	public boolean putsOnlyWithLeases() {
+		return !this.putsWithoutLease;
 	}
 
 	/** Whether the request creates a lease. */

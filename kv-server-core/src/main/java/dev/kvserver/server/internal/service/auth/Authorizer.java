@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.service.auth;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import com.google.common.collect.FluentIterable;
@@ -24,6 +25,9 @@ import dev.kvserver.server.internal.store.lease.Lease;
  * Any thread; no method blocks.
  */
 public final class Authorizer {
+
+	/** Only the permission for this key matters. Nothing is stored there. */
+	private static final KeyRange RESERVE = KeyRange.single("lock-reserve".getBytes(StandardCharsets.UTF_8));
 
 	private final AuthStore auth;
 
@@ -82,6 +86,13 @@ public final class Authorizer {
 			checkUser(credentials);
 		}
 		return credentials.isEmbedded() ? AuthInfo.EMBEDDER : check(credentials, effect);
+	}
+
+	/** Whether the locks of a caller may use the reserve of a full store. */
+	public boolean mayUseReserve(Credentials credentials) {
+		AuthState state = this.auth.state();
+		AuthInfo info = limited(credentials, state);
+		return info == null || state.mayWrite(info, RESERVE);
 	}
 
 	/** Checks that users and roles have not changed since a read was allowed. */

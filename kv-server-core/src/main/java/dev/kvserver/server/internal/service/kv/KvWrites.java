@@ -95,7 +95,8 @@ final class KvWrites {
 	void admit(InternalRaftRequest.Builder request, Credentials caller, Completion completion) {
 		Effect effect = Effect.of(request);
 		boolean usesReserve = request.hasTxn() && SpaceFields.asksForReserve(request.getTxn())
-				&& effect.cost().copies() == 0 && this.quota.hasReserveFor(effect.cost().storedBytes());
+				&& this.authorizer.mayUseReserve(caller) && effect.putsOnlyWithLeases() && effect.cost().copies() == 0
+				&& this.quota.hasReserveFor(effect.cost().storedBytes());
 		this.quota.require(usesReserve ? 0 : effect.cost().storedBytes());
 		this.checks.check(request);
 		// Authorize first: reading the index takes time and reveals data sizes.

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.service.lease;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -112,7 +113,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
 		UnaryCompletion<LeaseGrantResponse> completion = new UnaryCompletion<>(observer);
 		Credentials caller = this.authorizer.ofCall();
-		grant(request, this.lessor, this.quota,
+		grant(request, this.lessor, this.quota, () -> this.authorizer.mayUseReserve(caller),
 				(grant) -> this.authorizer.propose(this.proposer, caller, grant, completion), completion);
 	}
 
@@ -122,15 +123,16 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	 * @param request the request
 	 * @param lessor determines the TTL
 	 * @param quota the limit for the size of the store
+	 * @param mayUseReserve whether the caller has the permission for the reserve
 	 * @param proposer proposes the request on behalf of the caller, or rejects it
 	 * @param completion receives the error if the request is rejected
 	 */
-	public static void grant(LeaseGrantRequest request, Lessor lessor, SpaceQuota quota,
+	public static void grant(LeaseGrantRequest request, Lessor lessor, SpaceQuota quota, BooleanSupplier mayUseReserve,
 			Consumer<InternalRaftRequest.Builder> proposer, Completion completion) {
 		RequestStep.now(completion, () -> {
 			InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder();
 			long bytes = RequestCost.LEASE.storedBytes();
-			if (SpaceFields.asksForReserve(request) && quota.hasReserveFor(bytes)) {
+			if (SpaceFields.asksForReserve(request) && mayUseReserve.getAsBoolean() && quota.hasReserveFor(bytes)) {
 				entry.getHeaderBuilder().setUsesReserve(true);
 			}
 			else {

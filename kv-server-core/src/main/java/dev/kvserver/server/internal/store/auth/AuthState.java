@@ -105,10 +105,15 @@ public final class AuthState {
 	 * {@code AUTH_OLD_REVISION} or {@code PERMISSION_DENIED}
 	 */
 	public void checkWrite(AuthInfo info, KeyRange range) {
-		ResolvedUser user = caller(info);
-		if (user != null && !user.root && !KeyIntervals.contains(user.writable, range)) {
+		if (!mayWrite(info, range)) {
 			throw EtcdError.PERMISSION_DENIED.exception();
 		}
+	}
+
+	/** Like {@link #checkWrite}, but only throws if the caller is no current user. */
+	public boolean mayWrite(AuthInfo info, KeyRange range) {
+		ResolvedUser user = caller(info);
+		return user == null || user.root || KeyIntervals.contains(user.writable, range);
 	}
 
 	/**
