@@ -17,6 +17,7 @@ import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import io.grpc.Status;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.core.NestedExceptionUtils;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * Sends the changes that this instance makes to one cache. Thread-safe; no method blocks.
@@ -78,28 +81,64 @@ final class CacheWriter {
 	/**
 	 * Evicts an entry, or all.
 	 * @param waits whether the caller waits for the result
-	 * @return whether this instance or the store had an entry
+	 * @param answers whether the caller uses the result
+	 * @return whether there was an entry: in the store if it is shared, and otherwise in
+	 * this instance
 	 */
-	CompletableFuture<Boolean> evict(EntryId id, boolean waits) {
+	CompletableFuture<Boolean> evict(EntryId id, boolean waits, boolean answers) {
 		Pending pending = begin(id, null, waits);
 		boolean present = this.copy.block(id);
-		return sendEviction(id, this.client).whenComplete((deleted, failure) -> {
+		return sendEviction(id, this.client, answers && isShared(id)).whenComplete((deleted, failure) -> {
 			this.deferred.remove(id, pending);
 			end(id, failure);
 			pending.done().complete(null);
-		}).thenApply((deleted) -> deleted || present);
+		}).thenApply((deleted) -> isShared(id) ? deleted : present);
 	}
 
-	private CompletableFuture<Boolean> sendEviction(EntryId id, ClientContext sender) {
+	boolean isShared(EntryId id) {
+		return this.shared != null && !id.isLocal();
+	}
+
+	/**
+	 * Sets a shared entry unless the store has it. Only the store is asked.
+	 * @return the value that the store has, or {@code null} if it has taken this one
+	 */
+	CompletableFuture<@Nullable ValueWrapper> putIfAbsent(Object key, EntryId id, @Nullable Object value) {
+		SharedValues store = requireNonNull(this.shared);
+		CacheChange change = new CacheChange(false, this.cache, id);
+		CacheMiss miss = new CacheMiss(key, id, this.feed.epoch(), 0, 0, 0);
+		return settled(id).thenCompose((settled) -> store.read(miss)).<@Nullable ValueWrapper>thenCompose((found) -> {
+			if (found.value() != null) {
+				return CompletableFuture.<@Nullable ValueWrapper>completedFuture(found.value());
+			}
+			if (found.miss().marker() == CacheMiss.NO_STORE) {
+				throw new IllegalStateException(
+						"A newer release has written this entry of the cache '" + this.cache + "'");
+			}
+			return store.putIfStillAbsent(found.miss(), SharedValues.bytes(value), this.feed.announce(change))
+				.<@Nullable ValueWrapper>thenCompose((response) -> {
+					if (!response.getSucceeded()) {
+						return putIfAbsent(key, id, value);
+					}
+					acknowledged(change, miss.epoch(), response);
+					return CompletableFuture.<@Nullable ValueWrapper>completedFuture(null);
+				});
+		});
+	}
+
+	/** An eviction that does not ask whether there was a value can simply be repeated. */
+	private CompletableFuture<Boolean> sendEviction(EntryId id, ClientContext sender, boolean asks) {
 		CacheChange change = new CacheChange(true, this.cache, id);
 		FeedEpoch epoch = this.feed.epoch();
 		TxnRequest deletions = deletions(id).build();
-		TxnRequest request = deletions.toBuilder().addSuccess(this.feed.announce(change)).build();
+		RequestOp announcement = this.feed.announce(change);
+		TxnRequest request = deletions.toBuilder().addSuccess(announcement).build();
 		return CompletableFuture.completedFuture(request)
-			.thenComposeAsync((txn) -> sender.repeat(() -> sender.txnAsync(txn)), NonBlockingThreads::runOutside)
+			.thenComposeAsync((txn) -> asks ? requireNonNull(this.shared).evictIfPresent(id, announcement)
+					: sender.repeat(() -> sender.txnAsync(txn)), NonBlockingThreads::runOutside)
 			.thenApply((response) -> {
 				acknowledged(change, epoch, response);
-				return response.getResponses(0).getResponseDeleteRange().getDeleted() > 0;
+				return asks && response.getSucceeded();
 			})
 			.exceptionallyCompose((failure) -> {
 				// A full store rejects the announcement. Still delete values to free
@@ -283,7 +322,7 @@ final class CacheWriter {
 		if (id == null) {
 			return;
 		}
-		var unused = sendEviction(id, this.client.background()).whenComplete((deleted, failure) -> {
+		var unused = sendEviction(id, this.client.background(), false).whenComplete((deleted, failure) -> {
 			if (failure != null) {
 				add(id);
 			}

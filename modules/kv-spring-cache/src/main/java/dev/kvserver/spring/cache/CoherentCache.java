@@ -14,10 +14,14 @@ import dev.kvserver.spring.cache.CacheLoads.Load;
 import dev.kvserver.spring.cache.CacheLoads.Loaded;
 import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.cache.Cache;
+import org.springframework.cache.Cache.ValueRetrievalException;
+import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.cache.support.SimpleValueWrapper;
+import org.springframework.util.Assert;
 
 /**
  * A cache of the {@link KvCacheManager}. Thread-safe.
@@ -373,7 +377,7 @@ final class CoherentCache implements Cache {
 		}
 		catch (RuntimeException ex) {
 			// The value has changed, although the new one cannot be stored.
-			var unused = this.parts.writer().evict(id, false);
+			var unused = this.parts.writer().evict(id, false, false);
 			throw ex;
 		}
 		// Other caches accept large values, so only a handler of the application hears of
@@ -400,9 +404,17 @@ final class CoherentCache implements Cache {
 		return (recent && this.caller == Caller.UNKNOWN) ? last : null;
 	}
 
-	/** Like a load, this does not remove the entries of other instances. */
+	/** For an entry that is not shared, this is a load, which no other instance sees. */
 	@Override
 	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+		EntryId id = id(key);
+		if (this.parts.writer().isShared(id)) {
+			Assert.state(!NonBlockingThreads.isCurrent(),
+					"putIfAbsent on a shared cache waits for the store. Call it on a thread that may block");
+			Object found = join(this.parts.writer().putIfAbsent(key, id, this.parts.format().encode(value)));
+			((found != null) ? this.hits : this.parts.counts().puts()).increment();
+			return handOut((ValueWrapper) found);
+		}
 		AtomicBoolean absent = new AtomicBoolean();
 		Object present = get(key, () -> {
 			absent.set(true);
@@ -414,30 +426,32 @@ final class CoherentCache implements Cache {
 	@Override
 	public void evict(Object key) {
 		EntryId id = CacheKeys.id(key);
-		change(() -> remove(id), id, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
+		change(() -> remove(id, false), id, (ex) -> errorHandler().handleCacheEvictError(ex, this, key));
 	}
 
 	@Override
 	public boolean evictIfPresent(Object key) {
-		return Boolean.TRUE
-			.equals(finish(remove(CacheKeys.id(key)), (ex) -> errorHandler().handleCacheEvictError(ex, this, key)));
+		return Boolean.TRUE.equals(
+				finish(remove(CacheKeys.id(key), true), (ex) -> errorHandler().handleCacheEvictError(ex, this, key)));
 	}
 
 	@Override
 	public void clear() {
-		change(() -> remove(EntryId.ALL), EntryId.ALL, (ex) -> errorHandler().handleCacheClearError(ex, this));
+		change(() -> remove(EntryId.ALL, false), EntryId.ALL, (ex) -> errorHandler().handleCacheClearError(ex, this));
 	}
 
 	@Override
 	public boolean invalidate() {
-		return Boolean.TRUE.equals(finish(remove(EntryId.ALL), (ex) -> errorHandler().handleCacheClearError(ex, this)));
+		return Boolean.TRUE
+			.equals(finish(remove(EntryId.ALL, true), (ex) -> errorHandler().handleCacheClearError(ex, this)));
 	}
 
-	private CompletableFuture<Boolean> remove(EntryId id) {
+	private CompletableFuture<Boolean> remove(EntryId id, boolean answers) {
 		takeLastMiss(id);
 		this.parts.loads().abandon(id);
 		this.parts.counts().removals().increment();
-		return this.parts.writer().evict(id, waits());
+		// Spring ignores the answer for an annotated method.
+		return this.parts.writer().evict(id, waits(), answers && waits() && this.caller == Caller.UNKNOWN);
 	}
 
 	/**
@@ -448,7 +462,7 @@ final class CoherentCache implements Cache {
 	private void change(Supplier<CompletableFuture<?>> change, EntryId id, Consumer<RuntimeException> report) {
 		if (isInTransaction()) {
 			DeferredChange.register(() -> finishOrReport(change, report),
-					() -> finishOrReport(() -> remove(id), report));
+					() -> finishOrReport(() -> remove(id, false), report));
 		}
 		else {
 			finish(change.get(), report);

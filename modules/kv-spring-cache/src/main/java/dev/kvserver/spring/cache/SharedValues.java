@@ -24,6 +24,8 @@ import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -211,7 +213,45 @@ final class SharedValues {
 		return this.budget.write(WriteCost.ofNewKey(bytes), new Eviction(0, this.client.timer().now().plus(time)), txn);
 	}
 
-	/** The operations that evict an entry, or all. The first one deletes the values. */
+	/** Sets a value, unless one was stored since a read has found none. */
+	CompletableFuture<TxnResponse> putIfStillAbsent(CacheMiss miss, ByteString value, RequestOp announcement) {
+		WriteCost cost = WriteCost.ofNewKey(valueKey(miss).size() + value.size());
+		Eviction eviction = new Eviction(0, this.client.timer().now().plus(this.timeToLive));
+		return this.budget.writeOnce(cost, eviction, new WriteEvidence(miss.revision(), true),
+				(lease) -> TxnRequest.newBuilder()
+					.addCompare(Requests.notModifiedAfter(valueKey(miss), miss.revision()))
+					.addSuccess(putOp(miss, value, lease))
+					.addSuccess(announcement));
+	}
+
+	/**
+	 * Evicts an entry, or all. The transaction succeeds if there was a value, since only
+	 * that can be found out after a lost response.
+	 */
+	CompletableFuture<TxnResponse> evictIfPresent(EntryId id, RequestOp announcement) {
+		RequestOp deletion = deleteOp(this.values, id);
+		DeleteRangeRequest keys = deletion.getRequestDeleteRange();
+		// The ids of leases are ordered by their deadlines. A comparison has to hold for
+		// each key of a range, so it cannot leave out the expired ones there.
+		Compare.Builder present = (id.equals(EntryId.ALL) ? Requests.createdAt(keys.getKey(), 0)
+				: Requests.hasLease(keys.getKey(),
+						DeadlineLeases.id(this.client.timer().now(), DeadlineLeases.NUMBERS - 1)))
+			.toBuilder()
+			.setRangeEnd(keys.getRangeEnd())
+			.setResult(Compare.CompareResult.GREATER);
+		// An attempt that was given up fails, too, and must leave a live value alone.
+		TxnRequest deleteExpired = TxnRequest.newBuilder().addCompare(present).addFailure(deletion).build();
+		return this.client.txnOnceAsync(TxnRequest.newBuilder()
+			.addCompare(present)
+			.addAllSuccess(evict(id))
+			.addSuccess(announcement)
+			.addFailure(Requests.op(deleteExpired))
+			.addFailure(deleteOp(this.misses, id))
+			.addFailure(announcement)
+			.build(), WriteEvidence.NONE);
+	}
+
+	/** The operations that evict an entry, or all. */
 	List<RequestOp> evict(EntryId id) {
 		return List.of(deleteOp(this.values, id), deleteOp(this.misses, id));
 	}

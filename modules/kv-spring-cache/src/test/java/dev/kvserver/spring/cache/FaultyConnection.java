@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -13,7 +14,11 @@ import io.grpc.MethodDescriptor;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
+import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -37,6 +42,8 @@ final class FaultyConnection extends ForwardingKvStore {
 
 	private volatile CompletableFuture<?> transactions = CompletableFuture.completedFuture(null);
 
+	private final AtomicBoolean losesResponse = new AtomicBoolean();
+
 	FaultyConnection(KvStore store) {
 		this.store = store;
 	}
@@ -58,6 +65,11 @@ final class FaultyConnection extends ForwardingKvStore {
 		CompletableFuture<?> gate = new CompletableFuture<>();
 		this.transactions = gate;
 		return gate;
+	}
+
+	/** The next transaction that writes is applied, but fails for its caller. */
+	void loseNextResponse() {
+		this.losesResponse.set(true);
 	}
 
 	/** Watches never deliver what they have missed, but the given response. */
@@ -92,7 +104,12 @@ final class FaultyConnection extends ForwardingKvStore {
 	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
 		CompletableFuture<?> gate = this.transactions;
 		this.transactions = CompletableFuture.completedFuture(null);
-		return gate.thenCompose((open) -> super.txn(request));
+		return gate.thenCompose((open) -> super.txn(request)).thenApply((response) -> {
+			if (!Requests.isRead(request) && this.losesResponse.getAndSet(false)) {
+				throw new KvUnavailableException("The connection is lost", null);
+			}
+			return response;
+		});
 	}
 
 	@Override
