@@ -88,8 +88,33 @@ class LostResponseTests {
 		assertThat(counter(this.far).get()).isEqualTo(start + 2);
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void counterIsSetDeletedAndGivenAnExpiryOnce(boolean applied) {
+		KvCounter other = counter(this.far);
+		this.store.loseWrite(applied, other::incrementAndGet);
+		counter(this.near).set(100);
+		other.addAndGet(10);
+		this.store.deliverLostWrite();
+		assertThat(other.get()).isEqualTo(applied ? 111 : 110);
+
+		this.store.loseWrite(applied, other::incrementAndGet);
+		assertThat(counter(this.near).delete()).isTrue();
+		other.addAndGet(10);
+		this.store.deliverLostWrite();
+		assertThat(other.get()).isEqualTo(applied ? 11 : 10);
+
+		this.store.loseWrite(applied, () -> other.set(5));
+		assertThat(counter(this.near).expire(Duration.ofHours(1))).isTrue();
+		assertThat(requireNonNull(this.far.get("counters/a")).lease() == 0).isEqualTo(applied);
+		other.set(6);
+		this.store.deliverLostWrite();
+		assertThat(requireNonNull(this.far.get("counters/a")).lease()).isZero();
+	}
+
 	@Test
 	void resultOfACounterHasTheOtherCellsAsTheyWereAtItsWrite() {
+		counter(this.far).set(0);
 		this.far.put("counters/a/cell-00", "10");
 		this.store.loseWrite(true, () -> this.far.put("counters/a/cell-00", "20"));
 		assertThat(counter(this.near).incrementAndGet()).isEqualTo(11);

@@ -13,9 +13,7 @@ import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.internal.update.Batches;
@@ -60,8 +58,9 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 		this.known = null;
 		Write write = new Write(client, batch);
 		// After an expiry, the counter may have begun again with another lease.
-		return (remembered != null && write.live(remembered.own()) != null) ? write.attempt(remembered, false)
-				: write.read();
+		KvEntry first = (remembered != null) ? remembered.first() : null;
+		return (remembered != null && first != null && !client.expiring().isExpired(first))
+				? write.attempt(remembered, false) : write.read();
 	}
 
 	/** One call that adds a number. */
@@ -91,11 +90,12 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 	 * What a writer needs of the cells.
 	 *
 	 * @param sum the value of the counter
+	 * @param part what the cell of this writer contributes to the sum
 	 * @param own the cell of this writer; {@code null} if it does not exist
-	 * @param first the key of the counter itself; {@code null} if it does not exist
+	 * @param first the key of the counter itself; {@code null} if it is absent or expired
 	 * @param revision the revision of the store
 	 */
-	private record Known(long sum, @Nullable KvEntry own, @Nullable KvEntry first, long revision) {
+	private record Known(long sum, long part, @Nullable KvEntry own, @Nullable KvEntry first, long revision) {
 	}
 
 	/** The attempts for one batch. */
@@ -121,13 +121,14 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 
 		/** A cell that was just written counts even if it has expired since then. */
 		private Known toKnown(Cells cells, boolean written) {
-			KvEntry own = cells.find(CellWriter.this.cell);
-			long sum = cells.sum(this.client, (written && own != null) ? own.lease() : 0);
-			return new Known(sum, own, cells.find(this.key), cells.revision());
-		}
-
-		@Nullable KvEntry live(@Nullable KvEntry cell) {
-			return (cell != null && !this.client.expiring().isExpired(cell)) ? cell : null;
+			Cells counted = written ? cells.beforeExpiry(this.client) : cells.live(this.client);
+			KvEntry first = counted.find(this.key);
+			if (first == null) {
+				CellWriter.this.cell = this.key;
+			}
+			KvEntry part = counted.find(CellWriter.this.cell);
+			return new Known(counted.sum(), (part != null) ? Cells.parse(part) : 0, cells.find(CellWriter.this.cell),
+					first, cells.revision());
 		}
 
 		/**
@@ -148,7 +149,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			return Step.after(this.client.txnOnceAsync(request(before, expected - before.sum()), evidence),
 					(response) -> response.getSucceeded()
 							? Step.after(cellsAfter(response), (after) -> end(after, after.sum() - expected))
-							: onConflict(Cells.of(this.key, response), before.revision()));
+							: onConflict(Cells.of(this.key, response), before));
 		}
 
 		/** Computes the results as if no other cell changed, and returns the last one. */
@@ -177,15 +178,22 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 				// A restored store uses revisions again.
 				txn.addCompare(Requests.hasValue(cell, own.value()));
 			}
-			KvEntry live = live(own);
-			ByteString value = RestoreRule.counterValue(Keys.of(this.client.settings().namespace()).concat(cell),
-					((live != null) ? Cells.parse(live) : 0) + delta);
-			PutRequest.Builder put = Requests.put(cell, value, 0).toBuilder().setIgnoreLease(live != null);
-			KvEntry first = live(before.first());
-			if (first != null && first.lease() != 0 && (live == null || live.lease() != first.lease())) {
-				// The cell expires with the counter, unless that has just happened.
-				put.setIgnoreLease(false).setLease(first.lease());
+			PutRequest.Builder put = Requests.put(cell, Cells.format(this.client, cell, before.part() + delta), 0)
+				.toBuilder();
+			KvEntry first = before.first();
+			if (first == null) {
+				txn.addSuccess(Cells.deleteFurther(this.key));
+			}
+			else if (own != null && own.lease() == first.lease()) {
+				put.setIgnoreLease(true);
+			}
+			else {
+				// The cell expires with the counter, whose expiry may just have changed.
+				put.setLease(first.lease());
 				txn.addCompare(Requests.hasLease(this.key, first.lease()));
+			}
+			if (first != null && !cell.equals(this.key)) {
+				txn.addCompare(Requests.createdAt(this.key, first.createRevision()));
 			}
 			List<RequestOp> reads = Cells.reads(this.key, 0);
 			return txn.addSuccess(Requests.op(put.build())).addAllSuccess(reads).addAllFailure(reads).build();
@@ -211,15 +219,20 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			return Step.END;
 		}
 
-		private Step onConflict(Cells cells, long comparedRevision) {
+		private Step onConflict(Cells cells, Known compared) {
 			KvConflictException tooMany = this.conflicts.add(this.key);
 			if (tooMany != null) {
 				throw tooMany;
 			}
+			KvEntry first = cells.find(this.key);
+			if (first != null && compared.first() != null && first.lease() != compared.first().lease()) {
+				// A new expiry changes all cells, so another one would not have helped.
+				return attempt(toKnown(cells, false), true);
+			}
 			long now = this.client.timer().nanoTime();
 			Long last = CellWriter.this.lastConflictNanos;
 			if (this.conflicts.count() > 1 || (last != null && now - last < COMPETITION_NANOS)) {
-				CellWriter.this.cell = cells.unusedSince(comparedRevision, this.conflicts.count());
+				CellWriter.this.cell = cells.unusedSince(compared.revision(), this.conflicts.count());
 			}
 			CellWriter.this.lastConflictNanos = now;
 			return attempt(toKnown(cells, false), true);

@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvDecodeException;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -23,7 +26,8 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 /**
  * The keys of a counter at one revision. Its value is the sum of these cells. The first
  * one is the key of the counter itself. The others, {@code <key>/cell-00} to
- * {@code <key>/cell-63}, only exist if instances have competed for it.
+ * {@code <key>/cell-63}, only exist if instances have competed for it. They only count
+ * while the first one exists.
  *
  * @param key the key of the counter
  * @param entries the cells that exist
@@ -77,16 +81,47 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 		return key.concat(Keys.of(INFIX + ((index < 10) ? "0" : "") + index));
 	}
 
+	/** The operation that deletes all cells but the first one. */
+	static RequestOp deleteFurther(ByteString key) {
+		return Requests.op(DeleteRangeRequest.newBuilder().setKey(cell(key, 0)).setRangeEnd(cell(key, COUNT)).build());
+	}
+
+	/** The condition that no further cell was created since these were read. */
+	Compare noneCreated() {
+		return Requests.createdAt(cell(this.key, 0), this.revision + 1)
+			.toBuilder()
+			.setRangeEnd(cell(this.key, COUNT))
+			.setResult(Compare.CompareResult.LESS)
+			.build();
+	}
+
+	/** Returns what a cell stores for a number. */
+	static ByteString format(ClientContext client, ByteString cell, long number) {
+		return RestoreRule.counterValue(Keys.of(client.settings().namespace()).concat(cell), number);
+	}
+
+	/** Returns the cells that count now; none if the counter is deleted or expired. */
+	Cells live(ClientContext client) {
+		KvEntry first = find(this.key);
+		return (first != null && client.expiring().isExpired(first)) ? new Cells(this.key, List.of(), this.revision)
+				: beforeExpiry(client);
+	}
+
+	/** Returns the cells that count until the counter expires. */
+	Cells beforeExpiry(ClientContext client) {
+		KvEntry first = find(this.key);
+		List<KvEntry> counted = this.entries.stream()
+			.filter((cell) -> first != null && (cell.lease() == first.lease() || !client.expiring().isExpired(cell)))
+			.toList();
+		return new Cells(this.key, counted, this.revision);
+	}
+
 	/**
-	 * Returns the value of the counter.
-	 * @param liveLease a lease whose cells count even if it has expired; 0 for none
+	 * Returns the sum of these cells.
 	 * @throws KvDecodeException if a cell has something else than a {@code long}
 	 */
-	long sum(ClientContext client, long liveLease) {
-		return this.entries.stream()
-			.filter((cell) -> cell.lease() == liveLease || !client.expiring().isExpired(cell))
-			.mapToLong(Cells::parse)
-			.sum();
+	long sum() {
+		return this.entries.stream().mapToLong(Cells::parse).sum();
 	}
 
 	/** Returns the number in a cell. */

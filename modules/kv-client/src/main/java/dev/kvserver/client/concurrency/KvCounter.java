@@ -1,20 +1,33 @@
 package dev.kvserver.client.concurrency;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvConflictException;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ExpiringLeases;
+import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.internal.update.Batches;
+import dev.kvserver.client.internal.update.Conflicts;
 import dev.kvserver.client.value.KvDecodeException;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 /**
  * A number that all instances change atomically, like an {@code AtomicLong}. Get it from
- * {@link KvCounters}. A counter that was never written is 0.
+ * {@link KvCounters}. A counter that was never written, was deleted or has expired is 0.
  * <p>
  * A counter begins as one key with a decimal number. Instances that write the same key at
  * the same time have to repeat their writes. So an instance that competes with another
@@ -42,7 +55,7 @@ public final class KvCounter {
 	 * @throws KvDecodeException if one of its keys has something else than a {@code long}
 	 */
 	public long get() {
-		return BlockingCall.run(() -> Cells.read(this.client, this.key, 0)).sum(this.client, 0);
+		return read().live(this.client).sum();
 	}
 
 	/**
@@ -85,12 +98,129 @@ public final class KvCounter {
 	}
 
 	/**
+	 * Sets the value and removes any expiry, in one step, and blocks until that is
+	 * durable. A concurrent addition is either replaced, or added to the new value.
+	 * @param value the new value
+	 * @throws KvException if the request fails. If the outcome is unknown, the value is
+	 * set once or not at all
+	 */
+	public void set(long value) {
+		write(value, 0);
+	}
+
+	/**
+	 * Sets the value and the expiry in one step. Blocks and fails like
+	 * {@link #set(long)}.
+	 * @param value the new value
+	 * @param timeToLive as for {@link #expire}
+	 */
+	public void set(long value, Duration timeToLive) {
+		ExpiringLeases.check(timeToLive);
+		this.client.expiring().write((leases) -> write(value, leases.applyAsLong(timeToLive)));
+	}
+
+	/**
+	 * Deletes the counter with its cells and its expiry, in one step, and blocks until
+	 * that is durable. The next addition begins at 0.
+	 * @return whether the counter existed
+	 * @throws KvException if the request fails. If the outcome is unknown, the counter is
+	 * deleted once or not at all
+	 */
+	public boolean delete() {
+		return change((cells,
+				live) -> cells.entries().isEmpty() || this.client
+					.txnOnce(ifSameCounter(cells).addSuccess(Requests.deleteOp(this.key))
+						.addSuccess(Cells.deleteFurther(this.key))
+						.build(), new WriteEvidence(cells.revision(), false))
+					.getSucceeded());
+	}
+
+	/**
+	 * Lets the whole counter expire after a time, in place of any earlier expiry, and
+	 * blocks until that is durable. Additions keep the expiry. After it, they begin a
+	 * counter without one.
+	 * @param timeToLive the time from now, above 0 and up to 100 years; its end is
+	 * rounded up to a whole second
+	 * @return whether the counter exists; otherwise nothing has changed
+	 * @throws IllegalArgumentException if the time is out of range
+	 * @throws KvException if the request fails. If the outcome is unknown, the expiry is
+	 * set once or not at all
+	 */
+	public boolean expire(Duration timeToLive) {
+		ExpiringLeases.check(timeToLive);
+		return change((cells, live) -> live.entries().isEmpty()
+				|| this.client.expiring().write((leases) -> attach(cells, live, leases.applyAsLong(timeToLive))));
+	}
+
+	/**
 	 * Creates a source of unique numbers. Keep it, since each one has a block of its own.
 	 * @param blockSize how many numbers one write reserves, above 0
 	 * @return the source
 	 */
 	public KvIdGenerator idGenerator(int blockSize) {
 		return new KvIdGenerator(this, blockSize);
+	}
+
+	private Cells read() {
+		return BlockingCall.run(() -> Cells.read(this.client, this.key, 0));
+	}
+
+	private TxnResponse write(long value, long lease) {
+		this.client.checkOpen();
+		return this.client.txnOnce(TxnRequest.newBuilder()
+			.addSuccess(Requests.putOp(this.key, Cells.format(this.client, this.key, value), lease))
+			.addSuccess(Cells.deleteFurther(this.key))
+			.build(), WriteEvidence.NONE);
+	}
+
+	/**
+	 * Repeats an attempt until it succeeds, and returns whether the counter existed then.
+	 * @param attempt gets all cells, and those that count
+	 */
+	private boolean change(BiPredicate<Cells, Cells> attempt) {
+		this.client.checkOpen();
+		Conflicts conflicts = new Conflicts(this.client.requestTimeout(), this.client.timer()::nanoTime);
+		while (true) {
+			Cells cells = read();
+			Cells live = cells.live(this.client);
+			if (attempt.test(cells, live)) {
+				return !live.entries().isEmpty();
+			}
+			KvConflictException tooMany = conflicts.add(this.key);
+			if (tooMany != null) {
+				throw tooMany;
+			}
+		}
+	}
+
+	/** Compares no number, so that a busy counter can be changed, too. */
+	private TxnRequest.Builder ifSameCounter(Cells cells) {
+		KvEntry first = cells.find(this.key);
+		return TxnRequest.newBuilder()
+			.addCompare(Requests.createdAt(this.key, (first != null) ? first.createRevision() : 0))
+			.addCompare(Requests.hasLease(this.key, (first != null) ? first.lease() : 0));
+	}
+
+	/** Moves the live cells to a lease, with whatever numbers they have by then. */
+	private boolean attach(Cells cells, Cells live, long lease) {
+		Instant deadline = DeadlineLeases.deadline(lease);
+		if (live.entries()
+			.stream()
+			.allMatch((cell) -> Objects.equals(deadline, DeadlineLeases.deadline(cell.lease())))) {
+			return true;
+		}
+		TxnRequest.Builder txn = ifSameCounter(cells).addCompare(cells.noneCreated());
+		for (KvEntry cell : cells.entries()) {
+			if (live.find(cell.key()) != null) {
+				txn.addCompare(Requests.createdAt(cell.key(), cell.createRevision()))
+					.addSuccess(Requests
+						.op(PutRequest.newBuilder().setKey(cell.key()).setIgnoreValue(true).setLease(lease).build()));
+			}
+			else {
+				txn.addCompare(Requests.modifiedAt(cell.key(), cell.modRevision()));
+			}
+		}
+		return this.client.txnOnce(txn.build(), WriteEvidence.NONE).getSucceeded();
 	}
 
 	/** The waiting additions of all counters of a client. */

@@ -8,8 +8,8 @@ import dev.kvserver.api.internal.Futures;
 /**
  * Unique numbers from a {@link KvCounter}, which are reserved in blocks. No number is
  * returned twice, by any instance and also after a crash, unless the counter is decreased
- * or deleted. The numbers of one object increase. Those that it has not used when its
- * process ends remain unused. Thread-safe.
+ * or deleted, or expires. The numbers of one object increase. Those that it has not used
+ * when its process ends remain unused. Thread-safe.
  */
 public final class KvIdGenerator {
 

@@ -183,6 +183,79 @@ class KvCounterTests {
 	}
 
 	@Test
+	void deletingTheKeyDeletesTheCounter() {
+		List<KvCounter> counters = Stream.generate(() -> counter(new VirtualTimer())).limit(2).toList();
+		for (int next : new int[] { 0, 1, 1, 0 }) {
+			compete(counters.get(0), counters.get(1));
+			assertThat(this.client.getAll("counters/")).hasSize(2);
+			this.client.delete("counters/a");
+			assertThat(this.far.get()).isZero();
+			assertThat(counters.get(next).incrementAndGet()).isOne();
+			assertThat(this.client.getAll("counters/")).hasSize(1);
+			assertThat(counters.get(1 - next).incrementAndGet()).isEqualTo(2);
+		}
+	}
+
+	@Test
+	void setAndDeleteCoverAllCellsInOneRevision() {
+		List<KvCounter> counters = Stream.generate(() -> counter(new VirtualTimer())).limit(2).toList();
+		compete(counters.get(0), counters.get(1));
+		this.client.put("counters/a/cell-07", "damaged");
+		this.far.set(100);
+		assertThat(Futures.await(Cells.read(KvClient.contextOf(this.client), stored().key(), stored().modRevision()))
+			.sum()).isEqualTo(100);
+		assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(101L, 102L);
+		compete(counters.get(0), counters.get(1));
+		assertThat(new KvCounters(before(counters.get(1)::incrementAndGet, new VirtualTimer())).counter("a").delete())
+			.isTrue();
+		assertThat(this.far.delete()).isFalse();
+		assertThat(this.far.expire(Duration.ofHours(1))).isFalse();
+		assertThat(this.client.getAll("counters/")).isEmpty();
+		assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(1L, 2L);
+	}
+
+	@Test
+	void expiryCoversAdditionsAndCellsThatArriveMeanwhile() {
+		VirtualTimer timer = new VirtualTimer();
+		List<KvCounter> counters = Stream.generate(() -> counter(timer)).limit(2).toList();
+		this.far.set(0);
+		AtomicInteger requests = new AtomicInteger();
+		KvClient slow = before(() -> {
+			if (requests.getAndIncrement() > 0) {
+				compete(counters.get(0), counters.get(1));
+			}
+		}, timer);
+		assertThat(new KvCounters(slow).counter("a").expire(Duration.ofHours(1))).isTrue();
+		assertThat(this.client.getAll("counters/")).hasSize(2)
+			.extracting(KvEntry::lease)
+			.containsOnly(stored().lease());
+		assertThat(counters.get(0).incrementAndGet()).isEqualTo(10L * (requests.get() - 1) + 1);
+		timer.advance(Duration.ofMinutes(61));
+		assertThat(counters.get(0).expire(Duration.ofHours(1))).isFalse();
+		assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(1L, 2L);
+		assertThat(this.client.getAll("counters/")).extracting(KvEntry::lease).containsOnly(0L);
+	}
+
+	@Test
+	void counterWithAllCellsGetsAnExpiry() {
+		this.far.set(1);
+		LongStream.range(100, 164)
+			.forEach((cell) -> this.client.put("counters/a/cell-" + Long.toString(cell).substring(1), "1"));
+		assertThat(this.far.expire(Duration.ofHours(1))).isTrue();
+		assertThat(this.client.getAll("counters/")).extracting(KvEntry::lease).doesNotContain(0L);
+		assertThat(this.far.get()).isEqualTo(65);
+	}
+
+	@Test
+	void newExpiryAfterEachAdditionCreatesNoCells() {
+		for (int hours = 1; hours < 6; hours++) {
+			assertThat(this.near.incrementAndGet()).isEqualTo(hours);
+			this.near.expire(Duration.ofHours(hours));
+		}
+		assertThat(this.client.getAll("counters/")).hasSize(1);
+	}
+
+	@Test
 	void cellsExpireWithTheKeyOfTheCounter() {
 		VirtualTimer timer = new VirtualTimer();
 		List<KvCounter> counters = Stream.generate(() -> counter(timer)).limit(2).toList();
@@ -230,6 +303,7 @@ class KvCounterTests {
 		for (String name : List.of("a/cell-01", "a/cell-1", "a/cell-1000", "a/cell-01/b")) {
 			assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> counters.counter(name));
 		}
+		this.far.set(0);
 		this.client.put("counters/a/cell-1x", "100");
 		this.client.put("counters/a/cell-100", "100");
 		this.client.put("counters/a/cell-63", "5");

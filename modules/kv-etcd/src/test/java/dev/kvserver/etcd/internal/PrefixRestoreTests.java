@@ -145,6 +145,7 @@ class PrefixRestoreTests {
 		List<String> others = List.of("/size", "/orders/failed/17", "/encounters/42", "/sheet/cell-01");
 		others.forEach((key) -> this.client.put(key, "10"));
 		counters.counter("order").idGenerator(1).next();
+		counters.counter("views").set(0);
 		queue.add("done");
 		this.client.put(queuePrefix + "other/queued/order-17", "done");
 		long revision = archive();
