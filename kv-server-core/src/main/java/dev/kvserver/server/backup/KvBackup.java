@@ -33,6 +33,14 @@ public interface KvBackup {
 	boolean readOnly();
 
 	/**
+	 * Creates the location if it is a directory that does not exist. Blocks.
+	 * @throws RuntimeException if that fails
+	 */
+	@KvSpi
+	default void prepare() {
+	}
+
+	/**
 	 * Reads the timeline heads at the backup location. Blocks, and can be interrupted.
 	 * @return no head if there is no backup, and several if histories have diverged
 	 * @throws RuntimeException if the location cannot be read

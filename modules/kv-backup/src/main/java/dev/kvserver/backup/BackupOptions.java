@@ -112,6 +112,14 @@ public final class BackupOptions extends KvOptions<BackupOptions.Builder> implem
 
 	@Override
 	@KvSpi
+	public void prepare() {
+		try (Repository repository = new Repository(location(), keys())) {
+			repository.store().prepare();
+		}
+	}
+
+	@Override
+	@KvSpi
 	public void probe(BackupOwner asking) {
 		try (Repository repository = new Repository(location(), keys());
 				Workspace workspace = new Workspace(asking.workDirectory(), 0)) {

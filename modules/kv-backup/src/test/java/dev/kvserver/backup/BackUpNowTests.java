@@ -43,7 +43,7 @@ class BackUpNowTests extends BackupFixture {
 
 	@Test
 	void aFailureOfEitherStepIsReportedAndCanBeRepeated() {
-		this.location.failAll();
+		this.location.fail("put");
 		KvServer server = start("a");
 		long revision = put(server, "a", "1");
 		assertFails(server, "The bucket does not respond");

@@ -2,6 +2,7 @@ package dev.kvserver.backup;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -58,6 +60,8 @@ class ClusterBackupTests extends BackupFixture {
 	private boolean autopilot = true;
 
 	private @Nullable String forced;
+
+	private @Nullable RestoreOptions file;
 
 	private List<String> discarded = List.of();
 
@@ -261,6 +265,21 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	void forgottenFileIsNotServedWhileTheLocationIsAway() throws IOException {
+		KvServer leader = startWithKey();
+		Path snapshot = newFile();
+		leader.saveSnapshot(snapshot);
+		archive(leader, "a", "2");
+		lose(0, 1, 2);
+		this.file = RestoreOptions.of(snapshot);
+		this.reachable = false;
+		startMembers(0, 1, 2);
+		awaitWarning("waits until its backup location can be read");
+		this.locations.values().forEach(FaultyLocation::recover);
+		awaitWarning("The backup has writes that this server lacks");
+	}
+
+	@Test
 	void aWaitingMemberReportsAProblemUntilItHasEnded() {
 		this.options = this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build();
 		this.reachable = false;
@@ -327,7 +346,8 @@ class ClusterBackupTests extends BackupFixture {
 				.build();
 			String name = "member-" + number;
 			this.members.put(number,
-					start(discarding(server(name, backup), this.discarded).name(name).cluster(cluster(number, peers))));
+					start(discarding(server(name, backup).restore(this.file), this.discarded).name(name)
+						.cluster(cluster(number, peers))));
 		}
 	}
 

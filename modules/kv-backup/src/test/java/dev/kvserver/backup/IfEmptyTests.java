@@ -205,8 +205,11 @@ class IfEmptyTests extends BackupFixture {
 		this.options = this.options.toBuilder().restore(BackupOptions.Restore.NEVER).build();
 		KvServer first = startVerified(null);
 		archive(first, "owner", "first");
+		try (KvServer withoutBackups = start(server("second", null))) {
+			put(withoutBackups, "owner", "nobody");
+		}
 		this.location.failAll();
-		KvServer second = start((String) null);
+		KvServer second = start("second");
 		put(second, "owner", "second");
 		this.location.recover();
 		awaitStatus(second, (status) -> status.problems().toString().contains("Nothing is archived"));

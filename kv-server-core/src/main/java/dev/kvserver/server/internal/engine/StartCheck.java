@@ -56,6 +56,8 @@ final class StartCheck implements Agent {
 
 	private final boolean forced;
 
+	private final boolean fromFile;
+
 	private final RevisionTimes times;
 
 	private volatile boolean caughtUp;
@@ -75,6 +77,7 @@ final class StartCheck implements Agent {
 		this.consensus = consensus;
 		this.location = opener.location(options);
 		this.forced = start.forced();
+		this.fromFile = start.restore() != null && start.restore().backup() == null;
 		this.location.forget();
 		this.passed = start.admitted()
 				|| decide(state.epochs().published(), this.location.view()) instanceof StartAdmission.Granted;
@@ -162,6 +165,9 @@ final class StartCheck implements Agent {
 	}
 
 	private StartAdmission decide(EpochPosition position, BackupLocationView view) {
+		if (this.fromFile && view.unreachable()) {
+			return StartAdmission.withoutData(view);
+		}
 		return StartAdmission.of(position.history(), this.times.lastWrite(),
 				this.forced || position.state().getRecoveryDue(), this.options.store().discardedBranches(), view);
 	}

@@ -36,6 +36,8 @@ public final class BackupLocationReader {
 
 	private final @Nullable KvBackup backup;
 
+	private final boolean creating;
+
 	private final BackupOwner self;
 
 	private final Clock clock;
@@ -60,9 +62,14 @@ public final class BackupLocationReader {
 	/** The first failure of a probe. Later ones name other temporary files. */
 	private String probeFailure = "";
 
-	/** Takes {@code null} for a server without backups. */
-	public BackupLocationReader(@Nullable KvBackup backup, BackupOwner self, Clock clock, Executor executor) {
+	/**
+	 * Takes {@code null} for a server without backups. With {@code creating}, a missing
+	 * directory is a new location, and not one that is away.
+	 */
+	public BackupLocationReader(@Nullable KvBackup backup, boolean creating, BackupOwner self, Clock clock,
+			Executor executor) {
 		this.backup = (backup != null && !backup.readOnly()) ? backup : null;
+		this.creating = creating;
 		this.self = self;
 		this.clock = clock;
 		this.executor = executor;
@@ -130,13 +137,16 @@ public final class BackupLocationReader {
 
 	private void read(KvBackup location, boolean probing) {
 		try {
+			if (this.creating) {
+				location.prepare();
+			}
 			List<BackupLocationView.Owner> owners = new ArrayList<>();
 			long beginNanos = this.clock.nanoTime();
 			for (TimelineHead head : location.heads()) {
 				owners.add(new BackupLocationView.Owner(head, (this.owned != null) ? BackupLocationView.Presence.ALIVE
 						: presence(location, head, probing, beginNanos)));
 			}
-			BackupLocationView found = new BackupLocationView(false, owners);
+			BackupLocationView found = new BackupLocationView(false, false, owners);
 			if (owners.stream().anyMatch((each) -> each.presence() == BackupLocationView.Presence.ALIVE)) {
 				this.owned = found;
 			}
@@ -186,7 +196,7 @@ public final class BackupLocationReader {
 	/** Keeps the last known view if the backup location becomes unreachable. */
 	private synchronized BackupLocationView unreachable(String reason) {
 		warnOnce("The data of this server cannot be compared with its backup location now: " + reason);
-		return this.view.pending() ? Objects.requireNonNullElse(this.owned, BackupLocationView.NONE) : this.view;
+		return this.view.pending() ? Objects.requireNonNullElse(this.owned, BackupLocationView.UNREACHABLE) : this.view;
 	}
 
 	private synchronized void warnOnce(String text) {

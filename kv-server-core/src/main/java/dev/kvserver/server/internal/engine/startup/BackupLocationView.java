@@ -8,15 +8,19 @@ import dev.kvserver.server.backup.TimelineHead;
  * What a starting server knows of its backup location.
  *
  * @param pending whether the location has neither responded nor failed yet
+ * @param unreachable whether it could not be read, so that it may have any backups
  * @param owners its owners; none if it is empty, unreachable or not configured
  */
-public record BackupLocationView(boolean pending, List<Owner> owners) {
+public record BackupLocationView(boolean pending, boolean unreachable, List<Owner> owners) {
 
 	/** There is nothing to compare with. */
-	public static final BackupLocationView NONE = new BackupLocationView(false, List.of());
+	public static final BackupLocationView NONE = new BackupLocationView(false, false, List.of());
 
 	/** The location is being read. */
-	public static final BackupLocationView PENDING = new BackupLocationView(true, List.of());
+	public static final BackupLocationView PENDING = new BackupLocationView(true, false, List.of());
+
+	/** The location has failed, or does not respond. */
+	public static final BackupLocationView UNREACHABLE = new BackupLocationView(false, true, List.of());
 
 	/**
 	 * A server or cluster whose history ends at the location.

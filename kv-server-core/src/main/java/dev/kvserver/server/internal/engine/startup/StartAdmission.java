@@ -76,6 +76,18 @@ public sealed interface StartAdmission {
 		return (recovering || !replaced.isEmpty()) ? new Recovery(replaced, known, loss) : new Granted();
 	}
 
+	/**
+	 * Decides whether a server without data may begin, empty or with a file. Only the
+	 * location can tell whether the store has later writes, so it has to be read first.
+	 */
+	static StartAdmission withoutData(BackupLocationView location) {
+		if (location.unreachable()) {
+			return new Pending("This server has no data, and waits until its backup location can be read. "
+					+ "To start without the backups, remove " + LOCATION);
+		}
+		return location.pending() ? new Pending("Reading the backup location") : new Granted();
+	}
+
 	/** Decides whether a new history may begin at a location. */
 	static StartAdmission ofTakeOver(BackupLocationView location) {
 		for (BackupLocationView.Owner owner : location.owners()) {

@@ -30,6 +30,7 @@ import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerHealth;
@@ -133,6 +134,11 @@ public final class CurrentEngine implements AutoCloseable {
 		boolean restoring = start == ConfiguredStart.RESTORE_BACKUP;
 		if (restoring) {
 			this.opener.location(first).await(StartAdmission::ofTakeOver);
+		}
+		PeerOptions peers = first.cluster().peers();
+		if (start == ConfiguredStart.BEGIN_EMPTY && (peers == null || !peers.existing())) {
+			// Before any file is written, or the next start would be one with data.
+			this.opener.location(first).await(StartAdmission::withoutData);
 		}
 		try (KvBackup.Fetched backup = restoring
 				? requireNonNull(first.store().backup()).fetch(DataOpener.backupOwner(first)) : null) {

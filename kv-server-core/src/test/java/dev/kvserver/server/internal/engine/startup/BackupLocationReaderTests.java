@@ -29,7 +29,7 @@ class BackupLocationReaderTests {
 
 	private long nanos;
 
-	private final BackupLocationReader reader = new BackupLocationReader(this.location, SELF, () -> this.nanos,
+	private final BackupLocationReader reader = new BackupLocationReader(this.location, false, SELF, () -> this.nanos,
 			Runnable::run);
 
 	@Test
@@ -102,12 +102,13 @@ class BackupLocationReaderTests {
 	void aLocationThatFailsOrHangsIsNoEvidence() {
 		this.location.readable = false;
 		this.reader.refresh();
-		assertThat(this.reader.view()).isEqualTo(BackupLocationView.NONE);
-		BackupLocationReader hanging = new BackupLocationReader(this.location, SELF, () -> this.nanos, (read) -> {
-		});
+		assertThat(this.reader.view()).isEqualTo(BackupLocationView.UNREACHABLE);
+		BackupLocationReader hanging = new BackupLocationReader(this.location, false, SELF, () -> this.nanos,
+				(read) -> {
+				});
 		hanging.refresh();
 		this.nanos += TimeUnit.SECONDS.toNanos(16);
-		assertThat(hanging.view()).isEqualTo(BackupLocationView.NONE);
+		assertThat(hanging.view()).isEqualTo(BackupLocationView.UNREACHABLE);
 	}
 
 	@Test

@@ -67,7 +67,7 @@ class StartAdmissionTests {
 
 	@Test
 	void aDiscardedBranchOnlyCoversTheWritesThatItNames() {
-		BackupLocationView view = new BackupLocationView(false, List.of(owner(LATER, Presence.GONE)));
+		BackupLocationView view = new BackupLocationView(false, false, List.of(owner(LATER, Presence.GONE)));
 		List<String> discarded = List.of(LATER.branch(OLD));
 		assertThat(StartAdmission.of(OLD, Instant.EPOCH, false, discarded, view))
 			.isEqualTo(new StartAdmission.Recovery(List.of(LATER), 20, true));
@@ -83,11 +83,13 @@ class StartAdmissionTests {
 	}
 
 	private static StartAdmission admit(EpochHistory own, Owner owner) {
-		return StartAdmission.of(own, Instant.EPOCH, false, List.of(), new BackupLocationView(false, List.of(owner)));
+		return StartAdmission.of(own, Instant.EPOCH, false, List.of(),
+				new BackupLocationView(false, false, List.of(owner)));
 	}
 
 	private static StartAdmission recover(EpochHistory own, Owner... owners) {
-		return StartAdmission.of(own, Instant.EPOCH, true, List.of(), new BackupLocationView(false, List.of(owners)));
+		return StartAdmission.of(own, Instant.EPOCH, true, List.of(),
+				new BackupLocationView(false, false, List.of(owners)));
 	}
 
 	private static Owner owner(EpochHistory history, Presence presence) {

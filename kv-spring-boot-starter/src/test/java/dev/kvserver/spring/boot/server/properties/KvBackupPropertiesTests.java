@@ -7,6 +7,16 @@ import java.time.Duration;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
@@ -24,15 +34,6 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfigu
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
 import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -185,7 +186,11 @@ class KvBackupPropertiesTests {
 	@Tag("integration")
 	void failingLocationIsReportedAndLeavesTheServerHealthy() throws IOException {
 		Path obstacle = Files.createFile(this.directory.resolve("obstacle"));
-		this.contextRunner
+		ApplicationContextRunner withData = this.contextRunner
+			.withPropertyValues("kv.server.store.data-dir=" + this.directory.resolve("data"));
+		withData.run(
+				(context) -> context.getBean(KvServer.class).store().put("a", ByteString.EMPTY, Duration.ofMinutes(1)));
+		withData
 			.withConfiguration(AutoConfigurations.of(KvServerEndpointAutoConfiguration.class,
 					KvClientEndpointAutoConfiguration.class, KvServerMetricsAutoConfiguration.class,
 					KvClientMetricsAutoConfiguration.class, MetricsAutoConfiguration.class))

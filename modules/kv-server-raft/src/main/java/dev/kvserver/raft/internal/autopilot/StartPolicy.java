@@ -223,10 +223,14 @@ final class StartPolicy {
 		if (restoresBackup()) {
 			return admitted(StartAdmission.ofTakeOver(this.now.location()), new StartAction.Restore(reason));
 		}
-		// Restored data is compared with the location when it is open.
 		StoreOptions store = this.now.options().store();
-		return (store.restoresBackup() || store.restore() != null) ? new StartAction.Form(reason)
-				: admitted(this.now.admission(false), new StartAction.Form(reason));
+		StartAction form = new StartAction.Form(reason);
+		if (store.restoresBackup()) {
+			return form;
+		}
+		// Restored data is compared with the location when it is open.
+		return admitted(StartAdmission.withoutData(this.now.location()),
+				(store.restore() != null) ? form : admitted(this.now.admission(false), form));
 	}
 
 	/** Returns the action, unless the backup location check is pending or failed. */

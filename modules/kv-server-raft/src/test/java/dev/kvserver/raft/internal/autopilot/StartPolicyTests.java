@@ -285,11 +285,15 @@ class StartPolicyTests {
 	}
 
 	@Test
-	void anEmptyClusterWaitsForTheLocationAndARestoredFileDoesNot() {
+	void anEmptyClusterWaitsForTheLocationAlsoWithAFileToRestore() {
 		this.open = false;
 		this.location = BackupLocationView.PENDING;
 		assertThat(decide(empty(1))).isEqualTo(new StartAction.Wait("Reading the backup location", true));
 		this.store.restore(RestoreOptions.of(Path.of("/snapshot.db")));
+		assertThat(decide(empty(1))).isInstanceOf(StartAction.Wait.class);
+		this.location = BackupLocationView.UNREACHABLE;
+		assertThat(decide(empty(1))).isInstanceOf(StartAction.Wait.class);
+		this.location = BackupLocationView.NONE;
 		assertThat(decide(empty(1))).isInstanceOf(StartAction.Form.class);
 	}
 
