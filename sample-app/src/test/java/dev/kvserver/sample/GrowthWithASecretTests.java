@@ -7,6 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
@@ -14,10 +19,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -53,7 +54,7 @@ class GrowthWithASecretTests {
 	}
 
 	@Test
-	void replicaWithoutTheGeneratedSecretFailsUntilItHasItOrTheValuesAreRewritten() throws IOException {
+	void replicaWithoutTheGeneratedSecretOnlyReadsTheValuesThatWereRewritten() throws IOException {
 		try (ConfigurableApplicationContext single = start("a")) {
 			List.of("one", "two").forEach((key) -> balances(single).put(key, "100"));
 		}
@@ -61,9 +62,11 @@ class GrowthWithASecretTests {
 			assertThat(addOne(single, "one")).isEqualTo("101");
 		}
 		ConfigurableApplicationContext a = start("a", SECRET, this.members);
-		assertThatException().isThrownBy(() -> start("b", SECRET, this.members))
-			.havingRootCause()
-			.withMessageContainingAll("'balances/two'", "the file 'encryption-secret'");
+		try (ConfigurableApplicationContext b = start("b", SECRET, this.members)) {
+			assertThat(balances(b).get("one")).isEqualTo("101");
+			assertThatException().isThrownBy(() -> balances(b).get("two"))
+				.withMessageContainingAll("balances/two", "kv.encryption.previous-secrets");
+		}
 
 		String generated = Files.readString(this.directory.resolve("a/encryption-secret")).strip();
 		ConfigurableApplicationContext b = start("b", SECRET, this.members,

@@ -13,6 +13,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
@@ -38,9 +42,6 @@ import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A view of all keys with a prefix, whose values have one type. A {@link KvCodec}
@@ -112,13 +113,12 @@ public final class KvValues<T> {
 	 * {@link KvDecodeException}, and watches skip such a value. The same calls fail if a
 	 * value has the unknown format of a later release.
 	 * <p>
-	 * In a running Spring Boot application, this method blocks when it creates the first
-	 * view of a prefix, in order to check the secret. It fails if the secret cannot read
-	 * the existing values.
+	 * In a Spring Boot application, nothing is encrypted or decrypted before the
+	 * fingerprints in the store have confirmed the secret.
 	 * @return the view
 	 */
 	public KvValues<T> encrypted() {
-		this.client.encryption().addPrefix(this.prefix);
+		this.client.encryption().loadSecrets();
 		return new KvValues<>(this.client, this.prefix, this.codec, true, this.companions);
 	}
 
@@ -296,8 +296,9 @@ public final class KvValues<T> {
 	private CompletableFuture<@Nullable T> updateCombined(String key, @Nullable Duration timeToLive,
 			UnaryOperator<@Nullable T> function) {
 		ByteString name = name(key);
-		return KeyUpdates.of(this.client)
+		Supplier<CompletableFuture<@Nullable T>> update = () -> KeyUpdates.of(this.client)
 			.<@Nullable T>submit(name, KvStm.DEFAULT_TIMEOUT, (stored) -> apply(function, name, stored, timeToLive));
+		return this.encrypted ? this.client.encryption().<@Nullable T>afterGate(update) : update.get();
 	}
 
 	private Change<@Nullable T> apply(UnaryOperator<@Nullable T> function, ByteString name, @Nullable KvEntry stored,
@@ -381,7 +382,8 @@ public final class KvValues<T> {
 				? BlockingCall.run(() -> read.next(partKeys, HeapLimit.PART_BYTES)) : List.of();
 		return Stream.iterate(next.get(), (part) -> !part.isEmpty(), (part) -> next.get())
 			.flatMap(List::stream)
-			.filter((entry) -> isLive(entry) && !(this.encrypted && entry.key().startsWith(ValueEncryption.CHECKS)));
+			.filter((entry) -> isLive(entry)
+					&& !(this.encrypted && entry.key().startsWith(ValueEncryption.FINGERPRINTS)));
 	}
 
 	/**
@@ -442,12 +444,12 @@ public final class KvValues<T> {
 	}
 
 	ByteString encrypt(ByteString name, ByteString encoded) {
-		return this.encrypted ? this.client.encryption().encrypt(name, encoded) : encoded;
+		return this.encrypted ? this.client.encryption().awaitGate().encrypt(name, encoded) : encoded;
 	}
 
 	/** Decrypts an entry. What cannot be read is not absent, or it would be replaced. */
 	KvEntry decrypt(KvEntry stored) {
-		KvEntry entry = this.encrypted ? this.client.encryption().decrypt(stored) : stored;
+		KvEntry entry = this.encrypted ? this.client.encryption().awaitGate().decrypt(stored) : stored;
 		if (entry == null) {
 			throw new KvDecodeException(stored, new IllegalArgumentException(UNREADABLE));
 		}

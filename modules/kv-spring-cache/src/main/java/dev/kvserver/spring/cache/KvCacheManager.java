@@ -11,6 +11,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -19,7 +21,6 @@ import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvLocalState;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -71,7 +72,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	private volatile Function<String, CacheFormat> formats;
 
 	/**
-	 * Creates a manager without a request to the store.
+	 * Creates a manager, also if the store is unavailable.
 	 * @param client the client, which is not closed with the manager
 	 * @param properties the settings, which must not change afterwards
 	 * @throws InvalidConfigurationPropertyValueException if a setting is invalid

@@ -112,12 +112,6 @@ final class EnvelopeCipher {
 		}
 	}
 
-	/** Whether the bytes have this layout, whatever their secret is. No text has it. */
-	static boolean isEnvelope(ByteString value) {
-		int count = (value.size() > HEADER_BYTES && value.byteAt(0) == LEVEL) ? value.byteAt(1) : 0;
-		return count > 0 && count <= ValueEncryption.SECRETS_MAX && value.size() >= wrappedKeyOffset(count) + TAG_BYTES;
-	}
-
 	/** Returns {@code null} unless one of the secrets has encrypted it for this name. */
 	@Nullable ByteString decrypt(ByteString name, ByteString value) {
 		return decrypt(name, value.toByteArray(), this.masterKeys.size());

@@ -3,10 +3,8 @@ package dev.kvserver.client.internal.encryption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.watch.KvEvent;
@@ -23,18 +23,17 @@ import dev.kvserver.client.watch.KvWatchListener;
 
 /**
  * The encryption of a client. A value is bound to its key and the client's namespace, so
- * it is invalid anywhere else. Rejected values are counted and logged. Thread-safe.
+ * it is invalid anywhere else. Rejected values are counted and logged. Nothing is
+ * encrypted or decrypted before the {@link SecretGate} has admitted the secrets.
+ * Thread-safe.
  */
 public final class ValueEncryption {
 
 	/** The maximum number of secrets, which limits the work for a forged value. */
 	public static final int SECRETS_MAX = 8;
 
-	/** Limits the prefixes that are checked, since applications can make up more. */
-	public static final int PREFIXES_MAX = 100;
-
-	/** The prefix of the keys that have a {@link #checkValue}. */
-	public static final ByteString CHECKS = ByteString.copyFromUtf8("secret-checks/");
+	/** The prefix of the keys that have the {@link #fingerprints} of an application. */
+	public static final ByteString FINGERPRINTS = ByteString.copyFromUtf8("secret-fingerprints/");
 
 	private static final int CHARACTERS_MIN = 32;
 
@@ -48,16 +47,18 @@ public final class ValueEncryption {
 
 	private final Supplier<List<String>> secrets;
 
-	private final Set<ByteString> prefixes = ConcurrentHashMap.newKeySet();
-
 	private final AtomicLong rejected = new AtomicLong();
 
 	private final Throttle warnings = new Throttle(Duration.ofSeconds(10));
 
 	private volatile @Nullable EnvelopeCipher cipher;
 
-	private volatile Consumer<ByteString> prefixCheck = (prefix) -> {
-	};
+	private volatile @Nullable SecretGate gate;
+
+	private volatile boolean expected;
+
+	/** Done when no operation waits for the gate. Written under the lock of this. */
+	private volatile CompletableFuture<?> held = CompletableFuture.completedFuture(true);
 
 	/** The secrets are only requested when they are needed. */
 	public ValueEncryption(String namespace, Supplier<List<String>> secrets) {
@@ -77,55 +78,84 @@ public final class ValueEncryption {
 		return stripped;
 	}
 
-	/** Loads the secrets, so that a mistake shows before the first value. May block. */
-	public void requireSecret() {
+	/** Returns 32 hexadecimal digits that identify a secret, and do not reveal it. */
+	public static String fingerprint(String secret) {
+		return new EnvelopeCipher(List.of(secret)).fingerprints().get(0);
+	}
+
+	/** Returns the fingerprint of the current secret, and those of the previous ones. */
+	public List<String> fingerprints() {
+		return cipher().fingerprints();
+	}
+
+	/** Sets what decides about the secrets. Without a gate, they can always be used. */
+	public void setGate(SecretGate gate) {
+		this.gate = gate;
+	}
+
+	/** Loads the secrets without a request, so that a missing one shows early. */
+	public void loadSecrets() {
 		cipher();
 	}
 
+	/** Declares that the secrets will be needed, although nothing has asked for them. */
+	public void expectUse() {
+		this.expected = true;
+	}
+
+	/** Whether a feature has asked for the secrets, or is expected to. */
+	public boolean isUsed() {
+		return this.expected || this.cipher != null;
+	}
+
 	/**
-	 * Records that the application keeps durable encrypted values below a prefix. May
-	 * block, and throws what the check of a new prefix throws.
+	 * Prepares a feature whose calls cannot {@link #awaitGate wait}. Loads the secrets,
+	 * and blocks for a short time in which the gate can decide.
 	 */
-	public void addPrefix(ByteString prefix) {
-		requireSecret();
-		if (this.prefixes.size() < PREFIXES_MAX && !this.prefixes.contains(prefix)) {
-			this.prefixCheck.accept(prefix);
-			this.prefixes.add(prefix);
+	public void requireSecret() {
+		loadSecrets();
+		SecretGate current = this.gate;
+		if (current != null) {
+			current.prepare();
 		}
 	}
 
-	/** Sets the check that further prefixes have to pass. */
-	public void checkNewPrefixes(Consumer<ByteString> check) {
-		this.prefixCheck = check;
+	/** Blocks like a request until the secrets may be used, and returns this object. */
+	public ValueEncryption awaitGate() {
+		SecretGate current = this.gate;
+		if (current != null) {
+			Futures.await(current.verdictInTime());
+		}
+		return this;
 	}
 
-	/**
-	 * Returns a text that says that the secrets can read some values as of a revision. It
-	 * does not reveal the secrets.
-	 */
-	public ByteString checkValue(long revision) {
-		return ByteString.copyFromUtf8(revision + " " + String.join(" ", cipher().fingerprints()));
+	/** Starts operations in their order once the gate has decided. Does not block. */
+	public <T extends @Nullable Object> CompletableFuture<T> afterGate(Supplier<CompletableFuture<T>> operation) {
+		SecretGate current = this.gate;
+		if (current == null || (current.verdict().isDone() && this.held.isDone())) {
+			return operation.get();
+		}
+		CompletableFuture<?> verdict = current.verdictInTime();
+		CompletableFuture<Object> turn = new CompletableFuture<>();
+		CompletableFuture<T> result = turn.thenCompose((admitted) -> operation.get());
+		synchronized (this) {
+			this.held = CompletableFuture.allOf(this.held, verdict)
+				.handle((done, failure) -> (failure != null) ? turn.completeExceptionally(failure)
+						: turn.complete(true));
+		}
+		return result;
 	}
 
-	/**
-	 * Returns the revision of a check value, or 0 if the bytes are none, or if this
-	 * client lacks one of its secrets.
-	 */
-	public long checkedRevision(ByteString checkValue) {
-		List<String> words = List.of(checkValue.toStringUtf8().split(" ", 1 + SECRETS_MAX));
-		boolean valid = words.size() > 1 && words.get(0).matches("[1-9][0-9]{0,17}")
-				&& cipher().fingerprints().containsAll(words.subList(1, words.size()));
-		return valid ? Long.parseLong(words.get(0)) : 0;
-	}
-
-	/** Returns the prefixes that were recorded first, without the namespace. */
-	public List<ByteString> prefixes() {
-		return List.copyOf(this.prefixes);
-	}
-
-	/** Whether a value seems to be encrypted in the format that this release writes. */
-	public static boolean isEncrypted(KvEntry entry) {
-		return EnvelopeCipher.isEnvelope(entry.value());
+	private EnvelopeCipher admittedCipher() {
+		SecretGate current = this.gate;
+		if (current != null) {
+			CompletableFuture<?> verdict = current.verdict();
+			if (!verdict.isDone()) {
+				throw new KvUnavailableException("The store has not confirmed the secret of this instance yet", null);
+			}
+			Futures.await(verdict);
+		}
+		return cipher();
 	}
 
 	private EnvelopeCipher cipher() {
@@ -146,7 +176,7 @@ public final class ValueEncryption {
 
 	/** Returns the bytes to store at a key. They differ for each call. */
 	public ByteString encrypt(ByteString key, ByteString plaintext) {
-		return cipher().encrypt(this.namespace.concat(key), plaintext);
+		return admittedCipher().encrypt(this.namespace.concat(key), plaintext);
 	}
 
 	/**
@@ -154,7 +184,7 @@ public final class ValueEncryption {
 	 * @throws UnsupportedFormatException if it is authentic, but of an unknown format
 	 */
 	public @Nullable ByteString decrypt(ByteString key, ByteString value) {
-		ByteString plaintext = cipher().decrypt(this.namespace.concat(key), value);
+		ByteString plaintext = admittedCipher().decrypt(this.namespace.concat(key), value);
 		if (plaintext == null) {
 			reject(key);
 		}
@@ -173,7 +203,8 @@ public final class ValueEncryption {
 
 	/** Whether an entry has this plaintext, and needs none of the previous secrets. */
 	public boolean isCurrent(KvEntry entry, ByteString plaintext) {
-		return plaintext.equals(cipher().decryptWithFirstSecret(this.namespace.concat(entry.key()), entry.value()));
+		return plaintext
+			.equals(admittedCipher().decryptWithFirstSecret(this.namespace.concat(entry.key()), entry.value()));
 	}
 
 	/** Returns a listener that decrypts events, and skips puts that are not authentic. */
@@ -200,9 +231,14 @@ public final class ValueEncryption {
 
 		@Override
 		public void onEvents(List<KvEvent> events) {
+			SecretGate gate = this.encryption.gate;
+			if (gate != null) {
+				// A timeout would drop the events.
+				Futures.await(gate.verdict().copy());
+			}
 			List<KvEvent> authentic = new ArrayList<>();
 			for (KvEvent event : events) {
-				if (event.entry().key().startsWith(CHECKS)) {
+				if (event.entry().key().startsWith(FINGERPRINTS)) {
 					continue;
 				}
 				KvEntry entry = event.isDelete() ? event.entry() : decryptOrLog(event.entry());

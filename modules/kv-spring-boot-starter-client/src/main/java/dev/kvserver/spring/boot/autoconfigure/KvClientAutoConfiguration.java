@@ -92,7 +92,12 @@ public final class KvClientAutoConfiguration {
 		builder.secrets(() -> EncryptionSecrets.resolve(environment, defaultSecret(store, details, context)));
 		tracer.ifAvailable(builder::tracer);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
-		return builder.build();
+		KvClient client = builder.build();
+		if (EncryptionSecrets.isConfigured(environment)) {
+			// Otherwise, an instance without the secret could be the first to record one.
+			KvClient.contextOf(client).encryption().expectUse();
+		}
+		return client;
 	}
 
 	@Bean
@@ -103,19 +108,8 @@ public final class KvClientAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	SecretCheck kvSecretCheck(KvEncryptionProperties properties, ObjectProvider<KvStore> stores,
-			ObjectProvider<KvConnectionDetails> connections, ConfigurableApplicationContext context) {
-		KvConnectionDetails details = connections.getIfUnique();
-		boolean configured = EncryptionSecrets.isConfigured(context.getEnvironment());
-		// The secret of a test ends with its process, but its container can be reused.
-		boolean temporary = !configured && details instanceof DefaultSecret generated
-				&& generated.secretFiles().isEmpty();
-		boolean enabled = properties.isCheckAtStart() && !temporary;
-		return new SecretCheck(context, enabled, () -> {
-			KvStore store = stores.getIfUnique();
-			return configured || (store != null && details != null
-					&& defaultSecret(store, details, context).mayHaveEarlierValues());
-		});
+	static SecretCheck kvSecretCheck(ConfigurableApplicationContext context) {
+		return new SecretCheck(context);
 	}
 
 	private static DefaultSecret defaultSecret(KvStore store, KvConnectionDetails details, BeanFactory beans) {

@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.properties;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
@@ -25,10 +26,11 @@ public class KvEncryptionProperties implements KvPropertyGroup {
 	private List<String> previousSecrets = List.of();
 
 	/**
-	 * Whether the start fails if the secrets cannot read the application's encrypted
-	 * values. Turn it off to delete or replace values whose secret is lost.
+	 * Fingerprints of secrets that are lost or have leaked, as the refused start names
+	 * them. The secrets of this instance replace such a secret, whose values become
+	 * unreadable. Has no effect on any other secret.
 	 */
-	private boolean checkAtStart = true;
+	private List<String> discardFingerprints = List.of();
 
 	public @Nullable String getSecret() {
 		return this.secret;
@@ -46,12 +48,12 @@ public class KvEncryptionProperties implements KvPropertyGroup {
 		this.previousSecrets = previousSecrets;
 	}
 
-	public boolean isCheckAtStart() {
-		return this.checkAtStart;
+	public List<String> getDiscardFingerprints() {
+		return this.discardFingerprints;
 	}
 
-	public void setCheckAtStart(boolean checkAtStart) {
-		this.checkAtStart = checkAtStart;
+	public void setDiscardFingerprints(List<String> discardFingerprints) {
+		this.discardFingerprints = discardFingerprints;
 	}
 
 }

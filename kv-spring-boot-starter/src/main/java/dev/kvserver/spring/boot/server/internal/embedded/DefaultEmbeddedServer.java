@@ -5,6 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
+import io.grpc.ClientInterceptor;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -13,10 +18,6 @@ import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
-import io.grpc.ClientInterceptor;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 
 /** Connects the beans of the client to the embedded server. */
@@ -89,12 +90,6 @@ public final class DefaultEmbeddedServer implements EmbeddedServer {
 		}
 		List<Path> files = secretFiles();
 		return files.isEmpty() ? GeneratedSecrets.ofProcess() : GeneratedSecrets.ofFile(files.get(0));
-	}
-
-	/** After a restore, the values are there without the file of their secret. */
-	@Override
-	public boolean mayHaveEarlierValues() {
-		return !hasOtherServers(this.server.options()) && this.server.status().revision() > 1;
 	}
 
 	/** A member of a cluster has the file if it was a single server before. */

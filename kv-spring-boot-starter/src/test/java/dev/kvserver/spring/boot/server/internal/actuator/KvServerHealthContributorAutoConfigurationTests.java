@@ -4,6 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.value.KvCodec;
@@ -16,11 +21,6 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.autoconfigure.contributor.HealthContributorAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
@@ -67,14 +67,15 @@ class KvServerHealthContributorAutoConfigurationTests {
 
 	@Test
 	@Tag("integration")
-	void serverIsDownWhileTheSecretCannotReadItsValues() {
+	void serverIsDownIfTheSecretIsRefusedLate() {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(KvClientAutoConfiguration.class))
 			.withUserConfiguration(LateClient.class)
 			.run((context) -> {
 				KvServerHealthIndicator indicator = context.getBean(KvServerHealthIndicator.class);
 				context.getBean(LateClient.class).majority.complete(true);
 				Health health = await().until(indicator::health, (now) -> now.getStatus().equals(Status.DOWN));
-				assertThat(health.getDetails().toString()).contains("'cards/a'", "kv.encryption.previous-secrets");
+				assertThat(health.getDetails().toString()).contains("secret-fingerprints/",
+						"kv.encryption.previous-secrets");
 			});
 	}
 
@@ -143,7 +144,7 @@ class KvServerHealthContributorAutoConfigurationTests {
 		@Bean
 		KvClient client(KvServer server) {
 			try (KvClient writer = builder(server, "old").build()) {
-				cards(writer).put("a", "100");
+				writer.put("secret-fingerprints/application", "0".repeat(32));
 			}
 			KvClient client = builder(server, "new").startAfter(this.majority).build();
 			cards(client);

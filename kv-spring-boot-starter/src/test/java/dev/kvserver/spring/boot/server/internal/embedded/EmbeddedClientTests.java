@@ -13,7 +13,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
@@ -21,6 +28,7 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.JetcdAutoConfiguration;
@@ -33,13 +41,6 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.RemoteServer;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -54,6 +55,7 @@ import org.springframework.context.annotation.Configuration;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * The beans of the client starter with the embedded server. That module tests what they
@@ -134,9 +136,7 @@ class EmbeddedClientTests {
 				context.stop();
 				assertThat(lock.isHeld()).isFalse();
 				// The stop does not wait for the responses to its releases.
-				await().untilAsserted(
-						() -> assertThat(context.getBean(KvClient.class).getAll("")).extracting(KvEntry::keyText)
-							.containsExactly("secret-checks/application/cards/"));
+				await().untilAsserted(() -> assertThat(context.getBean(KvClient.class).getAll("")).isEmpty());
 				context.start();
 				cards(context).put("a", "private");
 				assertThat(context.getBean(Cards.class).received.poll(30, TimeUnit.SECONDS)).isEqualTo("private");
@@ -161,9 +161,10 @@ class EmbeddedClientTests {
 		ApplicationContextRunner withoutFile = this.contextRunner
 			.withPropertyValues("kv.server.store.data-dir=" + directory.resolve("other"));
 		withoutFile.withPropertyValues("kv.server.store.restore-from=" + snapshot)
+			.withBean("cards", Wallet.class)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.hasMessageContainingAll("'cards/a'", "the file 'encryption-secret'"));
+				.hasMessageContainingAll("secret-fingerprints/", "the file 'encryption-secret'"));
 		withoutFile.withPropertyValues("kv.encryption.secret=" + Files.readString(file).strip())
 			.run((context) -> assertThat(cards(context).get("a")).isEqualTo("private"));
 		Path restored = Files.createDirectory(directory.resolve("restored"));
@@ -183,7 +184,10 @@ class EmbeddedClientTests {
 		configured.run((context) -> assertThat(cards(context).update("a", (old) -> old + "+1")).isEqualTo("100+1"));
 		// A damaged file is as good as none.
 		Files.writeString(file, "damaged");
-		configured.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("'cards/b'"));
+		configured.run((context) -> {
+			assertThat(cards(context).get("a")).isEqualTo("100+1");
+			assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> cards(context).get("b"));
+		});
 	}
 
 	@ParameterizedTest
@@ -251,6 +255,14 @@ class EmbeddedClientTests {
 		@Bean
 		KvClient other(KvStore store) {
 			return KvClient.builder(store).build();
+		}
+
+	}
+
+	static class Wallet {
+
+		Wallet(KvClient client) {
+			KvValues.of(client, "cards/", KvCodec.text()).encrypted();
 		}
 
 	}

@@ -3,12 +3,12 @@ package dev.kvserver.spring.boot.internal.actuator;
 import java.util.concurrent.ExecutionException;
 
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.internal.config.SecretCheck;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -49,7 +49,7 @@ public final class KvRemoteHealthIndicator extends AbstractHealthIndicator {
 		addSecretCheck(builder, this.secrets);
 	}
 
-	/** Turns a health down, with the remedy, while the secrets cannot read the values. */
+	/** Turns a health down, with the remedy, if the secrets were refused. */
 	public static void addSecretCheck(Health.Builder builder, ObjectProvider<SecretCheck> secrets) {
 		secrets.ifUnique((check) -> {
 			RuntimeException failure = check.failure();

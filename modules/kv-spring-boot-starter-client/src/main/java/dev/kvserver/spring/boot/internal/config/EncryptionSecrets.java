@@ -5,18 +5,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.ConfigurableEnvironment;
 
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.StringUtils;
 
 /**
  * Determines the secrets of the client. Properties from the store are ignored, also in
@@ -44,7 +44,7 @@ public final class EncryptionSecrets {
 	 */
 	public static List<String> resolve(ConfigurableEnvironment environment, DefaultSecret generated) {
 		Binder binder = ImportPolicyPostProcessor.binderWithoutStore(environment);
-		KvEncryptionProperties properties = binder.bindOrCreate("kv.encryption", KvEncryptionProperties.class);
+		KvEncryptionProperties properties = properties(environment);
 		List<String> secrets = new ArrayList<>();
 		add(secrets, SECRET, properties.getSecret());
 		if (secrets.isEmpty()) {
@@ -70,11 +70,15 @@ public final class EncryptionSecrets {
 		return secrets;
 	}
 
-	/** Whether a property sets the current secret. */
+	/** Whether the application has a secret that serves nothing but encryption. */
 	public static boolean isConfigured(ConfigurableEnvironment environment) {
-		Binder binder = ImportPolicyPostProcessor.binderWithoutStore(environment);
-		return Stream.of(SECRET, "kv.cluster.secret")
-			.anyMatch((property) -> !binder.bind(property, String.class).orElseGet(() -> "").isBlank());
+		return StringUtils.hasText(properties(environment).getSecret());
+	}
+
+	/** Returns the properties as they are without those from the store. */
+	static KvEncryptionProperties properties(ConfigurableEnvironment environment) {
+		return ImportPolicyPostProcessor.binderWithoutStore(environment)
+			.bindOrCreate("kv.encryption", KvEncryptionProperties.class);
 	}
 
 	private static void addGenerated(List<String> secrets, Path file) {

@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.internal.embedded;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -22,13 +21,6 @@ public interface DefaultSecret {
 	 */
 	default List<Path> secretFiles() {
 		return List.of();
-	}
-
-	/**
-	 * Whether the store may have values from an earlier start that had a default secret.
-	 */
-	default boolean mayHaveEarlierValues() {
-		return secretFiles().stream().anyMatch(Files::exists);
 	}
 
 }

@@ -4,15 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
-
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
@@ -72,8 +69,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 		ClientContext client = KvClient.contextOf(client(listener));
 		KvValueConverter converter = this.converters.getObject();
 		if (listener.isEncrypted()) {
-			ByteString key = listener.request().key();
-			client.encryption().addPrefix(key.equals(Keys.prefixStart(ByteString.EMPTY)) ? ByteString.EMPTY : key);
+			client.encryption().requireSecret();
 		}
 		synchronized (this) {
 			if (isRunning()) {

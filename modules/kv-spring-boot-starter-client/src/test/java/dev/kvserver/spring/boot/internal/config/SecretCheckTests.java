@@ -5,15 +5,33 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
@@ -23,12 +41,6 @@ import dev.kvserver.spring.boot.internal.config.EncryptionSecretsTests.Cards;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.testing.KeyLayoutPage;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -44,6 +56,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -58,7 +71,7 @@ class SecretCheckTests {
 
 	private static final String NEW = "new-0123456789abcdef0123456789abcdef";
 
-	private static final String CHECK = "secret-checks/application/cards/";
+	private static final String KEY = "secret-fingerprints/application";
 
 	private final RemoteServer server = new RemoteServer(null);
 
@@ -71,6 +84,11 @@ class SecretCheckTests {
 
 	private final ApplicationContextRunner application = this.withoutValues.withBean(Wallet.class);
 
+	private final ApplicationContextRunner old = this.application.withPropertyValues("kv.encryption.secret=" + OLD);
+
+	private final ApplicationContextRunner both = this.application
+		.withPropertyValues("kv.encryption.previous-secrets=" + OLD);
+
 	private final KvClient root = KvClient.builder(this.server.server().store())
 		.requestTimeout(Duration.ofMinutes(1))
 		.build();
@@ -82,96 +100,88 @@ class SecretCheckTests {
 	}
 
 	@Test
-	void secretIsReplacedInSteps() throws IOException {
-		ApplicationContextRunner old = this.application.withPropertyValues("kv.encryption.secret=" + OLD);
-		ApplicationContextRunner both = this.application.withPropertyValues("kv.encryption.previous-secrets=" + OLD);
-		old.run((context) -> List.of("a", "b").forEach((key) -> cards(context).put(key, "100")));
-		KeyLayoutPage.assertDescribes("Checks of the secret",
-				this.root.getAll("secret-checks/")
-					.stream()
-					.map((key) -> key.keyText().replaceFirst("/$", ""))
-					.toList());
+	void secretIsReplacedInStepsThatCanBeRolledBack() throws IOException {
+		this.old.run((context) -> List.of("a", "b").forEach((key) -> cards(context).put(key, "100")));
+		KeyLayoutPage.assertDescribes("Fingerprints of the secrets",
+				this.root.getAll("secret-").stream().map(KvEntry::keyText).toList());
 		assertRefused(this.application);
-		both.run((context) -> cards(context).update("b", (value) -> value));
-		// The rollback works, and the old secret cannot be removed while 'a' needs it.
-		old.run((context) -> assertThat(cards(context).get("b")).isEqualTo("100"));
-		assertRefused(this.application);
-		both.run((context) -> cards(context).update("a", (value) -> value));
-		this.application.run((context) -> cards(context).update("a", (value) -> value + "+1"));
-		assertRefused(old);
-		both.run((context) -> assertThat(cards(context).get("a")).isEqualTo("100+1"));
+		this.both.run((context) -> cards(context).update("b", (value) -> value));
+		this.old.run((context) -> assertThat(cards(context).get("b")).isEqualTo("100"));
+		this.application.run((context) -> {
+			assertThat(cards(context).get("b")).isEqualTo("100");
+			assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> cards(context).get("a"));
+		});
+		assertRefused(this.old);
+		this.both.run((context) -> assertThat(cards(context).get("a")).isEqualTo("100"));
 	}
 
 	@Test
-	void checkValueOfTwoSecretsDoesNotLetOneOfThemPass() {
-		write(OLD, "cards/a");
-		assertStarts(this.application.withPropertyValues("kv.encryption.previous-secrets=" + OLD));
-		assertRefused(this.application);
+	void abandonedRotationCanBeFollowedByAnother() {
+		ApplicationContextRunner third = this.application.withPropertyValues("kv.encryption.secret=3" + NEW);
+		List.of(this.old, this.both, this.old, third.withPropertyValues("kv.encryption.previous-secrets=" + OLD), third)
+			.forEach(SecretCheckTests::assertStarts);
+		assertRefused(this.both);
+	}
+
+	@Test
+	void wrongSecretIsRefusedBeforeAnyValueExistsAndWritesNothing() {
+		assertStarts(this.withoutValues.withPropertyValues("kv.encryption.secret=" + OLD));
+		assertRefused(this.withoutValues.withBean(EagerWallet.class));
+		assertRefused(generated().withBean(Cards.class));
+		assertThat(this.root.getAll("cards/")).isEmpty();
+		assertStarts(this.old.withBean(EagerWallet.class));
 	}
 
 	@Test
 	void viewThatIsCreatedLaterIsChecked() {
-		this.withoutValues.withPropertyValues("kv.encryption.secret=" + OLD)
-			.run((context) -> new Wallet(context.getBean(KvClient.class)).cards.put("a", "100"));
-		assertRefused(this.withoutValues);
-		this.withoutValues.withPropertyValues("spring.application.name=other")
-			.run((context) -> assertThatException().isThrownBy(() -> new Wallet(context.getBean(KvClient.class)))
-				.withMessageContainingAll("'cards/a'", "spring.application.name"));
-	}
-
-	@Test
-	void valuesOfListenersAreChecked() {
-		write(OLD, "cards/a");
-		assertRefused(this.withoutValues.withBean(Cards.class));
-	}
-
-	@Test
-	void valuesOfALostSecretCanBeReplacedOrDeleted() {
-		this.application.withPropertyValues("kv.encryption.secret=" + OLD)
-			.run((context) -> List.of("a", "b").forEach((key) -> cards(context).put(key, "100")));
-		this.application.withPropertyValues("kv.encryption.check-at-start=false").run((context) -> {
-			assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> cards(context).get("a"));
-			cards(context).put("b", "200");
+		assertStarts(this.old);
+		generated().run((context) -> {
+			KvValues<String> cards = new Wallet(context.getBean(KvClient.class)).cards;
+			assertThatException().isThrownBy(() -> cards.put("a", "100")).withMessageContaining(KEY);
 		});
-		assertRefused(this.application);
-		this.root.delete("cards/a");
-		this.application.run((context) -> assertThat(cards(context).get("b")).isEqualTo("200"));
 	}
 
 	@Test
-	void strayValuesSessionsAndForgedCheckValuesStopNothing() {
-		write(OLD, "other/a", "sessions/application/data/a", "caches/values/a/b");
-		this.root.put("cards/plain", "1".repeat(200));
-		this.root.put(CHECK, "forged");
-		this.application.run((context) -> cards(context).put("b", "100"));
-		assertStarts(this.application);
+	void applicationThatEncryptsNothingStoresNothing() {
+		assertStarts(this.withoutValues.withPropertyValues("kv.encryption.secret=", "kv.cluster.secret=" + OLD));
+		assertThat(this.root.getAll("")).isEmpty();
 	}
 
 	@Test
-	void valueThatIsWrittenAfterTheCheckValueIsChecked() {
-		this.application.withPropertyValues("kv.encryption.secret=" + OLD).run((first) -> {
-			assertStarts(this.application);
-			cards(first).put("a", "100");
+	void adviceReplacesALostSecretAndNoOther() {
+		this.old.run((context) -> cards(context).put("a", "100"));
+		this.application.run((refused) -> {
+			String advice = Pattern.compile("kv.encryption.discard-fingerprints=\\w+")
+				.matcher(String.valueOf(NestedExceptionUtils.getRootCause(refused.getStartupFailure())))
+				.results()
+				.findFirst()
+				.orElseThrow()
+				.group();
+			this.application.withPropertyValues(advice).run((context) -> {
+				assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> cards(context).get("a"));
+				cards(context).put("a", "200");
+			});
+			assertRefused(this.application.withPropertyValues(advice, "kv.encryption.secret=3" + NEW));
+			assertRefused(this.old.withPropertyValues(advice));
 		});
-		assertRefused(this.application);
+		this.application.run((context) -> assertThat(cards(context).get("a")).isEqualTo("200"));
 	}
 
 	@Test
-	void checkValueAdvancesAndVouchesUpToItsRevision() {
-		assertStarts(this.application);
-		long written = this.root.put("cards/plain", "1");
-		assertStarts(this.application);
-		String checkValue = this.root.getAll(CHECK).get(0).value().toStringUtf8();
-		assertThat(checkValue).startsWith(written + " ");
-		String secrets = checkValue.substring(checkValue.indexOf(' '));
-		write(OLD, "cards/a");
-		long unreadable = this.root.getAll("cards/a").get(0).modRevision();
-		for (long revision : new long[] { unreadable - 1, unreadable + 1000 }) {
-			this.root.put(CHECK, revision + secrets);
-			assertRefused(this.application);
-		}
-		this.root.put(CHECK, unreadable + secrets);
-		assertStarts(this.application);
+	void copiedValueOnlyFailsItsOwnCalls() {
+		this.application.run((context) -> cards(context).put("a", "100"));
+		this.root.store().put("cards/copy", this.root.getAll("cards/a").get(0).value(), Duration.ofMinutes(1));
+		this.application.run((context) -> {
+			assertThat(cards(context).get("a")).isEqualTo("100");
+			assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> cards(context).get("copy"));
+		});
+	}
+
+	@Test
+	void keyWithoutFingerprintsIsWrittenAgain() {
+		this.root.put(KEY, "other text");
+		assertStarts(this.old);
+		assertRefused(this.application);
 	}
 
 	@Test
@@ -189,10 +199,11 @@ class SecretCheckTests {
 				KvValues.of(second, "cards/", KvCodec.text()).encrypted();
 				return second;
 			});
-		write(OLD, "cards/a");
+		assertStarts(this.application);
+		assertStarts(withSecond.apply(OLD));
 		assertRefused(withSecond.apply(NEW));
 		assertStarts(withSecond.apply(OLD));
-		assertThat(this.root.getAll("secret-checks/application.second/cards/")).hasSize(1);
+		assertThat(this.root.getAll(KEY + ".second")).hasSize(1);
 		assertStarts(withSecond.apply(OLD));
 	}
 
@@ -208,41 +219,59 @@ class SecretCheckTests {
 	}
 
 	@Test
-	void instancesThatStartTogetherWithDifferentSecretsDoNotLockEachOtherOut() {
-		ApplicationContextRunner old = this.application.withPropertyValues("kv.encryption.secret=" + OLD);
-		old.run((first) -> {
-			assertStarts(this.application);
-			cards(first).put("a", "100");
-		});
-		assertStarts(old);
-		assertRefused(this.application);
+	void oneOfTwoInstancesThatStartTogetherWithDifferentSecretsIsRefused() {
+		KvStore store = this.server.server().store();
+		KvStore overtaken = new ForwardingKvStore() {
+			@Override
+			protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+					Function<KvStore, CompletableFuture<T>> send) {
+				if (request instanceof TxnRequest) {
+					assertStarts(SecretCheckTests.this.old);
+				}
+				return send.apply(store);
+			}
+
+			@Override
+			public Watch watch(WatchCreateRequest request, WatchListener listener) {
+				return store.watch(request, listener);
+			}
+		};
+		assertRefused(this.application.withBean(KvClient.class,
+				KvClient.builder(overtaken).secrets(() -> List.of(NEW))::build));
+		assertStarts(this.old);
 	}
 
 	@Test
-	void viewOfAllKeysShowsNoCheckValue() {
+	void viewOfAllKeysShowsNoFingerprints() {
 		this.application.run((context) -> {
 			KvValues<String> all = KvValues.of(context.getBean(KvClient.class), "", KvCodec.text()).encrypted();
 			all.put("a", "100");
 			assertThat(all.list().map(KvTypedEntry::key)).containsExactly("a");
 			CompletableFuture<String> first = new CompletableFuture<>();
 			all.watch((change) -> first.complete(change.key()));
-			this.root.deleteAll("secret-checks/");
+			this.root.delete(KEY);
 			all.put("b", "100");
 			assertThat(first.get()).isEqualTo("b");
 		});
 	}
 
 	@Test
-	void fullStoreStopsNothingAndIsStillChecked() {
-		write(OLD, "cards/a");
+	void fullStoreIsCheckedAndGetsTheFingerprintsLater() {
+		this.old.run((context) -> cards(context).put("a", "100"));
 		this.server.server().controls().alarm(AlarmType.NOSPACE, true, Duration.ofMinutes(1));
 		assertRefused(this.application);
-		assertStarts(this.application.withPropertyValues("kv.encryption.secret=" + OLD));
+		this.both.run((context) -> {
+			assertThat(cards(context).get("a")).isEqualTo("100");
+			this.server.server().controls().alarm(AlarmType.NOSPACE, false, Duration.ofMinutes(1));
+			await("the fingerprints").until(() -> this.root.getAll(KEY).get(0).version() == 2);
+		});
+		assertStarts(this.application);
 	}
 
 	@Test
-	void onlyTheOwnNamespaceIsChecked() {
-		write(OLD, "cards/a");
+	void otherApplicationsAndNamespacesHaveTheirOwnSecrets() {
+		assertStarts(this.old);
+		assertStarts(this.application.withPropertyValues("spring.application.name=other"));
 		assertStarts(this.application.withPropertyValues("kv.client.namespace=shop/"));
 	}
 
@@ -251,14 +280,14 @@ class SecretCheckTests {
 	void userWithoutPermissionStarts(CapturedOutput output) {
 		this.server.enableAuth();
 		assertStarts(this.application.withPropertyValues("kv.client.username=app", "kv.client.password=secret"));
-		assertThat(output).contains("permission denied", "writes 'secret-checks/application/'");
+		assertThat(output).contains("permission denied", KEY);
 	}
 
 	@Test
 	@Tag("integration")
 	@ExtendWith(OutputCaptureExtension.class)
 	void storeThatAnswersLateIsCheckedThen(CapturedOutput output) {
-		write(OLD, "cards/a");
+		assertStarts(this.old);
 		CompletableFuture<Boolean> majority = new CompletableFuture<>();
 		KvClientBuilder member = KvClient.builder(this.server.server().store())
 			.secrets(() -> List.of(NEW))
@@ -272,47 +301,61 @@ class SecretCheckTests {
 				ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
 				HealthIndicator indicator = context.getBean(HealthIndicator.class);
 				AvailabilityChangeEvent.publish(source, ReadinessState.ACCEPTING_TRAFFIC);
+				// Sessions and caches call this on event loops.
+				ValueEncryption encryption = KvClient.contextOf(context.getBean(KvClient.class)).encryption();
+				assertThatExceptionOfType(KvUnavailableException.class)
+					.isThrownBy(() -> encryption.encrypt(ByteString.EMPTY, ByteString.EMPTY));
 				majority.complete(true);
 				await("the refusal").until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
-				assertThat(output).contains("kv.encryption.check-at-start=false");
+				assertThat(output).contains("kv.encryption.discard-fingerprints=");
 				Health health = requireNonNull(indicator.health());
 				assertThat(health.getStatus()).isEqualTo(Status.DOWN);
-				assertThat(health.getDetails().toString()).contains("'cards/a'", "kv.encryption.previous-secrets");
+				assertThat(health.getDetails().toString()).contains(KEY, "kv.encryption.previous-secrets");
 				// A start that is still under way fails, and no other bean can end the
 				// refusal.
 				assertThatException()
 					.isThrownBy(() -> source
 						.publishEvent(new ApplicationReadyEvent(new SpringApplication(), new String[0], source, null)))
-					.withMessageContaining("'cards/a'");
+					.withMessageContaining(KEY);
 				AvailabilityChangeEvent.publish(source, ReadinessState.ACCEPTING_TRAFFIC);
 				await("the refusal").until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
-				this.root.delete("cards/a");
-				await("the recovery").until(() -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
-				assertThat(requireNonNull(indicator.health()).getStatus()).isEqualTo(Status.UP);
 			});
 	}
 
 	@Test
-	void containerOfAnEarlierTestRunCanBeReused() {
-		write(OLD, "cards/a");
-		assertStarts(this.base.withBean(Wallet.class).withBean(Container.class, this.server.endpoint()));
+	@Tag("integration")
+	void listenersAndUpdatesWaitForAStoreThatAnswersLate() {
+		CompletableFuture<Boolean> majority = new CompletableFuture<>();
+		KvClientBuilder member = KvClient.builder(this.server.server().store())
+			.requestTimeout(Duration.ofMinutes(1))
+			.secrets(() -> List.of(NEW))
+			.startAfter(majority);
+		this.application.withBean(KvClient.class, member::build).run((context) -> {
+			CompletableFuture<String> first = new CompletableFuture<>();
+			cards(context).watch((change) -> first.complete(change.key()));
+			this.application.run((other) -> cards(other).put("a", "100"));
+			CompletableFuture<?> update = cards(context).updateAsync("b", (value) -> "200");
+			assertThat(first).isNotDone();
+			majority.complete(true);
+			assertThat(first.get()).isEqualTo("a");
+			assertThat(update.get()).isEqualTo("200");
+		});
 	}
 
-	private void write(String secret, String... keys) {
-		KvStore store = this.server.server().store();
-		try (KvClient client = KvClient.builder(store)
-			.requestTimeout(Duration.ofMinutes(1))
-			.secrets(() -> List.of(secret))
-			.build()) {
-			List.of(keys).forEach((key) -> KvValues.of(client, "", KvCodec.text()).encrypted().put(key, "100"));
-		}
+	@Test
+	void secretOfAProcessIsNotRecorded() {
+		assertStarts(generated().withBean(EagerWallet.class));
+		assertStarts(this.application);
+	}
+
+	private ApplicationContextRunner generated() {
+		return this.base.withBean(Container.class, this.server.endpoint());
 	}
 
 	private static void assertRefused(ApplicationContextRunner application) {
 		application.run((context) -> assertThat(context).getFailure()
 			.rootCause()
-			.hasMessageContainingAll("'cards/a'", "kv.encryption.previous-secrets",
-					"kv.encryption.check-at-start=false")
+			.hasMessageContainingAll(KEY, "kv.encryption.previous-secrets", "kv.encryption.discard-fingerprints=")
 			.hasMessageNotContaining(NEW));
 	}
 
@@ -330,6 +373,14 @@ class SecretCheckTests {
 
 		Wallet(KvClient client) {
 			this.cards = KvValues.of(client, "cards/", KvCodec.text()).encrypted();
+		}
+
+	}
+
+	static class EagerWallet {
+
+		EagerWallet(KvClient client) {
+			new Wallet(client).cards.put("a", "100");
 		}
 
 	}
