@@ -326,3 +326,13 @@ groups:
         annotations:
           summary: The backups of {{ $labels.instance }} have a lasting problem, or fail repeatedly.
           description: /actuator/kv, the console and the log have the reason.
+
+  - name: kv-server-sessions
+    rules:
+      - alert: KvLoginsEvicted
+        expr: sum by (job) (increase(kv_session_evicted_logins_total[15m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Users of {{ $labels.job }} were logged out, since the sessions have reached their limit.
+          description: Raise kv.client.limits.sessions, shorten the timeout of sessions, or keep less in them.

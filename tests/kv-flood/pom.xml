@@ -33,6 +33,11 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter-jdbc</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-cache</artifactId>
 			<scope>test</scope>
 		</dependency>
@@ -49,6 +54,11 @@
 		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>test</scope>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>

@@ -520,3 +520,14 @@ tests:
         exp_samples:
           - { labels: '{alertname="KvDatabaseLostWrites", job="bad"}', value: 1 }
           - { labels: '{alertname="KvDatabaseLostWrites", job="command"}', value: 1 }
+
+  - name: logins were evicted, not long ago
+    interval: 1m
+    input_series:
+      - { series: 'kv_session_evicted_logins_total{job="bad"}', values: '0x20 1x10' }
+      - { series: 'kv_session_evicted_logins_total{job="earlier"}', values: '0 1x30' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - { labels: '{alertname="KvLoginsEvicted", job="bad"}', value: 1 }

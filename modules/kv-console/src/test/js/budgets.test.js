@@ -4,14 +4,15 @@ import { load } from './page.js';
 
 const { describeBudget } = await load('data/budgets');
 
-const states = (kind) => [undefined, 199, 200, 299, 300, 400]
+const states = (kind) => [undefined, 254, 255, 299, 300, 400]
 	.map((bytes) => describeBudget({ kind, used_bytes: bytes, limit_bytes: 300 }).state);
 
-test('a budget evicts from two thirds of its limit on, and is full at the limit', () => {
+test('a budget evicts near its limit, and is full at the limit', () => {
 	assert.deepEqual(states('sessions'), ['', '', 'evicting', 'evicting', 'full', 'full']);
 });
 
-test('rate limits are never evicted', () => {
+test('rate limits and queues are never evicted', () => {
+	assert.deepEqual(states('queues'), states('rate-limits'));
 	assert.deepEqual(states('rate-limits'), ['', '', 'filling up', 'filling up', 'full', 'full']);
 	assert.equal(describeBudget({ kind: 'rate-limits', refusal_count: 1 }).counts, '1 write refused');
 });

@@ -2,17 +2,23 @@ package dev.kvserver.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -26,12 +32,15 @@ import dev.kvserver.client.internal.namespace.NamespacedKvStore;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.transport.GrpcKvStore;
-import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link KvClient}. Not thread-safe. */
 public final class KvClientBuilder {
 
+	private static final long LIMIT_BYTES_MIN = 1 << 20;
+
 	private final KvStore store;
+
+	private final Map<BudgetKind, Long> limits = new EnumMap<>(BudgetKind.class);
 
 	private String namespace = "";
 
@@ -91,6 +100,56 @@ public final class KvClientBuilder {
 	 */
 	public KvClientBuilder requestTimeout(Duration timeout) {
 		this.requestTimeout = positive("requestTimeout", timeout);
+		return this;
+	}
+
+	/**
+	 * Limits the space that HTTP sessions take in the store. Near the limit, sessions are
+	 * evicted.
+	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
+	 * default, a fixed share of the store
+	 * @return this builder
+	 */
+	public KvClientBuilder maxSessionBytes(long bytes) {
+		return limit(BudgetKind.SESSIONS, bytes);
+	}
+
+	/**
+	 * Limits the space that the values of shared caches take in the store. Near the
+	 * limit, old values are evicted.
+	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
+	 * default, a fixed share of the store
+	 * @return this builder
+	 */
+	public KvClientBuilder maxCacheBytes(long bytes) {
+		return limit(BudgetKind.CACHES, bytes);
+	}
+
+	/**
+	 * Limits the space that rate limits take in the store. At the limit, new names are
+	 * refused.
+	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
+	 * default, a fixed share of the store
+	 * @return this builder
+	 */
+	public KvClientBuilder maxRateLimitBytes(long bytes) {
+		return limit(BudgetKind.RATE_LIMITS, bytes);
+	}
+
+	/**
+	 * Limits the space that all queues together take in the store. At the limit, new
+	 * items are refused.
+	 * @param bytes at least 1 MB, of which at most three quarters of the store apply; by
+	 * default, a fixed share of the store
+	 * @return this builder
+	 */
+	public KvClientBuilder maxQueueBytes(long bytes) {
+		return limit(BudgetKind.QUEUES, bytes);
+	}
+
+	private KvClientBuilder limit(BudgetKind kind, long bytes) {
+		Checks.require(bytes >= LIMIT_BYTES_MIN, "bytes", bytes, "at least 1MB");
+		this.limits.put(kind, bytes);
 		return this;
 	}
 
@@ -208,12 +267,14 @@ public final class KvClientBuilder {
 		RequestTimeout timeouts = new RequestTimeout(this.requestTimeout, this.store instanceof GrpcKvStore, started);
 		ClientTracing tracing = (this.tracer != null)
 				? new ClientTracing(this.tracer, target, this.namespace, this.startsTraces, null) : null;
-		return new KvClient(new ClientContext(
+		ClientContext context = new ClientContext(
 				new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace), timeouts, time, listeners,
 						this.initialBackoff, this.maxBackoff, new ValueEncryption(this.namespace, this.secrets),
 						new FeatureRegistry(this.namespace),
 						(this.store instanceof GrpcKvStore external) ? external : null, this.namespace),
-				tracing, actions));
+				tracing, actions);
+		this.limits.forEach(Budgets.of(context)::setLimit);
+		return new KvClient(context);
 	}
 
 	private static Duration positive(String name, Duration value) {

@@ -55,7 +55,7 @@ class WeakInstanceTests extends OnPostgres {
 		long advised = refusedMegabytes(SMALL);
 
 		assertThat(advised).isLessThan(LARGE);
-		assertThat(size(start(advised))).isGreaterThan(40 << 20);
+		assertThat(size(start(advised))).isGreaterThan(60 << 20);
 	}
 
 	@Test
@@ -111,11 +111,11 @@ class WeakInstanceTests extends OnPostgres {
 	@Test
 	void recurringJobIsRefusedBeforeItWouldEvict() {
 		KvServer web = start(LARGE);
-		for (int megabytes = 0; megabytes <= 6; megabytes += 2) {
+		for (int megabytes = 0; megabytes <= 4; megabytes += 2) {
 			fill(web, megabytes);
 			start(SMALL).close();
 		}
-		fill(web, 8);
+		fill(web, 5);
 
 		refusedMegabytes(SMALL);
 	}
@@ -142,12 +142,12 @@ class WeakInstanceTests extends OnPostgres {
 
 	@Test
 	void advisesTheHeapForTheDataAndNotForTheWholeSize() {
-		fill(start(3 * LARGE), 40);
+		fill(start(4 * LARGE), 40);
 		awaitSnapshot();
 
 		long advised = refusedMegabytes(SMALL);
 
-		assertThat(advised).isLessThan(2 * LARGE);
+		assertThat(advised).isLessThan(3 * LARGE);
 		assertThatThrownBy(() -> start(SMALL)).hasMessageContaining("-Xmx%dm (the command: -Xmx%dm)", 2 * advised,
 				12 + (8 * advised + 6) / 7);
 		assertThat(start(advised).status().keys()).isEqualTo(160);

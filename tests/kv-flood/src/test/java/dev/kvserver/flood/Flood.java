@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import dev.kvserver.testing.Waiting;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.testing.Waiting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,6 +40,8 @@ final class Flood {
 
 	private volatile Duration pause = Duration.ZERO;
 
+	private volatile boolean keepsCookies;
+
 	private volatile boolean ended;
 
 	/** The list must be thread-safe, and never empty. The flood follows its changes. */
@@ -54,6 +57,11 @@ final class Flood {
 	/** Sets how long each thread waits between two visitors. */
 	void setPause(Duration pause) {
 		this.pause = pause;
+	}
+
+	/** From now on, some visitors send their second request with their cookie. */
+	void keepCookies() {
+		this.keepsCookies = true;
 	}
 
 	private void run() {
@@ -75,17 +83,18 @@ final class Flood {
 
 	private void visit(Instance instance, long number) {
 		Visitor visitor = new Visitor();
+		Visitor returning = this.keepsCookies ? visitor : new Visitor();
 		switch ((int) (number % 12)) {
 			case 0, 1, 2 -> count("large session", 302, visitor.get(instance, MANY_PARAMETERS));
 			case 3 -> count("small session", 302, visitor.get(instance, "/account"));
 			case 4 -> count("small session", 200, visitor.get(instance, "/login"));
 			case 5 -> {
 				count("small session", 302, visitor.get(instance, "/account"));
-				count("second request", 200, visitor.get(instance, "/login"));
+				count("second request", 200, returning.get(instance, "/login"));
 			}
 			case 6 -> {
 				count("large session", 302, visitor.get(instance, MANY_PARAMETERS));
-				count("second request", 200, visitor.get(instance, "/login"));
+				count("second request", 200, returning.get(instance, "/login"));
 			}
 			case 7 -> count("cache value", 200, visitor.get(instance, "/pictures/" + number));
 			case 8 -> count("cache value with sync", 200, visitor.get(instance, "/posters/" + number));

@@ -10,7 +10,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.testing.Postgres;
+import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,7 +30,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code -Dkv.flood.seconds} sets the least duration of each flood. The logs of the
  * instances are in {@code target}.
  */
-@Tag("integration")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class FloodTests {
 
@@ -48,7 +49,7 @@ class FloodTests {
 	private static final List<String> EVICTING = List.of("sessions", "caches");
 
 	/** So many visitors arrive while every other user fills in the login form. */
-	private static final int VISITS_WHILE_TYPING = 100;
+	private int visitsWhileTyping = 100;
 
 	private final String network = "127.%d.%d.".formatted(ThreadLocalRandom.current().nextInt(1, 255),
 			ThreadLocalRandom.current().nextInt(1, 255));
@@ -75,6 +76,7 @@ class FloodTests {
 
 	/** The store would end with its process, so its client is the one that restarts. */
 	@Test
+	@Tag("integration")
 	void inMemory() throws Exception {
 		String address = this.network + "1:23790";
 		start("server", 1, "--kv.server.listen.addresses=" + address);
@@ -83,15 +85,55 @@ class FloodTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void onThreeMembers(@TempDir Path directory) throws Exception {
 		String members = "m1=http://%1$s1:23800,m2=http://%1$s2:23800,m3=http://%1$s3:23800".formatted(this.network);
 		for (int member = 1; member <= 3; member++) {
 			start("member-" + member, member, "--kv.cluster.name=m" + member, "--kv.cluster.members=" + members,
 					"--kv.server.listen.addresses=" + this.network + member + ":23790",
 					"--kv.server.store.data-dir=" + directory.resolve("m" + member),
-					"--kv.server.store.quota=" + (SHORT ? "24MB" : "96MB"));
+					"--kv.server.store.quota=" + (SHORT ? "48MB" : "96MB"));
 		}
 		flood("member-3-restarted");
+	}
+
+	@Test
+	@Tag("floods")
+	void onADatabase() throws Exception {
+		try (Postgres postgres = Postgres.create("fsync=off")) {
+			String url = postgres.url(postgres.createDatabase());
+			for (int host = 1; host <= 2; host++) {
+				start("database-" + host, host, "--kv.server.listen.enabled=false", "--kv.server.store.type=jdbc",
+						"--kv.server.store.jdbc.url=" + url, "--kv.server.store.jdbc.username=" + Postgres.USER,
+						"--kv.server.store.jdbc.password=" + Postgres.PASSWORD);
+			}
+			flood("database-2-restarted");
+		}
+	}
+
+	/** The limits leave most of the quota to the history. */
+	@Test
+	@Tag("floods")
+	void onEtcd(@TempDir Path directory) throws Exception {
+		String url = "http://" + this.network + "1:23790";
+		Process etcd = new ProcessBuilder(System.getProperty("kv.etcd", "../kv-conformance/etcd/bin/etcd"),
+				"--data-dir=" + directory, "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
+				"--listen-peer-urls=http://" + this.network + "1:23800", "--quota-backend-bytes=" + (1 << 30),
+				"--auto-compaction-retention=5s")
+			.redirectErrorStream(true)
+			.redirectOutput(Path.of("target", "etcd.log").toFile())
+			.start();
+		try {
+			for (int host = 1; host <= 2; host++) {
+				start("etcd-client-" + host, host, "--kv.server.mode=external", "--kv.client.endpoints=" + url,
+						"--kv.client.limits.sessions=9MB", "--kv.client.limits.caches=9MB",
+						"--kv.client.limits.queues=9MB");
+			}
+			flood("etcd-client-2-restarted");
+		}
+		finally {
+			etcd.destroyForcibly().waitFor();
+		}
 	}
 
 	private void start(String name, int host, String... arguments) throws IOException {
@@ -105,6 +147,7 @@ class FloodTests {
 		}
 		Instance first = this.serving.get(0);
 		this.users.logInEarly(first);
+		this.users.settle(first);
 		await("a leader").until(() -> leads(first));
 		this.users.round(first, first, () -> {
 		});
@@ -113,15 +156,23 @@ class FloodTests {
 		useUntil(() -> System.nanoTime() - beginNanos >= TIME.toNanos() / 4);
 		Instance restarted = restartLast(restartedName);
 		useUntil(() -> EVICTING.stream().allMatch(this::isEvicted));
+		// The crawlers have only displaced each other. Visitors who return also displace
+		// idle carts.
+		this.users.checkCarts(restarted);
+		this.flood.keepCookies();
+		this.users.competeWith(this.flood::visits);
+		this.visitsWhileTyping = Users.VISITS_SURVIVED / 3;
 		await("the restarted instance as the leader").until(() -> {
 			this.serving.stream().filter((other) -> other != restarted).forEach(this::stepDown);
 			return leads(restarted);
 		});
 		this.serving.forEach((instance) -> round());
 		useUntil(() -> System.nanoTime() - beginNanos >= TIME.toNanos());
+		this.users.roundBesideABacklog(first, restarted);
 		this.flood.end();
 		logger.info("{} visitors in {} s", this.flood.visits(),
 				Duration.ofNanos(System.nanoTime() - beginNanos).toSeconds());
+		this.users.checkLogins(restarted);
 		this.serving.forEach(FloodTests::checkBudgets);
 		this.started.forEach(FloodTests::checkLog);
 	}
@@ -159,7 +210,7 @@ class FloodTests {
 	}
 
 	private void round() {
-		round((this.rounds / this.serving.size() % 2 == 0) ? VISITS_WHILE_TYPING : 0);
+		round((this.rounds / this.serving.size() % 2 == 0) ? this.visitsWhileTyping : 0);
 	}
 
 	private void round(int typing) {
@@ -174,7 +225,7 @@ class FloodTests {
 	}
 
 	private static void checkBudgets(Instance instance) {
-		for (String feature : List.of("sessions", "caches", "rate-limits")) {
+		for (String feature : List.of("sessions", "caches", "rate-limits", "queues")) {
 			await("the budget of " + feature).until(() -> instance.budget("used", feature) > 0);
 			double limit = instance.budget("limit", feature);
 			logger.info("{}: {} use {} of {} KB, with {} evictions and {} refusals", instance, feature,

@@ -8,6 +8,11 @@ import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import jakarta.servlet.http.HttpSession;
 
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
@@ -17,9 +22,6 @@ import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.leader.KvLeadership;
-import io.github.bucket4j.BucketConfiguration;
-import io.github.bucket4j.distributed.proxy.ProxyManager;
-
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.Cacheable;
@@ -91,6 +93,14 @@ class ShopApplication {
 		@GetMapping("/account")
 		String account(Principal user) {
 			return user.getName();
+		}
+
+		/** Adds an item, and returns how many there are. */
+		@GetMapping("/cart")
+		String cart(HttpSession session) {
+			int items = (session.getAttribute("items") instanceof Integer before) ? before + 1 : 1;
+			session.setAttribute("items", items);
+			return Integer.toString(items);
 		}
 
 		@GetMapping("/pictures/{name}")
@@ -185,6 +195,11 @@ class ShopApplication {
 		@PostMapping("/add/{order}")
 		void add(@PathVariable String order) {
 			this.orders.add(order);
+		}
+
+		@PostMapping("/backlog")
+		void addBacklog() {
+			IntStream.range(0, 20).forEach((item) -> this.orders.add("x".repeat(100_000)));
 		}
 
 		@PostMapping("/take")

@@ -1,11 +1,14 @@
 package dev.kvserver.flood;
 
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,9 +22,18 @@ final class Users {
 
 	private static final Pattern CSRF_TOKEN = Pattern.compile("name=\"_csrf\" type=\"hidden\" value=\"(.+?)\"");
 
+	/** The new sessions of so many visitors fit well into a tenth of the limit. */
+	static final int VISITS_SURVIVED = 60;
+
+	private static final int IDLE_VISITORS = 40;
+
 	private final Visitor early = new Visitor();
 
-	/** The number of repetitions after a 503, by the kind of the request. */
+	private final List<Visitor> idleLogins = Stream.generate(Visitor::new).limit(IDLE_VISITORS).toList();
+
+	private final List<Visitor> idleCarts = Stream.generate(Visitor::new).limit(IDLE_VISITORS).toList();
+
+	/** The number of repetitions, by the kind of the request. */
 	private final Map<String, Integer> repetitions = new TreeMap<>();
 
 	private int rounds;
@@ -34,10 +46,51 @@ final class Users {
 
 	private long slowestNanos;
 
+	private LongSupplier competitors = () -> 0;
+
+	/**
+	 * Once visitors return, new sessions only have a tenth of the limit. A login form may
+	 * then be lost after {@link #VISITS_SURVIVED} of them, but not earlier.
+	 */
+	void competeWith(LongSupplier visits) {
+		this.competitors = visits;
+	}
+
 	/** Logs in the user who has to stay logged in. */
 	void logInEarly(Instance instance) {
 		logIn(this.early, "early", instance, instance, () -> {
 		});
+	}
+
+	/** Creates the logins and the anonymous carts that nobody uses during the flood. */
+	void settle(Instance instance) {
+		this.idleLogins.forEach((visitor) -> logIn(visitor, "idle", instance, instance, () -> {
+		}));
+		for (int item = 0; item < 2; item++) {
+			this.idleCarts.forEach((visitor) -> ok("cart", () -> visitor.get(instance, "/cart")));
+		}
+	}
+
+	void checkCarts(Instance instance) {
+		assertThat(this.idleCarts).map((visitor) -> ok("cart", () -> visitor.get(instance, "/cart")))
+			.as("the items in the carts")
+			.doesNotContain("1");
+	}
+
+	void checkLogins(Instance instance) {
+		assertThat(this.idleLogins).map((visitor) -> ok("account", () -> visitor.get(instance, "/account")))
+			.containsOnly("idle");
+	}
+
+	/** Fills the queues. Users must still log in, and workers must still get items. */
+	void roundBesideABacklog(Instance first, Instance second) {
+		work(first, "add/last");
+		await("a full queue").until(() -> new Visitor().post(first, "/chores/backlog", "").statusCode() == 503
+				&& first.budget("refusals", "queues") > 0);
+		logIn(new Visitor(), "last", first, second, () -> {
+		});
+		handOverLock(first, second);
+		await("the item of the full queue").until(() -> work(second, "take").equals("last"));
 	}
 
 	/**
@@ -71,6 +124,7 @@ final class Users {
 	}
 
 	private void logIn(Visitor visitor, String name, Instance first, Instance second, Runnable typing) {
+		long before = this.competitors.getAsLong();
 		HttpResponse<String> response = available("login", () -> {
 			visitor.forgetCookie();
 			HttpResponse<String> form = visitor.get(first, "/login");
@@ -81,6 +135,12 @@ final class Users {
 			typing.run();
 			return visitor.post(second, "/login", "username=" + name + "&password=secret&_csrf=" + token.group(1));
 		});
+		if (response.statusCode() == 403 && this.competitors.getAsLong() - before > VISITS_SURVIVED) {
+			this.repetitions.merge("lost form", 1, Integer::sum);
+			logIn(visitor, name, first, second, () -> {
+			});
+			return;
+		}
 		assertThat(response.statusCode()).as("the login of %s", name).isEqualTo(302);
 		assertThat(ok("account", () -> visitor.get(first, "/account"))).isEqualTo(name);
 	}
@@ -123,8 +183,8 @@ final class Users {
 
 	@Override
 	public String toString() {
-		return "%d rounds, slowest request: %d ms, repeated after 503: %s".formatted(this.rounds,
-				this.slowestNanos / 1_000_000, this.repetitions);
+		return "%d rounds, slowest request: %d ms, repeated: %s".formatted(this.rounds, this.slowestNanos / 1_000_000,
+				this.repetitions);
 	}
 
 }

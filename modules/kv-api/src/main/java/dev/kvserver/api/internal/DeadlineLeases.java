@@ -68,11 +68,6 @@ public final class DeadlineLeases {
 		return valid ? Instant.ofEpochSecond(seconds) : null;
 	}
 
-	/** Returns the number in the id of a lease that has a deadline. */
-	public static int number(long id) {
-		return (int) ((id >> CHECKSUM_BITS) % NUMBERS);
-	}
-
 	private static long checksum(long content) {
 		return (content * FACTOR) >>> (Long.SIZE - CHECKSUM_BITS);
 	}

@@ -26,11 +26,11 @@ public final class SpaceFields {
 	public static final double BUDGETED_SHARE = 0.9;
 
 	/**
-	 * No budget evicts or refuses anything in a store that is so many times as large as
-	 * all current data, even if an eighth of it is history. A server relies on this when
-	 * it makes the store smaller.
+	 * With the default limits, no budget evicts or refuses anything in a store that is so
+	 * many times as large as all current data, even if an eighth of it is history. A
+	 * server relies on this when it makes the store smaller.
 	 */
-	public static final int AMPLE_FACTOR = 4;
+	public static final int AMPLE_FACTOR = 6;
 
 	/** Far from the numbers that etcd may still use. */
 	static final int NUMBER = 20_379;

@@ -8,6 +8,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
@@ -21,9 +25,6 @@ import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvWatch;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -109,9 +110,9 @@ public final class KvQueue<T> {
 	 * Adds an item at the end of the queue, and returns when the item is stored.
 	 * @param item the item
 	 * @return the id of the item, which is unique in this queue
-	 * @throws KvException if a request fails. If the outcome is
-	 * {@link KvException#isOutcomeUnknown() unknown}, the item is added once or not at
-	 * all
+	 * @throws KvException if the queues have reached their limit, or a request fails. If
+	 * the outcome is {@link KvException#isOutcomeUnknown() unknown}, the item is added
+	 * once or not at all
 	 */
 	public String add(T item) {
 		return add(item, Duration.ZERO);

@@ -15,6 +15,9 @@ import com.google.common.cache.CacheBuilder;
 
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.internal.context.ProcessIdentity;
@@ -78,7 +81,7 @@ public final class KvQueues implements AutoCloseable {
 	 * Creates queues without sending a request.
 	 * @param client the client
 	 * @param prefix the prefix of the keys of all queues, such as {@code queues/}; may be
-	 * empty
+	 * empty. All keys with it count against the limit of the queues
 	 * @param timeToLive how long a claim remains valid after its process has died or was
 	 * disconnected from the server; rounded up to seconds, above 0
 	 */
@@ -139,7 +142,8 @@ public final class KvQueues implements AutoCloseable {
 	public <T> KvQueue<T> queue(String name, KvCodec<T> codec, KvRetryPolicy policy) {
 		String escaped = Keys.escape(Keys.checkName(name));
 		this.context.features().add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
-		QueueItems items = new QueueItems(this.context, this.sessions, this.unreadableSince, name,
+		Budget budget = Budgets.of(this.context).get(BudgetKind.QUEUES, this.prefix);
+		QueueItems items = new QueueItems(this.context, budget, this.sessions, this.unreadableSince, name,
 				this.prefix + escaped + "/");
 		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy, this.identity);
 		synchronized (this.reported) {

@@ -16,15 +16,22 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.UnusedValues;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.WriteEvidence;
@@ -44,9 +51,6 @@ import dev.kvserver.proto.etcdserverpb.ResponseOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The keys of a {@link KvQueue}. Thread-safe.
@@ -93,6 +97,8 @@ final class QueueItems {
 
 	private final ClientContext client;
 
+	private final Budget budget;
+
 	private final SessionPool sessions;
 
 	private final String name;
@@ -126,10 +132,11 @@ final class QueueItems {
 	 */
 	private volatile boolean hasDueItems;
 
-	QueueItems(ClientContext client, SessionPool sessions, Map<ItemKey, Long> unreadableSince, String name,
-			String prefix) {
+	QueueItems(ClientContext client, Budget budget, SessionPool sessions, Map<ItemKey, Long> unreadableSince,
+			String name, String prefix) {
 		this.unreadableSince = unreadableSince;
 		this.client = client;
+		this.budget = budget;
 		this.sessions = sessions;
 		this.name = name;
 		this.prefix = prefix;
@@ -200,8 +207,9 @@ final class QueueItems {
 		ByteString id = ItemKey.newId(revision, now());
 		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, ItemKey.after(now(), delay), 0)
 				: key(id);
-		this.client.txnOnce(TxnRequest.newBuilder().addSuccess(Requests.putOp(key, value, 0)).build(),
-				new WriteEvidence(revision, true));
+		TxnRequest put = TxnRequest.newBuilder().addSuccess(Requests.putOp(key, value, 0)).build();
+		BlockingCall.run(() -> this.budget.write(WriteCost.ofNewKey(key.size() + value.size()),
+				() -> this.client.txnOnceAsync(put, new WriteEvidence(revision, true))));
 		return id.toStringUtf8();
 	}
 

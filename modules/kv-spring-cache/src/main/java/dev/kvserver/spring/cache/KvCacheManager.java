@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.spi.KvTimer;
@@ -80,16 +82,25 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	public KvCacheManager(KvClient client, KvCacheProperties properties) {
 		check(properties);
 		this.client = KvClient.contextOf(client);
-		if (properties.isShared()
-				|| properties.getCaches().values().stream().anyMatch((each) -> Boolean.TRUE.equals(each.getShared()))) {
+		this.properties = properties;
+		if (sharesValues()) {
+			Budgets.of(this.client)
+				.get(BudgetKind.CACHES, properties.getPrefix())
+				.setEvictor(new CacheEvictor(this.client, properties.getPrefix()));
 			this.client.encryption().requireSecret();
 		}
 		this.client.features().add(FeatureRegistry.Kind.CACHES, properties.getPrefix());
-		this.properties = properties;
 		this.feed = new ChangeFeed(this.client, properties.getPrefix(), properties.getMaxStaleness());
 		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME);
 		CacheFormat format = CacheFormat.serializing("", true);
 		this.formats = (name) -> format;
+	}
+
+	boolean sharesValues() {
+		return this.properties.isShared() || this.properties.getCaches()
+			.values()
+			.stream()
+			.anyMatch((each) -> Boolean.TRUE.equals(each.getShared()));
 	}
 
 	private static void check(KvCacheProperties properties) {

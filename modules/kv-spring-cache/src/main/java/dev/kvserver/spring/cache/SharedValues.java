@@ -7,9 +7,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 import com.google.protobuf.ByteString;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -18,7 +23,6 @@ import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
-import dev.kvserver.client.internal.budget.Eviction;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -31,10 +35,6 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 
@@ -45,7 +45,7 @@ import org.springframework.cache.support.SimpleValueWrapper;
  * an absent key leaves no trace that a transaction could compare. So a miss creates a
  * marker, an eviction deletes it, and the value is only stored if the marker is still the
  * same. Markers ({@code misses/books/Long:42}) and values ({@code values/books/Long:42})
- * end with their leases, which the {@link Budget} of all shared caches can revoke early.
+ * end with their leases, unless the {@link CacheEvictor} deletes them earlier.
  */
 final class SharedValues {
 
@@ -119,7 +119,7 @@ final class SharedValues {
 
 	/** Reads a value, and creates a marker unless there is one. */
 	CompletableFuture<LookupResult> mark(CacheMiss miss) {
-		return write(markerKey(miss).size(), MARKER_TIME,
+		return write(markerKey(miss).size(), MARKER_TIME, this.client::txnAsync,
 				(lease) -> TxnRequest.newBuilder()
 					.addSuccess(Requests.getOp(valueKey(miss)))
 					.addSuccess(Requests.putOp(markerKey(miss), ByteString.EMPTY, lease))
@@ -184,7 +184,7 @@ final class SharedValues {
 
 	/** Stores a loaded value, unless its key was evicted or set since the miss. */
 	CompletableFuture<TxnResponse> fill(CacheMiss miss, ByteString value) {
-		return write(valueKey(miss).size() + value.size(), this.timeToLive,
+		return write(valueKey(miss).size() + value.size(), this.timeToLive, this.client::txnAsync,
 				(lease) -> TxnRequest.newBuilder()
 					.addCompare(Requests.createdAt(markerKey(miss), miss.marker()))
 					.addCompare(Requests.notModifiedAfter(valueKey(miss), miss.revision()))
@@ -196,28 +196,30 @@ final class SharedValues {
 	 * may be old as well as new. The key is deleted then.
 	 */
 	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, RequestOp announcement) {
-		WriteCost cost = WriteCost.ofNewKey(valueKey(miss).size() + value.size());
-		Eviction eviction = new Eviction(0, this.client.timer().now().plus(this.timeToLive));
-		return this.budget.writeOnce(cost, eviction, WriteEvidence.NONE, (lease) -> TxnRequest.newBuilder()
-			.addAllCompare(
-					(miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker())) : List.of())
-			.addSuccess(putOp(miss, value, lease))
-			.addSuccess(announcement)
-			.addFailure(deleteOp(this.values, miss.id()))
-			// A load that is running may have read the old value.
-			.addFailure(deleteOp(this.misses, miss.id()))
-			.addFailure(announcement));
+		return write(valueKey(miss).size() + value.size(), this.timeToLive,
+				(txn) -> this.client.txnOnceAsync(txn, WriteEvidence.NONE),
+				(lease) -> TxnRequest.newBuilder()
+					.addAllCompare((miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker()))
+							: List.of())
+					.addSuccess(putOp(miss, value, lease))
+					.addSuccess(announcement)
+					.addFailure(deleteOp(this.values, miss.id()))
+					// A load that is running may have read the old value.
+					.addFailure(deleteOp(this.misses, miss.id()))
+					.addFailure(announcement));
 	}
 
-	private CompletableFuture<TxnResponse> write(int bytes, Duration time, LongFunction<TxnRequest.Builder> txn) {
-		return this.budget.write(WriteCost.ofNewKey(bytes), new Eviction(0, this.client.timer().now().plus(time)), txn);
+	private CompletableFuture<TxnResponse> write(int bytes, Duration time,
+			Function<TxnRequest, CompletableFuture<TxnResponse>> send, LongFunction<TxnRequest.Builder> txn) {
+		Instant deadline = this.client.timer().now().plus(time);
+		return this.budget.write(WriteCost.ofNewKey(bytes), () -> this.client.expiring()
+			.writeAsync(deadline, bytes, (lease) -> send.apply(txn.apply(lease.id()).build())));
 	}
 
 	/** Sets a value, unless one was stored since a read has found none. */
 	CompletableFuture<TxnResponse> putIfStillAbsent(CacheMiss miss, ByteString value, RequestOp announcement) {
-		WriteCost cost = WriteCost.ofNewKey(valueKey(miss).size() + value.size());
-		Eviction eviction = new Eviction(0, this.client.timer().now().plus(this.timeToLive));
-		return this.budget.writeOnce(cost, eviction, new WriteEvidence(miss.revision(), true),
+		return write(valueKey(miss).size() + value.size(), this.timeToLive,
+				(txn) -> this.client.txnOnceAsync(txn, new WriteEvidence(miss.revision(), true)),
 				(lease) -> TxnRequest.newBuilder()
 					.addCompare(Requests.notModifiedAfter(valueKey(miss), miss.revision()))
 					.addSuccess(putOp(miss, value, lease))

@@ -2,8 +2,13 @@ package dev.kvserver.spring.cache;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.Budgets;
@@ -14,10 +19,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.cache.Instances.Instance;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -54,7 +55,20 @@ class CacheBudgetTests {
 		Cache other = start().cache();
 		assertThat(other.get(0)).isNull();
 		assertThat(other.get(last, String.class)).isEqualTo(VALUE);
-		one.client().put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 2]));
+		assertThat(one.client().getAll(this.instances.properties().getPrefix() + "values/")).hasSizeBetween(30, 40);
+		one.client().put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 6]));
+	}
+
+	@Test
+	void slowLoadDoesNotReplaceANewerValueThatWasEvicted() {
+		Cache slow = start().cache();
+		Cache other = start().cache();
+		slow.get("a", () -> {
+			other.put("a", "new");
+			IntStream.range(0, QUOTA_BYTES / VALUE.length()).forEach((key) -> other.put(key, VALUE));
+			return "old";
+		});
+		assertThat(start().cache().get("a")).isNull();
 	}
 
 	@Test
@@ -70,7 +84,8 @@ class CacheBudgetTests {
 
 		one.cache().put("a", "new");
 		assertThat(one.cache().get("b", () -> "loaded")).isEqualTo("loaded");
-		assertThat(one.client().getAll(this.instances.properties().getPrefix() + "values/")).isEmpty();
+		assertThat(one.client().getAll(this.instances.properties().getPrefix() + "values/"))
+			.allMatch((entry) -> entry.keyText().contains("filler"));
 		assertThat(one.cache().get("a", String.class)).isIn("new", null);
 	}
 

@@ -11,10 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvException;
-import dev.kvserver.api.internal.BlockingCall;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.spring.session.SessionRecord.Assigned;
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
@@ -25,6 +26,9 @@ import org.springframework.session.Session;
  * decoded is {@code null}. Times have whole milliseconds. Thread-safe.
  */
 public final class KvSession implements Session {
+
+	/** A request is expected to end within this time, or within half of the timeout. */
+	private static final Duration REQUEST_TIME = Duration.ofMinutes(5);
 
 	private final SessionStore store;
 
@@ -45,16 +49,18 @@ public final class KvSession implements Session {
 	/** The attributes that the application has read or set. */
 	private final Map<String, Object> values = new HashMap<>();
 
-	/** The names of those that it has set since they were last encoded. */
+	/** The names of those that it has set or removed since the last save. */
 	private final Set<String> assigned = new HashSet<>();
 
 	private volatile FailedSaves.@Nullable Failure saveFailure;
+
+	private boolean timeoutAssigned;
 
 	private boolean missedAttribute;
 
 	private boolean readByActuator;
 
-	private SessionStanding standing;
+	private EvictionPriority priority;
 
 	private String id;
 
@@ -81,18 +87,18 @@ public final class KvSession implements Session {
 		this.first = content;
 		this.encoded = new HashMap<>(content.attributes());
 		this.wasRead = stored != null;
-		this.standing = content.standing();
+		this.priority = content.priority();
 		this.id = content.id();
 		this.accessed = content.accessed();
 		this.timeout = content.timeout();
-		this.saved = CompletableFuture.completedFuture(new Saved(content, stored, null));
+		this.saved = CompletableFuture.completedFuture(new Saved(content, stored));
 	}
 
 	static KvSession create(SessionStore store, @Nullable FlushMode flushMode) {
 		Instant now = store.now().truncatedTo(ChronoUnit.MILLIS);
 		SessionSettings settings = store.settings();
 		return new KvSession(store, new SessionRecord(settings.ids().generate(), now, now, settings.timeout(), Map.of(),
-				Set.of(), SessionStanding.NEW), null, flushMode);
+				Set.of(), EvictionPriority.NEW), null, flushMode);
 	}
 
 	@Override
@@ -133,20 +139,19 @@ public final class KvSession implements Session {
 	@Override
 	public synchronized Set<String> getAttributeNames() {
 		Set<String> names = new HashSet<>(this.encoded.keySet());
-		names.addAll(this.assigned);
+		names.addAll(this.values.keySet());
 		return names;
 	}
 
 	@Override
 	public void setAttribute(String name, @Nullable Object value) {
 		change(() -> {
+			this.assigned.add(name);
 			if (value != null) {
 				this.values.put(name, value);
-				this.assigned.add(name);
 			}
 			else {
 				this.values.remove(name);
-				this.assigned.remove(name);
 				this.encoded.remove(name);
 			}
 		});
@@ -164,7 +169,9 @@ public final class KvSession implements Session {
 
 	/**
 	 * Sets the time of the last access. Spring passes the current time of the system. If
-	 * the client has another clock, as in tests, its current time is used instead.
+	 * the client has another clock, as in tests, its current time is used instead. If the
+	 * stored session could expire during the request, the time is stored at once, in the
+	 * background.
 	 */
 	@Override
 	public void setLastAccessedTime(Instant time) {
@@ -176,9 +183,26 @@ public final class KvSession implements Session {
 		change(() -> {
 			this.accessed = ((otherClock && current) ? now : time).truncatedTo(ChronoUnit.MILLIS);
 			if (this.wasRead) {
-				this.standing = this.standing.afterAnotherRequest();
+				this.priority = this.priority.afterAnotherRequest();
+				if (current && couldExpireDuringRequest(now)) {
+					Instant access = this.accessed;
+					CompletableFuture<Saved> previous = this.saved;
+					// After a failure, the save of the request stores the time.
+					this.saved = previous.thenCompose((last) -> storeAccess(last, access))
+						.exceptionally((failure) -> previous.join());
+				}
 			}
 		});
+	}
+
+	private boolean couldExpireDuringRequest(Instant now) {
+		return !this.first.end().equals(Instant.MAX) && (this.first.hasEnded(now.plus(REQUEST_TIME))
+				|| this.first.hasEnded(now.plus(this.first.timeout().dividedBy(2))));
+	}
+
+	private CompletableFuture<Saved> storeAccess(Saved last, Instant access) {
+		return last.unsaved().isEmpty() ? store(last, last.content().afterRequestAt(access), Assigned.NOTHING)
+				: CompletableFuture.completedFuture(last);
 	}
 
 	@Override
@@ -186,9 +210,13 @@ public final class KvSession implements Session {
 		return this.accessed;
 	}
 
+	/** Sets the timeout. With 0, the session ends, and a negative one is no limit. */
 	@Override
 	public void setMaxInactiveInterval(Duration interval) {
-		change(() -> this.timeout = interval);
+		change(() -> {
+			this.timeout = interval;
+			this.timeoutAssigned = true;
+		});
 	}
 
 	@Override
@@ -198,7 +226,7 @@ public final class KvSession implements Session {
 
 	@Override
 	public synchronized boolean isExpired() {
-		return content(Map.of()).isExpired(this.first, this.store.now());
+		return content(Map.of()).hasEnded(this.store.now());
 	}
 
 	private void change(Runnable change) {
@@ -222,11 +250,13 @@ public final class KvSession implements Session {
 						(before, now) -> isSame(name, before, now) ? before : now);
 			}
 		});
+		Assigned set = new Assigned(new HashSet<>(this.assigned), this.timeoutAssigned);
 		this.assigned.clear();
+		this.timeoutAssigned = false;
 		SessionRecord after = content(this.encoded);
 		CompletableFuture<Saved> previous = this.saved;
-		CompletableFuture<Saved> result = previous.thenCompose((last) -> store(last, after));
-		this.saved = result.exceptionally((failure) -> previous.join().after(failure));
+		CompletableFuture<Saved> result = previous.thenCompose((last) -> store(last, after, last.unsaved().and(set)));
+		this.saved = result.exceptionally((failure) -> previous.join().after(failure, set));
 		return result.thenAccept((last) -> {
 		});
 	}
@@ -249,8 +279,9 @@ public final class KvSession implements Session {
 
 	/** Whether a request for the Actuator has read the session, and changed nothing. */
 	synchronized boolean isOnlyProlongedByActuator() {
-		return this.readByActuator && this.assigned.isEmpty() && this.id.equals(this.first.id())
-				&& this.timeout.equals(this.first.timeout()) && this.encoded.equals(this.first.attributes());
+		return this.readByActuator && this.assigned.stream().noneMatch(this.values::containsKey)
+				&& this.id.equals(this.first.id()) && this.timeout.equals(this.first.timeout())
+				&& this.encoded.equals(this.first.attributes());
 	}
 
 	FailedSaves.@Nullable Failure saveFailure() {
@@ -278,23 +309,23 @@ public final class KvSession implements Session {
 
 	private SessionRecord content(Map<String, ByteString> attributes) {
 		return new SessionRecord(this.id, this.first.created(), this.accessed, this.timeout, attributes, Set.of(),
-				this.standing);
+				this.priority);
 	}
 
-	private CompletableFuture<Saved> store(Saved last, SessionRecord after) {
+	private CompletableFuture<Saved> store(Saved last, SessionRecord after, Assigned set) {
 		if (last.unknown() != null) {
 			return CompletableFuture.failedFuture(last.unknown());
 		}
 		StoredSession known = last.stored();
 		if (known == null) {
-			return after.isExpired(last.content(), this.store.now()) ? CompletableFuture.completedFuture(last)
-					: this.store.create(after).thenApply((stored) -> new Saved(after, stored, null));
+			return after.hasEnded(this.store.now()) ? CompletableFuture.completedFuture(last)
+					: this.store.create(after).thenApply((stored) -> new Saved(after, stored));
 		}
-		if (!after.differsFrom(last.content())) {
+		if (!after.differsFrom(last.content()) && set.isEmpty()) {
 			return CompletableFuture.completedFuture(last);
 		}
-		return this.store.update(known, last.content(), after)
-			.thenApply((stored) -> (stored != null) ? new Saved(after, stored, null) : last);
+		return this.store.update(known, last.content(), after, set)
+			.thenApply((stored) -> (stored != null) ? new Saved(after, stored) : last);
 	}
 
 	/**
@@ -305,13 +336,20 @@ public final class KvSession implements Session {
 	 * {@code null} if the session is new
 	 * @param unknown the failure of a save that may have been applied. It is not
 	 * repeated, since that could undo later changes
+	 * @param unsaved what the saves that have failed since were to set
 	 */
-	private record Saved(SessionRecord content, @Nullable StoredSession stored, @Nullable KvException unknown) {
+	private record Saved(SessionRecord content, @Nullable StoredSession stored, @Nullable KvException unknown,
+			Assigned unsaved) {
 
-		Saved after(Throwable failure) {
+		Saved(SessionRecord content, @Nullable StoredSession stored) {
+			this(content, stored, null, Assigned.NOTHING);
+		}
+
+		Saved after(Throwable failure, Assigned set) {
 			Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
-			return (cause instanceof KvException ex && ex.isOutcomeUnknown()) ? new Saved(this.content, this.stored, ex)
-					: this;
+			return new Saved(this.content, this.stored,
+					(cause instanceof KvException ex && ex.isOutcomeUnknown()) ? ex : this.unknown,
+					this.unsaved.and(set));
 		}
 
 	}

@@ -7,13 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
+import io.micrometer.core.instrument.binder.MeterBinder;
+
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
+import dev.kvserver.spring.boot.internal.sharing.BudgetedFeature;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
-import io.micrometer.core.instrument.binder.MeterBinder;
-
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -78,6 +80,12 @@ public final class KvSessionAutoConfiguration {
 		return new SharedFeature("HTTP sessions", (beans) -> beans.has(SessionStore.class));
 	}
 
+	@Bean
+	@ConditionalOnMissingBean(name = "kvSessionBudget")
+	static BudgetedFeature kvSessionBudget() {
+		return new BudgetedFeature(BudgetKind.SESSIONS, (beans) -> beans.has(SessionStore.class));
+	}
+
 	private static List<String> packages(BeanFactory beans) {
 		return AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
 	}
@@ -105,11 +113,16 @@ public final class KvSessionAutoConfiguration {
 		return "sessions/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/";
 	}
 
-	/** For web servers, a configured timeout of 0 means no limit. */
+	/** A timeout of 0 is no limit for web servers, but the end for Spring Session. */
 	private static Duration timeout(SessionTimeout configured) {
 		Duration timeout = Objects.requireNonNullElse(configured.getTimeout(),
 				MapSession.DEFAULT_MAX_INACTIVE_INTERVAL);
-		return timeout.isZero() ? Duration.ofSeconds(-1) : timeout;
+		if (timeout.isZero()) {
+			throw new InvalidConfigurationPropertyValueException("spring.session.timeout", "0",
+					"A timeout of 0, also as the session timeout of the web server, ends each session at once. "
+							+ "Set 'spring.session.timeout' to -1 for sessions without a timeout.");
+		}
+		return timeout;
 	}
 
 	@Bean

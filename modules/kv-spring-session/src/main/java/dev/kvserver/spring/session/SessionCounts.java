@@ -62,7 +62,7 @@ final class SessionCounts {
 
 		private long sessions;
 
-		private boolean leaseEnded;
+		private boolean withAccessKeys;
 
 		Deletions(LongConsumer onDeletions) {
 			this.onDeletions = onDeletions;
@@ -95,15 +95,15 @@ final class SessionCounts {
 			else if (key.startsWith(this.keys.announcementPrefix())) {
 				created().increment();
 			}
-			else if (key.startsWith(this.keys.leasePrefix())) {
-				this.leaseEnded = true;
+			else if (key.startsWith(this.keys.accessPrefix())) {
+				this.withAccessKeys = true;
 			}
 		}
 
 		private void endRevision() {
-			(this.leaseEnded ? expired() : deleted()).add(Math.max(0, this.sessions));
+			(this.withAccessKeys ? expired() : deleted()).add(Math.max(0, this.sessions));
 			this.sessions = 0;
-			this.leaseEnded = false;
+			this.withAccessKeys = false;
 		}
 
 		@Override

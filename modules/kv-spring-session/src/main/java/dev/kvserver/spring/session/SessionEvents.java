@@ -1,10 +1,18 @@
 package dev.kvserver.spring.session;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -13,9 +21,7 @@ import dev.kvserver.client.internal.context.RevisionPartListener;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.Session;
 import org.springframework.session.events.AbstractSessionEvent;
@@ -28,10 +34,12 @@ import org.springframework.session.events.SessionExpiredEvent;
  * <p>
  * A watch of all changes would send each write to each instance. This one only has
  * deletions, with the previous values. A new session is announced by deleting a copy of
- * it. A session has expired if the key of its lease is deleted in the same revision.
+ * it. A session has expired or was evicted if its access key is deleted in the same
+ * revision.
  * <p>
  * A revision can have more sessions than fit into the heap, so it is published in parts.
- * The key of the lease may come in a later one, so the store is asked about it.
+ * An access key comes before its data key, and is read from the history unless it is in
+ * the same part.
  */
 final class SessionEvents implements RevisionPartListener {
 
@@ -41,10 +49,8 @@ final class SessionEvents implements RevisionPartListener {
 
 	private final ApplicationEventPublisher publisher;
 
-	/** The last revision that came in parts. */
-	private volatile long partedRevision;
-
-	private volatile boolean partedExpired;
+	/** The last revision that has deleted an access key. */
+	private volatile long expiryRevision;
 
 	SessionEvents(SessionStore store, ApplicationEventPublisher publisher) {
 		this.store = store;
@@ -62,57 +68,60 @@ final class SessionEvents implements RevisionPartListener {
 		events.stream()
 			.collect(Collectors.groupingBy(KvEvent::revision, TreeMap::new, Collectors.toList()))
 			.values()
-			.forEach(this::publishRevision);
+			.forEach(this::onPart);
 	}
 
 	@Override
-	public void onPart(List<KvEvent> events) {
-		long revision = events.get(0).revision();
-		if (revision != this.partedRevision) {
-			this.partedExpired = hasLease(events) || endsLease(revision);
-			this.partedRevision = revision;
+	public void onPart(List<KvEvent> deletions) {
+		SessionKeys keys = this.store.keys();
+		long revision = deletions.get(0).revision();
+		Map<String, KvEvent> accesses = new HashMap<>();
+		for (KvEvent deletion : deletions) {
+			if (deletion.keyText().startsWith(keys.accessPrefix())) {
+				accesses.put(deletion.keyText(), deletion);
+				this.expiryRevision = revision;
+			}
 		}
-		publishRevision(events);
+		publish(deletions, accesses, keys.announcementPrefix(), SessionCreatedEvent::new);
+		publish(deletions, accesses, keys.dataPrefix(),
+				(revision == this.expiryRevision) ? SessionExpiredEvent::new : SessionDeletedEvent::new);
 	}
 
-	private boolean hasLease(List<KvEvent> deletions) {
-		String leases = this.store.keys().leasePrefix();
-		return deletions.stream().anyMatch((event) -> event.keyText().startsWith(leases));
+	/** If the times are lost, the event still has the id and the attributes. */
+	private SessionAccess accessBefore(long revision, String key, @Nullable KvEvent deletion) {
+		KvEntry entry = this.store.client()
+			.encryption()
+			.decrypt((deletion != null) ? deletion.previous() : read(key, revision - 1));
+		SessionAccess access = (entry != null) ? SessionAccess.decode(entry.key(), entry.value()) : null;
+		return (access != null) ? access : new SessionAccess(this.store.now(), this.store.settings().timeout(),
+				EvictionPriority.NEW, Set.of(), 0, 0);
 	}
 
-	/** Without an answer, it does: only an operator deletes that much in another way. */
-	private boolean endsLease(long revision) {
+	private @Nullable KvEntry read(String key, long revision) {
 		try {
-			return countLeases(revision) < countLeases(revision - 1);
+			RangeResponse found = this.store.client()
+				.background()
+				.range(Requests.range(Keys.of(key)).toBuilder().setRevision(revision).build());
+			return (found.getKvsCount() > 0) ? KvEntry.of(found.getKvs(0)) : null;
 		}
 		catch (KvException ex) {
-			logger.debug("The sessions of revision {} count as expired", revision, ex);
-			return true;
+			logger.debug("The times of a session in revision {} are unknown", revision, ex);
+			return null;
 		}
 	}
 
-	private long countLeases(long revision) {
-		RangeRequest.Builder leases = Requests.prefix(Keys.of(this.store.keys().leasePrefix()));
-		return this.store.client()
-			.background()
-			.range(leases.setRevision(revision).setCountOnly(true).build())
-			.getCount();
-	}
-
-	private void publishRevision(List<KvEvent> deletions) {
-		SessionKeys keys = this.store.keys();
-		boolean expired = (deletions.get(0).revision() == this.partedRevision) ? this.partedExpired
-				: hasLease(deletions);
-		publish(deletions, keys.announcementPrefix(), SessionCreatedEvent::new);
-		publish(deletions, keys.dataPrefix(), expired ? SessionExpiredEvent::new : SessionDeletedEvent::new);
-	}
-
-	private void publish(List<KvEvent> deletions, String prefix,
+	private void publish(List<KvEvent> deletions, Map<String, KvEvent> accesses, String prefix,
 			BiFunction<Object, Session, AbstractSessionEvent> event) {
 		for (KvEvent deletion : deletions) {
+			KvEntry data = deletion.previous();
+			// The data key of a former id is empty.
+			if (data == null || data.value().isEmpty() || !deletion.keyText().startsWith(prefix)) {
+				continue;
+			}
 			try {
-				StoredSession stored = deletion.keyText().startsWith(prefix) ? this.store.decode(deletion.previous())
-						: null;
+				String key = this.store.keys().accessPrefix() + deletion.keyText().substring(prefix.length());
+				StoredSession stored = this.store.decode(data,
+						accessBefore(deletion.revision(), key, accesses.get(key)), data.modRevision());
 				if (stored != null) {
 					this.publisher.publishEvent(event.apply(this, new KvSession(this.store, stored, null)));
 				}
@@ -128,7 +137,7 @@ final class SessionEvents implements RevisionPartListener {
 
 	@Override
 	public long onCompacted(long compactRevision) {
-		this.partedRevision = 0;
+		this.expiryRevision = 0;
 		logger.warn("Events of sessions may be missing, since the history before revision {} is gone", compactRevision);
 		return compactRevision;
 	}

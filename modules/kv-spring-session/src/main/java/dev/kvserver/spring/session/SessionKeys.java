@@ -12,12 +12,11 @@ import com.google.common.hash.Hashing;
  * keys appear in logs.
  *
  * <pre>
- * data/ID               the session
+ * access/ID             the times, the eviction priority and the size of the session
+ * data/ID               its attributes
  * index/VALUE/ID        empty, for each index value of the session
  * new/ID                the session, only while it is announced
  * former/ID             empty, only while the key of a former id is
- * leases/END/id-LEASE   empty, for each lease of sessions
- * budget/...            empty, for each lease that the budget can revoke early
  * </pre>
  *
  * @param prefix the start of all keys
@@ -33,6 +32,14 @@ record SessionKeys(String prefix) {
 
 	static String indexHash(String name, String value) {
 		return hash(PrincipalIndex.storedName(name) + '\0' + value);
+	}
+
+	String accessPrefix() {
+		return this.prefix + "access/";
+	}
+
+	String access(String id) {
+		return accessPrefix() + hash(id);
 	}
 
 	String dataPrefix() {
@@ -51,11 +58,6 @@ record SessionKeys(String prefix) {
 		return session.indexes().stream().map((index) -> indexPrefix(index) + hash(session.id())).toList();
 	}
 
-	/** No two keys of an index lead to the same session, even if they are forged. */
-	String dataOfIndex(String indexHash, String indexKey) {
-		return dataPrefix() + indexKey.substring(indexPrefix(indexHash).length());
-	}
-
 	String announcementPrefix() {
 		return this.prefix + "new/";
 	}
@@ -70,16 +72,6 @@ record SessionKeys(String prefix) {
 
 	String former(String id) {
 		return formerPrefix() + hash(id);
-	}
-
-	String leasePrefix() {
-		return this.prefix + "leases/";
-	}
-
-	/** Returns the first key of the leases with an end. Keys are sorted by the end. */
-	String leases(long endSeconds) {
-		String digits = Long.toString(endSeconds);
-		return leasePrefix() + "0".repeat(Math.max(0, 12 - digits.length())) + digits + "/";
 	}
 
 }

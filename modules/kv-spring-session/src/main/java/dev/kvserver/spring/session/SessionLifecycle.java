@@ -2,17 +2,28 @@ package dev.kvserver.spring.session;
 
 import java.time.Duration;
 
-import dev.kvserver.client.watch.KvWatch;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.watch.KvWatch;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Publishes events and revokes overdue leases, from before the web server starts until
+ * Publishes events and deletes expired sessions, from before the web server starts until
  * after it has stopped. Events need the content of each session that ends, so they are
  * only watched once there is a listener.
  */
 final class SessionLifecycle implements SmartLifecycle {
+
+	private static final Logger logger = LoggerFactory.getLogger(SessionLifecycle.class);
+
+	/** A sweep reads all access keys, and a longer timeout means more of them. */
+	private static final int SWEEPS_PER_TIMEOUT = 30;
+
+	private static final Duration SWEEP_PAUSE_MAX = Duration.ofHours(1);
 
 	private final SessionStore store;
 
@@ -47,7 +58,7 @@ final class SessionLifecycle implements SmartLifecycle {
 		KvWatch run = this.counts.watch(this::publishFrom);
 		this.watch = run;
 		publishFrom(0);
-		sweep(run);
+		schedule(run);
 		this.store.budget().refresh();
 	}
 
@@ -58,15 +69,25 @@ final class SessionLifecycle implements SmartLifecycle {
 		}
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // a sweep does not fail
 	private void sweep(KvWatch run) {
-		this.store.leases().sweep().thenAccept((pause) -> schedule(run, pause));
+		Futures.onDone(this.store.cleanup().sweep(), (count, failure) -> {
+			if (failure != null) {
+				logger.debug("Expired sessions were not deleted", failure);
+			}
+			schedule(run);
+		});
+	}
+
+	private Duration sweepPause() {
+		Duration timeout = this.store.settings().timeout();
+		Duration pause = Duration.ofSeconds(Math.max(1, timeout.toSeconds() / SWEEPS_PER_TIMEOUT));
+		return (timeout.isNegative() || pause.compareTo(SWEEP_PAUSE_MAX) > 0) ? SWEEP_PAUSE_MAX : pause;
 	}
 
 	@SuppressWarnings("ReferenceEquality") // the watch identifies a run
-	private synchronized void schedule(KvWatch run, Duration pause) {
+	private synchronized void schedule(KvWatch run) {
 		if (this.watch == run) {
-			this.cancelSweep = this.store.client().timer().schedule(() -> sweep(run), pause);
+			this.cancelSweep = this.store.client().timer().schedule(() -> sweep(run), sweepPause());
 		}
 	}
 

@@ -11,18 +11,18 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.util.function.SingletonSupplier;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.internal.support.GaugeSample;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The meters of sessions. Each instance reports those of the whole application. A scrape
- * gets the last number of sessions, which a thread reads periodically and after the
- * scrape.
+ * The meters of sessions. Each instance reports those of the whole application, but only
+ * its own evictions. A scrape gets the last number of sessions, which a thread reads
+ * periodically and after the scrape.
  */
 final class SessionMeters implements MeterBinder, AutoCloseable {
 
@@ -45,6 +45,9 @@ final class SessionMeters implements MeterBinder, AutoCloseable {
 	public void bindTo(MeterRegistry registry) {
 		Gauge.builder("kv.session.active", this.active.get(), (last) -> last.get(Long::doubleValue))
 			.description("Sessions in the store")
+			.register(registry);
+		FunctionCounter.builder("kv.session.evicted.logins", this.store.cleanup(), SessionCleanup::evictedLogins)
+			.description("Sessions with a login that this instance has evicted")
 			.register(registry);
 		Map<String, LongAdder> counts = new HashMap<>(
 				Map.of("deleted", this.events.deleted(), "expired", this.events.expired()));

@@ -4,11 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -17,47 +15,24 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.format.KeyFormats;
 
 import static java.util.function.Predicate.not;
 
 /**
- * The content of a session, which is the value of one key. Immutable.
- * <p>
- * A session ends at the first multiple of a step after its timeout. The step is about a
- * fiftieth of the timeout. So most accesses do not move the end and need no write, and
- * sessions that end together can share a lease.
- * <p>
- * An access that moves the end only moves the key to a later lease, whose id tells the
- * end. Since leases are not authenticated, that only counts for a while after the access
- * in the value. Then the value is written again.
+ * The content of a session. Its data key has the id, the time of creation and the
+ * attributes, and the rest is stored as a {@link SessionAccess}. Immutable.
  *
  * @param id the id of the session
  * @param created when it was created, in whole milliseconds
  * @param accessed when it was accessed last, in whole milliseconds
- * @param timeout how long it lives without an access; 0 or less for no limit
+ * @param timeout how long it lives without an access; negative for no limit
  * @param attributes the encoded attributes by their names
  * @param indexes the hashes of the index values under which it is found
- * @param standing what it is worth if the budget is short
+ * @param priority when it is evicted
  */
 record SessionRecord(String id, Instant created, Instant accessed, Duration timeout, Map<String, ByteString> attributes,
-		Set<String> indexes, SessionStanding standing) {
-
-	/** The end of a session without a timeout. */
-	static final long NEVER = Long.MAX_VALUE;
-
-	/** A longer timeout is no limit. etcd has no leases of more than 285 years. */
-	private static final Duration TIMEOUT_MAX = Duration.ofDays(100 * 365);
-
-	private static final int STEPS_MIN = 50;
-
-	/**
-	 * How far the access time in the value may lag behind. A writer without the secret
-	 * can prolong a session by that much. With a click each minute, one in 15 writes the
-	 * value.
-	 */
-	private static final Duration ACCESS_LAG_MAX = Duration.ofMinutes(15);
+		Set<String> indexes, EvictionPriority priority) {
 
 	/** The format level that introduced this encoding. */
 	private static final int LEVEL = 1;
@@ -68,69 +43,20 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		indexes = Collections.unmodifiableSet(new HashSet<>(indexes));
 	}
 
-	/** Returns the second since 1970 in which the session ends, or {@link #NEVER}. */
-	long endSeconds() {
-		Instant deadline = deadline();
-		if (deadline.equals(Instant.MAX)) {
-			return NEVER;
-		}
-		long step = stepSeconds();
-		return (Math.floorDiv(deadline.minusMillis(1).getEpochSecond(), step) + 1) * step;
-	}
-
-	/** With powers of two, sessions with different timeouts share their ends, too. */
-	private long stepSeconds() {
-		return Math.max(1, Long.highestOneBit(this.timeout.toSeconds() / STEPS_MIN));
-	}
-
-	/**
-	 * Returns this value with the earliest access that can have moved it to its lease. A
-	 * lease that is too late only counts in part: it may have got a later second than was
-	 * asked for.
-	 */
-	SessionRecord onLease(long lease) {
-		Instant end = DeadlineLeases.deadline(lease);
-		if (end == null || endSeconds() == NEVER) {
-			return this;
-		}
-		long step = stepSeconds();
-		Instant earliest = lastAccessUntil((end.getEpochSecond() / step - 1) * step).plusMillis(1);
-		Instant access = mayLag(this.accessed, earliest) ? earliest : this.accessed.plus(ACCESS_LAG_MAX);
-		return access.isAfter(this.accessed) ? withAccess(access) : this;
-	}
-
-	/** Returns the last access with which the session ends in that second. */
-	private Instant lastAccessUntil(long endSeconds) {
-		return Instant.ofEpochSecond(endSeconds).minusMillis(this.timeout.toMillis());
-	}
-
-	/** Whether a value with an access time may remain after a later access. */
-	static boolean mayLag(Instant written, Instant later) {
-		return later.isBefore(written.plus(ACCESS_LAG_MAX));
+	/** Returns when the session ends, or {@link Instant#MAX}. */
+	Instant end() {
+		return SessionAccess.end(this.accessed, this.timeout);
 	}
 
 	boolean hasEnded(Instant now) {
-		return now.getEpochSecond() >= endSeconds();
-	}
-
-	/**
-	 * Whether the session has ended, or the application has ended it by a shorter timeout
-	 * or an earlier access time. The latter is not rounded to a step.
-	 */
-	boolean isExpired(SessionRecord before, Instant now) {
-		return hasEnded(now) || (deadline().isBefore(before.deadline()) && !now.isBefore(deadline()));
-	}
-
-	private Instant deadline() {
-		return (this.timeout.isNegative() || this.timeout.isZero() || this.timeout.compareTo(TIMEOUT_MAX) > 0)
-				? Instant.MAX : this.accessed.plus(this.timeout);
+		return !now.isBefore(end());
 	}
 
 	/** Whether the difference to another version of the session has to be stored. */
 	boolean differsFrom(SessionRecord other) {
-		return !this.id.equals(other.id) || !this.attributes.equals(other.attributes) || this.standing != other.standing
-				|| !this.timeout.equals(other.timeout) || endSeconds() != other.endSeconds()
-				|| this.accessed.isBefore(other.accessed.minusSeconds(1)) || !mayLag(other.accessed, this.accessed);
+		return !this.id.equals(other.id) || !this.attributes.equals(other.attributes) || this.priority != other.priority
+				|| !this.timeout.equals(other.timeout)
+				|| this.accessed.getEpochSecond() != other.accessed.getEpochSecond();
 	}
 
 	/** Whether this only differs from another version by a later access. */
@@ -160,48 +86,41 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	}
 
 	/**
-	 * Returns this session with the changes of a request. What the request has not
-	 * changed keeps the value that concurrent requests have given it. A new timeout also
-	 * has to cover the accesses that the old one did not need to store.
+	 * Returns this session with the changes of a request. What the request has neither
+	 * set nor changed keeps the value that concurrent requests have given it.
 	 */
-	SessionRecord merge(SessionRecord before, SessionRecord after, Instant now) {
+	SessionRecord merge(SessionRecord before, SessionRecord after, Assigned assigned) {
 		Map<String, ByteString> merged = new HashMap<>(this.attributes);
+		assigned.attributes().forEach(merged::remove);
 		before.attributes.keySet().stream().filter(not(after.attributes::containsKey)).forEach(merged::remove);
 		after.attributes.forEach((name, value) -> {
-			if (!value.equals(before.attributes.get(name))) {
+			if (assigned.attributes().contains(name) || !value.equals(before.attributes.get(name))) {
 				merged.put(name, value);
 			}
 		});
 		boolean laterAccess = !this.accessed.equals(before.accessed) && this.accessed.isAfter(after.accessed);
-		Instant access = laterAccess ? this.accessed : after.accessed;
-		Duration interval = after.timeout.equals(before.timeout) ? this.timeout : after.timeout;
-		if (!interval.equals(this.timeout) && !after.accessed.isBefore(before.accessed)) {
-			access = Collections.max(List.of(access, lastPossibleAccess(now)));
-		}
-		return new SessionRecord(after.id, this.created, access, interval, merged, this.indexes,
-				(after.standing != before.standing) ? this.standing.afterAnotherRequest() : this.standing);
+		return new SessionRecord(after.id, this.created, laterAccess ? this.accessed : after.accessed,
+				assigned.timeout() ? after.timeout : this.timeout, merged, this.indexes,
+				(after.priority != before.priority) ? this.priority.afterAnotherRequest() : this.priority);
 	}
 
-	/** Any later access would have been stored. */
-	private Instant lastPossibleAccess(Instant now) {
-		long end = endSeconds();
-		return Collections.min(List.of(now.truncatedTo(ChronoUnit.MILLIS), this.accessed.plus(ACCESS_LAG_MAX),
-				(end != NEVER) ? lastAccessUntil(end) : Instant.MAX));
-	}
-
-	private SessionRecord withAccess(Instant access) {
+	SessionRecord afterRequestAt(Instant access) {
 		return new SessionRecord(this.id, this.created, access, this.timeout, this.attributes, this.indexes,
-				this.standing);
+				this.priority.afterAnotherRequest());
+	}
+
+	SessionAccess access(int dataBytes, long dataDigest) {
+		return new SessionAccess(this.accessed, this.timeout, this.priority, this.indexes, dataBytes, dataDigest);
 	}
 
 	SessionRecord withIndexes(Set<String> hashes, boolean login) {
 		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, this.attributes, hashes,
-				this.standing.withLogin(login));
+				this.priority.withLogin(login));
 	}
 
 	SessionRecord withoutAttributes() {
 		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, Map.of(), this.indexes,
-				this.standing);
+				this.priority);
 	}
 
 	ByteString encode() {
@@ -211,20 +130,10 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 			out.writeUInt32NoTag(LEVEL);
 			out.writeStringNoTag(this.id);
 			out.writeInt64NoTag(this.created.toEpochMilli());
-			out.writeInt64NoTag(this.accessed.toEpochMilli());
-			out.writeSInt64NoTag(this.timeout.toSeconds());
-			out.writeUInt32NoTag(this.timeout.toNanosPart());
-			out.writeUInt32NoTag(this.indexes.size());
-			for (String index : this.indexes) {
-				out.writeStringNoTag(index);
-			}
 			out.writeUInt32NoTag(this.attributes.size());
 			for (Map.Entry<String, ByteString> attribute : this.attributes.entrySet()) {
 				out.writeStringNoTag(attribute.getKey());
 				out.writeBytesNoTag(attribute.getValue());
-			}
-			if (this.standing != SessionStanding.LOGGED_IN) {
-				out.writeUInt32NoTag(this.standing.code());
 			}
 			out.flush();
 		}
@@ -238,29 +147,46 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	 * Returns {@code null} if the value is not a session. Fails for another format, which
 	 * must not look like a logout.
 	 */
-	static @Nullable SessionRecord decode(ByteString key, ByteString value) {
+	static @Nullable SessionRecord decode(ByteString key, ByteString value, SessionAccess access) {
 		CodedInputStream in = value.newCodedInput();
 		in.enableAliasing(true);
 		try {
 			KeyFormats.require(LEVEL, in.readUInt32(), "The session", key);
 			String id = in.readString();
 			Instant created = Instant.ofEpochMilli(in.readInt64());
-			Instant accessed = Instant.ofEpochMilli(in.readInt64());
-			Duration timeout = Duration.ofSeconds(in.readSInt64(), in.readUInt32());
-			Set<String> indexes = new HashSet<>();
-			for (int left = in.readUInt32(); left > 0; left--) {
-				indexes.add(in.readString());
-			}
 			Map<String, ByteString> attributes = new HashMap<>();
 			for (int left = in.readUInt32(); left > 0; left--) {
 				attributes.put(in.readString(), in.readBytes());
 			}
-			return new SessionRecord(id, created, accessed, timeout, attributes, indexes,
-					in.isAtEnd() ? SessionStanding.LOGGED_IN : SessionStanding.of(in.readUInt32()));
+			return new SessionRecord(id, created, access.accessed(), access.timeout(), attributes, access.indexes(),
+					access.priority());
 		}
-		catch (IOException | ArithmeticException ex) {
+		catch (IOException ex) {
 			return null;
 		}
+	}
+
+	/**
+	 * What a request has set. That replaces what others have saved meanwhile, even if it
+	 * is the value that the request has read.
+	 *
+	 * @param attributes the names of the attributes that were set or removed
+	 * @param timeout whether the timeout was set
+	 */
+	record Assigned(Set<String> attributes, boolean timeout) {
+
+		static final Assigned NOTHING = new Assigned(Set.of(), false);
+
+		boolean isEmpty() {
+			return this.attributes.isEmpty() && !this.timeout;
+		}
+
+		Assigned and(Assigned other) {
+			Set<String> names = new HashSet<>(this.attributes);
+			names.addAll(other.attributes);
+			return new Assigned(names, this.timeout || other.timeout);
+		}
+
 	}
 
 }

@@ -17,6 +17,11 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
@@ -28,30 +33,22 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
-import dev.kvserver.client.internal.budget.Eviction;
 import dev.kvserver.client.internal.budget.OverBudgetException;
-import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.ExpiringLeases;
 import dev.kvserver.client.internal.context.FeatureRegistry;
-import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import static java.util.function.Predicate.not;
+import dev.kvserver.spring.session.SessionRecord.Assigned;
 
 /**
  * Reads and writes sessions for both repositories. Thread-safe; no method blocks.
  * <p>
- * A session is one key, so it is read, renamed and deleted atomically, with any number of
- * attributes. A write is conditional on the version that it is based on. If another
+ * A session has a data key and a small access key, which are read and written in
+ * transactions. A write is conditional on the version that it is based on. If another
  * request was faster, the changes are merged into its version. If the session is gone,
  * they are dropped, so nothing revives it.
  */
@@ -60,12 +57,6 @@ final class SessionStore {
 	private static final Logger logger = LoggerFactory.getLogger(SessionStore.class);
 
 	private static final int PARALLEL_READS_MAX = 16;
-
-	/** A larger session would not fit into a request twice, with the default limit. */
-	private static final int ANNOUNCED_BYTES_MAX = 750 * 1024;
-
-	/** An evictable session needs a lease, even if it has no timeout. */
-	private static final Instant DISTANT_END = Instant.parse("2200-01-01T00:00:00Z");
 
 	/**
 	 * The previous write ends on the thread of another request, with its trace and user.
@@ -76,7 +67,7 @@ final class SessionStore {
 
 	private final SessionKeys keys;
 
-	private final SessionLeases leases;
+	private final SessionCleanup cleanup;
 
 	private final Budget budget;
 
@@ -101,8 +92,9 @@ final class SessionStore {
 		this.client.encryption().requireSecret();
 		this.client.features().add(FeatureRegistry.Kind.SESSIONS, settings.prefix());
 		this.keys = new SessionKeys(settings.prefix());
-		this.leases = new SessionLeases(this.client, this.keys);
+		this.cleanup = new SessionCleanup(this.client, this.keys);
 		this.budget = Budgets.of(this.client).get(BudgetKind.SESSIONS, settings.prefix());
+		this.budget.setEvictor(this.cleanup::evict);
 		this.settings = settings;
 		this.temporaryKeys = new TemporaryKeys(this.client);
 	}
@@ -115,8 +107,12 @@ final class SessionStore {
 		return this.keys;
 	}
 
-	SessionLeases leases() {
-		return this.leases;
+	SessionCleanup cleanup() {
+		return this.cleanup;
+	}
+
+	TemporaryKeys temporaryKeys() {
+		return this.temporaryKeys;
 	}
 
 	Budget budget() {
@@ -131,25 +127,51 @@ final class SessionStore {
 		return this.client.timer().now();
 	}
 
-	/**
-	 * Returns {@code null} if there is no entry, or it is not an authentic session. Fails
-	 * for an unknown format. Each write is conditional on a version that was decoded, so
-	 * such a session is never replaced or deleted.
-	 */
-	@Nullable StoredSession decode(@Nullable KvEntry entry) {
-		// The key of a former id is empty.
-		if (entry == null || entry.value().isEmpty()) {
-			return null;
-		}
-		ByteString plaintext = this.client.encryption().decrypt(entry.key(), entry.value());
-		SessionRecord content = (plaintext != null) ? SessionRecord.decode(entry.key(), plaintext) : null;
-		return (content != null) ? new StoredSession(content.onLease(entry.lease()), content.accessed(),
-				entry.createRevision(), entry.modRevision(), entry.lease(), entry.value().size()) : null;
+	/** The reads whose responses {@link #decode(TxnResponse)} expects. */
+	private List<RequestOp> reads(String idHash) {
+		return List.of(Requests.getOp(Keys.of(this.keys.accessPrefix() + idHash)),
+				Requests.getOp(Keys.of(this.keys.dataPrefix() + idHash)));
 	}
 
-	/** Encrypts the whole session, so that merges compare the plaintext of attributes. */
-	private ByteString encode(String key, SessionRecord content) {
-		return this.client.encryption().encrypt(Keys.of(key), content.encode());
+	/** Begins a transaction that requires a version, and otherwise reads the session. */
+	TxnRequest.Builder ifUnchanged(StoredSession version) {
+		String id = version.content().id();
+		return TxnRequest.newBuilder()
+			.addCompare(Requests.modifiedAt(Keys.of(this.keys.access(id)), version.accessRevision()))
+			.addCompare(Requests.modifiedAt(Keys.of(this.keys.data(id)), version.data().modRevision()))
+			.addAllFailure(reads(SessionKeys.hash(id)));
+	}
+
+	/**
+	 * Returns {@code null} unless both keys are authentic and belong together. Fails for
+	 * an unknown format. Each write is conditional on a version that was decoded, so no
+	 * request replaces or deletes such a session.
+	 */
+	@Nullable StoredSession decode(TxnResponse response) {
+		KvEntry small = this.client.encryption().decrypt(entry(response, 0));
+		KvEntry data = entry(response, 1);
+		if (small == null || data == null) {
+			return null;
+		}
+		SessionAccess access = SessionAccess.decode(small.key(), small.value());
+		if (access == null) {
+			return null;
+		}
+		StoredSession stored = decode(data, access, small.modRevision());
+		return (stored != null && stored.data().digest() == access.dataDigest()) ? stored : null;
+	}
+
+	/** Returns {@code null} if the data is not authentic. */
+	@Nullable StoredSession decode(KvEntry data, SessionAccess access, long accessRevision) {
+		ByteString plaintext = this.client.encryption().decrypt(data.key(), data.value());
+		if (plaintext == null) {
+			return null;
+		}
+		SessionRecord content = SessionRecord.decode(data.key(), plaintext, access);
+		StoredSession.Data state = new StoredSession.Data(data.createRevision(), data.modRevision(), data.lease(),
+				data.value().size(), SessionAccess.digest(data.value()),
+				!this.client.encryption().hasPreviousSecrets() || this.client.encryption().isCurrent(data, plaintext));
+		return (content != null) ? new StoredSession(content, accessRevision, state) : null;
 	}
 
 	/** Returns {@code null} if the value cannot be decoded. */
@@ -168,24 +190,21 @@ final class SessionStore {
 
 	/** The result is {@code null} if there is no such session, or it has expired. */
 	CompletableFuture<@Nullable StoredSession> find(String id) {
-		return read(this.keys.data(id));
+		return read(SessionKeys.hash(id));
+	}
+
+	private CompletableFuture<@Nullable StoredSession> read(String idHash) {
+		return this.client.txnAsync(TxnRequest.newBuilder().addAllSuccess(reads(idHash)).build())
+			.thenCompose((response) -> unlessEnded(decode(response)));
 	}
 
 	/**
-	 * The lease of an overdue session is revoked first. Otherwise, a write that is
-	 * already on its way could prolong a session that was reported as expired.
+	 * A session that has ended is deleted first. Otherwise, a write that is already on
+	 * its way could prolong a session that was reported as expired.
 	 */
-	private CompletableFuture<@Nullable StoredSession> read(String key) {
-		return this.client.getAsync(key).thenCompose((entry) -> {
-			StoredSession stored = decode(entry);
-			if (stored == null || !stored.content().hasEnded(now())) {
-				return CompletableFuture.completedFuture(stored);
-			}
-			return this.client.repeat(() -> this.client.revokeAsync(stored.lease()))
-				.thenCompose((revoked) -> this.client.getAsync(key))
-				.thenApply(this::decode)
-				.thenApply((left) -> (left != null && !left.content().hasEnded(now())) ? left : null);
-		});
+	private CompletableFuture<@Nullable StoredSession> unlessEnded(@Nullable StoredSession stored) {
+		return (stored != null && stored.content().hasEnded(now())) ? remove(stored, this::unlessEnded)
+				: CompletableFuture.completedFuture(stored);
 	}
 
 	CompletableFuture<List<StoredSession>> findByIndex(String name, String value) {
@@ -210,12 +229,13 @@ final class SessionStore {
 
 	private CompletableFuture<Void> readAll(String hash, List<KvEntry> index, Consumer<StoredSession> found) {
 		return CompletableFuture.allOf(index.stream()
-			.map((entry) -> read(this.keys.dataOfIndex(hash, entry.keyText())).thenAccept((stored) -> {
-				// The key may be forged, or the principal may have changed since.
-				if (stored != null && stored.content().indexes().contains(hash)) {
-					found.accept(stored);
-				}
-			}))
+			.map((entry) -> read(entry.keyText().substring(this.keys.indexPrefix(hash).length()))
+				.thenAccept((stored) -> {
+					// The key may be forged, or the principal may have changed since.
+					if (stored != null && stored.content().indexes().contains(hash)) {
+						found.accept(stored);
+					}
+				}))
 			.toArray(CompletableFuture<?>[]::new));
 	}
 
@@ -226,7 +246,7 @@ final class SessionStore {
 
 	private CompletableFuture<@Nullable StoredSession> create(SessionRecord session, long deadlineNanos) {
 		checkDeadline(deadlineNanos);
-		return new Write(null, session).commit((absent) -> create(session, deadlineNanos));
+		return new SessionWrite(this, null, session).commit((absent) -> create(session, deadlineNanos));
 	}
 
 	/**
@@ -235,31 +255,32 @@ final class SessionStore {
 	 * @param known the last version that the request knows
 	 * @param before the session as the request has read or last saved it
 	 * @param after the session as the request sees it now
+	 * @param assigned what the request has set since
 	 */
-	CompletableFuture<@Nullable StoredSession> update(StoredSession known, SessionRecord before, SessionRecord after) {
-		return inTurn(before.id(),
-				(deadlineNanos) -> apply(new Change(known.createRevision(), before, after, deadlineNanos), known));
+	CompletableFuture<@Nullable StoredSession> update(StoredSession known, SessionRecord before, SessionRecord after,
+			Assigned assigned) {
+		return inTurn(before.id(), (deadlineNanos) -> apply(
+				new Change(known.data().createRevision(), before, after, assigned, deadlineNanos), known));
 	}
 
 	private CompletableFuture<@Nullable StoredSession> apply(Change change, @Nullable StoredSession current) {
-		if (current == null || current.createRevision() != change.createRevision()) {
+		if (current == null || current.data().createRevision() != change.createRevision()) {
 			return CompletableFuture.completedFuture(null);
 		}
 		Retry retry = (newer) -> apply(change, newer);
 		SessionRecord content = current.content();
-		if (content.hasEnded(now())) {
-			// Read the session again, since other requests may have extended it.
-			return find(content.id()).thenCompose(retry::with);
-		}
 		checkDeadline(change.deadlineNanos());
-		SessionRecord merged = content.merge(change.before(), change.after(), now());
-		if (merged.isExpired(content, now())) {
+		SessionRecord merged = content.merge(change.before(), change.after(), change.assigned());
+		boolean accessedTooLate = content.hasEnded(now()) && content.hasEnded(merged.accessed());
+		if (accessedTooLate || merged.hasEnded(now())) {
 			return remove(current, retry);
 		}
-		if (!merged.differsFrom(content)) {
+		// After an assignment, only a write shows that this version is still the latest.
+		if (!merged.differsFrom(content) && change.assigned().isEmpty()) {
 			return CompletableFuture.completedFuture(current);
 		}
-		return new Write(current, merged.attributes().equals(content.attributes()) ? merged : indexed(merged))
+		return new SessionWrite(this, current,
+				merged.attributes().equals(content.attributes()) ? merged : indexed(merged))
 			.commit(retry)
 			.exceptionallyCompose((failure) -> unlessFull(failure, current, merged, change.deadlineNanos()));
 	}
@@ -337,231 +358,47 @@ final class SessionStore {
 			hashes.addAll(session.indexes());
 		}
 		boolean login = session.hasLoginAttribute() || indexes.keySet().stream().anyMatch(PrincipalIndex::hasName)
-				|| (view.hasMissedAttribute() && session.standing() == SessionStanding.LOGGED_IN);
+				|| (view.hasMissedAttribute() && session.priority() == EvictionPriority.LOGGED_IN);
 		return session.withIndexes(hashes, login);
 	}
 
+	/**
+	 * The keys of an expired session are deleted together, as by their lease. Otherwise,
+	 * the access key follows later, which tells {@link SessionEvents} the difference
+	 * without a put that a full store would refuse.
+	 */
 	private CompletableFuture<@Nullable StoredSession> remove(StoredSession current, Retry retry) {
-		String key = this.keys.data(current.content().id());
-		TxnRequest.Builder txn = TxnRequest.newBuilder()
-			.addCompare(Requests.modifiedAt(Keys.of(key), current.modRevision()))
-			.addSuccess(Requests.deleteOp(Keys.of(key)))
-			.addFailure(Requests.getOp(Keys.of(key)));
+		String id = current.content().id();
+		boolean expired = current.content().hasEnded(now());
+		TxnRequest.Builder txn = ifUnchanged(current);
+		if (expired) {
+			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.access(id))));
+		}
+		txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.data(id))));
 		if (this.settings.createdEvents()) {
-			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.announcement(current.content().id()))));
+			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.announcement(id))));
 		}
 		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
-		// If a lost attempt has deleted the session, the next one finds nothing to do.
-		return this.client.repeat(() -> this.client.txnAsync(txn.build()))
-			.thenCompose((response) -> response.getSucceeded() ? CompletableFuture.completedFuture(null)
-					: retry.with(decode(entry(response, 0))));
+		// If a lost attempt has deleted the session, the next one finds no data.
+		return this.client.repeat(() -> this.client.txnAsync(txn.build())).thenCompose((response) -> {
+			if (!response.getSucceeded() && entry(response, 1) != null) {
+				return retry.with(decode(response));
+			}
+			return expired ? CompletableFuture.completedFuture(null)
+					: this.temporaryKeys.delete(this.keys.access(id)).thenApply((ended) -> null);
+		});
 	}
 
 	/** Continues after a transaction has certainly not been applied. */
 	@FunctionalInterface
-	private interface Retry {
+	interface Retry {
 
 		CompletableFuture<@Nullable StoredSession> with(@Nullable StoredSession current);
 
 	}
 
-	private record Change(long createRevision, SessionRecord before, SessionRecord after, long deadlineNanos) {
-	}
-
-	/**
-	 * One attempt to store a version. {@link SessionEvents} only sees deletions. So a new
-	 * session that has to be announced is also written to a key that is deleted right
-	 * afterwards. And the key of a former id is emptied before it is deleted, which would
-	 * otherwise be a logout. {@link SessionCounts} sees no values, and needs a second
-	 * key.
-	 */
-	private final class Write {
-
-		private final SessionKeys keys = SessionStore.this.keys;
-
-		private final @Nullable StoredSession current;
-
-		private final SessionRecord next;
-
-		private final String key;
-
-		private final String currentKey;
-
-		/** {@code null} if the key keeps its value, and only moves to a later lease. */
-		private final @Nullable ByteString value;
-
-		private final Instant writtenAccess;
-
-		private final int bytes;
-
-		/** The lease in the request that was sent last, 0 for none. */
-		private volatile long leaseId;
-
-		/** The same lease, if that request also creates its key. */
-		private volatile ExpiringLeases.@Nullable Shared registering;
-
-		Write(@Nullable StoredSession current, SessionRecord next) {
-			this.current = current;
-			this.next = next;
-			this.key = this.keys.data(next.id());
-			this.currentKey = (current != null && !current.content().id().equals(next.id()))
-					? this.keys.data(current.content().id()) : this.key;
-			if (current != null && current.hasValueFor(next)) {
-				this.value = null;
-				this.writtenAccess = current.writtenAccess();
-				this.bytes = current.bytes();
-			}
-			else {
-				this.value = encode(this.key, next);
-				this.writtenAccess = next.accessed();
-				this.bytes = this.value.size();
-			}
-		}
-
-		CompletableFuture<@Nullable StoredSession> commit(Retry retry) {
-			return send().thenCompose((response) -> response.getSucceeded()
-					? written(response.getHeader().getRevision()) : refused(response, retry));
-		}
-
-		private CompletableFuture<TxnResponse> send() {
-			ClientContext client = SessionStore.this.client;
-			Budget budget = SessionStore.this.budget;
-			WriteCost cost = cost();
-			long end = this.next.endSeconds();
-			StoredSession before = this.current;
-			if (before != null && fitsLeaseOf(before)) {
-				return budget.write(cost, () -> send(request(before.lease()).build()));
-			}
-			if (this.next.standing() != SessionStanding.LOGGED_IN) {
-				Instant evictedAt = (end != SessionRecord.NEVER) ? Instant.ofEpochSecond(end) : DISTANT_END;
-				return budget.write(cost, new Eviction(this.next.standing().rank(cost), evictedAt),
-						this::requestWithNewLease, this::send);
-			}
-			return budget.write(cost, () -> (end == SessionRecord.NEVER) ? send(request(0).build()) : client.expiring()
-				.writeAsync(Instant.ofEpochSecond(end), 0, (lease) -> send(requestWithNewLease(lease).build())));
-		}
-
-		private CompletableFuture<TxnResponse> send(TxnRequest request) {
-			ClientContext client = SessionStore.this.client;
-			if (this.value == null) {
-				// If a lost attempt has moved the key, the next one finds nothing to do.
-				return client.repeat(() -> client.txnAsync(request));
-			}
-			// Each encryption differs, and nobody else knows a new id yet.
-			return client.txnOnceAsync(request, (this.current == null || createsKey()) ? WriteEvidence.PRESENT
-					: new WriteEvidence(this.current.modRevision(), true));
-		}
-
-		private WriteCost cost() {
-			StoredSession before = this.current;
-			if (before == null) {
-				return new WriteCost(1 + this.next.indexes().size(), this.bytes, 0);
-			}
-			return new WriteCost(Math.max(0, this.next.indexes().size() - before.content().indexes().size()),
-					this.bytes, before.bytes());
-		}
-
-		/**
-		 * An evictable lease must stay a small part of the budget, so growth counts, too.
-		 */
-		private boolean fitsLeaseOf(StoredSession before) {
-			SessionStanding standing = this.next.standing();
-			return before.content().endSeconds() == this.next.endSeconds() && before.content().standing() == standing
-					&& (standing == SessionStanding.LOGGED_IN
-							|| Integer.highestOneBit(before.bytes()) == Integer.highestOneBit(this.bytes));
-		}
-
-		/** Without the key of the lease, a move fits into one sector of the log. */
-		private TxnRequest.Builder requestWithNewLease(ExpiringLeases.Shared lease) {
-			SessionLeases leases = SessionStore.this.leases;
-			boolean registers = this.value != null || !leases.isRegistered(lease);
-			this.registering = registers ? lease : null;
-			return registers ? request(lease.id()).addSuccess(leases.register(lease.id())) : request(lease.id());
-		}
-
-		private TxnRequest.Builder request(long lease) {
-			this.leaseId = lease;
-			TxnRequest.Builder txn = TxnRequest.newBuilder();
-			addConditions(txn);
-			addWrites(txn);
-			return txn;
-		}
-
-		private boolean createsKey() {
-			return this.current == null || !this.key.equals(this.currentKey);
-		}
-
-		private void addConditions(TxnRequest.Builder txn) {
-			txn.addFailure(Requests.getOp(Keys.of(this.currentKey)));
-			if (this.current != null) {
-				txn.addCompare(Requests.modifiedAt(Keys.of(this.currentKey), this.current.modRevision()));
-			}
-			if (createsKey()) {
-				txn.addCompare(Requests.modifiedAt(Keys.of(this.key), 0)).addFailure(Requests.getOp(Keys.of(this.key)));
-			}
-		}
-
-		private void addWrites(TxnRequest.Builder txn) {
-			txn.addSuccessBuilder()
-				.getRequestPutBuilder()
-				.setKey(Keys.of(this.key))
-				.setValue((this.value != null) ? this.value : ByteString.EMPTY)
-				.setIgnoreValue(this.value == null)
-				.setLease(this.leaseId);
-			if (hasTemporaryKey()) {
-				SessionRecord announced = (this.bytes <= ANNOUNCED_BYTES_MAX) ? this.next
-						: this.next.withoutAttributes();
-				txn.addSuccess(Requests.putOp(Keys.of(temporaryKey()),
-						(this.current == null) ? encode(temporaryKey(), announced) : ByteString.EMPTY, this.leaseId));
-			}
-			if (this.current != null && createsKey()) {
-				txn.addSuccess(Requests.putOp(Keys.of(this.keys.former(this.current.content().id())), ByteString.EMPTY,
-						this.leaseId));
-			}
-			List<String> before = (this.current != null) ? this.keys.indexes(this.current.content()) : List.of();
-			List<String> after = this.keys.indexes(this.next);
-			boolean moves = this.current == null || this.current.lease() != this.leaseId;
-			before.stream()
-				.filter(not(after::contains))
-				.forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
-			after.stream()
-				.filter((index) -> moves || !before.contains(index))
-				.forEach((index) -> txn.addSuccess(Requests.putOp(Keys.of(index), ByteString.EMPTY, this.leaseId)));
-		}
-
-		private boolean hasTemporaryKey() {
-			return (this.current == null) ? SessionStore.this.settings.createdEvents() : createsKey();
-		}
-
-		private String temporaryKey() {
-			return (this.current == null) ? this.keys.announcement(this.next.id()) : this.currentKey;
-		}
-
-		private String[] temporaryKeys() {
-			return (this.current == null) ? new String[] { temporaryKey() }
-					: new String[] { temporaryKey(), this.keys.former(this.current.content().id()) };
-		}
-
-		private CompletableFuture<@Nullable StoredSession> written(long revision) {
-			ExpiringLeases.Shared registered = this.registering;
-			if (registered != null) {
-				SessionStore.this.leases.setRegistered(registered);
-			}
-			long created = (this.current == null || createsKey()) ? revision : this.current.createRevision();
-			StoredSession stored = new StoredSession(this.next, this.writtenAccess, created, revision, this.leaseId,
-					this.bytes);
-			return hasTemporaryKey()
-					? SessionStore.this.temporaryKeys.delete(temporaryKeys()).thenApply((ended) -> stored)
-					: CompletableFuture.completedFuture(stored);
-		}
-
-		private CompletableFuture<@Nullable StoredSession> refused(TxnResponse response, Retry retry) {
-			if (createsKey() && entry(response, 1) != null) {
-				throw new IllegalStateException("The SessionIdGenerator has returned the id of another session");
-			}
-			return retry.with(decode(entry(response, 0)));
-		}
-
+	private record Change(long createRevision, SessionRecord before, SessionRecord after, Assigned assigned,
+			long deadlineNanos) {
 	}
 
 	/** Returns the result of the read at a position, or {@code null}. */

@@ -1,24 +1,25 @@
 package dev.kvserver.spring.session;
 
-import java.time.Instant;
-
 /**
  * A version of a session in the store.
  *
- * @param content the value of its key, with any later access that its lease tells
- * @param writtenAccess the access time in the value
- * @param createRevision the revision that created the key
- * @param modRevision the revision that wrote this version
- * @param lease the lease of its keys, 0 if it never expires
- * @param bytes the size of its value
+ * @param content the values of both of its keys
+ * @param accessRevision the revision that wrote its access key
+ * @param data the state of its data key
  */
-record StoredSession(SessionRecord content, Instant writtenAccess, long createRevision, long modRevision, long lease,
-		int bytes) {
+record StoredSession(SessionRecord content, long accessRevision, Data data) {
 
-	/** Whether the next version needs no other value, but only a later lease. */
-	boolean hasValueFor(SessionRecord next) {
-		return next.isAccessOf(this.content) && next.standing() == this.content.standing()
-				&& SessionRecord.mayLag(this.writtenAccess, next.accessed());
+	/**
+	 * The state of a data key.
+	 *
+	 * @param createRevision the revision that created it
+	 * @param modRevision the revision that wrote its value
+	 * @param lease the lease of all keys of the session, 0 if it never expires
+	 * @param bytes the size of its value
+	 * @param digest the digest of its value
+	 * @param currentSecret whether the value needs none of the previous secrets
+	 */
+	record Data(long createRevision, long modRevision, long lease, int bytes, long digest, boolean currentSecret) {
 	}
 
 }

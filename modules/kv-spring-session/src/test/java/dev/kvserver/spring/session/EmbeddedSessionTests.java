@@ -12,9 +12,17 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvEntry;
@@ -24,7 +32,6 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
@@ -33,15 +40,9 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
-import dev.kvserver.spring.boot.test.TestKvExtension;
 import dev.kvserver.spring.boot.test.TestKv;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import dev.kvserver.testing.KeyLayoutPage;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
@@ -65,7 +66,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 class EmbeddedSessionTests extends KvSessionContract {
 
 	/** When the lease of a session with the default timeout has certainly ended. */
-	private static final Duration LATEST = TIMEOUT.plusSeconds(34);
+	private static final Duration LATEST = TIMEOUT.multipliedBy(2).plusSeconds(2);
 
 	@RegisterExtension
 	final TestKvExtension server = TestKvExtension.builder().transport(Transport.IN_PROCESS).build();
@@ -112,16 +113,15 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
-	void requestsThatChangeNothingWriteOncePerStep() {
+	void requestsThatChangeNothingWriteOncePerSecond() {
 		KvSession session = saved(Map.of("a", 1, PRINCIPAL, "ann"));
-		for (int second = 0; second < 64; second++) {
-			advance(Duration.ofSeconds(1));
-			KvSession found = find(session);
-			found.setLastAccessedTime(Instant.now());
-			found.setAttribute("a", 1);
-			this.other.save(found);
+		long before = this.server.kv().revision();
+		for (int request = 0; request < 20; request++) {
+			advance(Duration.ofMillis(250));
+			request(session);
 		}
-		assertThat(entry(session).version()).isEqualTo(3);
+		assertThat(this.server.kv().revision()).isEqualTo(before + 5);
+		assertThat(entry(session).version()).isOne();
 	}
 
 	@Test
@@ -130,17 +130,14 @@ class EmbeddedSessionTests extends KvSessionContract {
 		for (int request = 0; request < 5; request++) {
 			request(session);
 		}
-		assertThat(entry(session).version()).isEqualTo(2);
+		assertThat(requireNonNull(client().get(store().keys().access(session.getId()))).version()).isEqualTo(2);
 	}
 
 	@Test
-	void accessOfASessionWithoutTimeoutIsStoredEachQuarterOfAnHour() {
+	void accessOfASessionWithoutTimeoutIsStored() {
 		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
 		session.setMaxInactiveInterval(Duration.ofSeconds(-1));
 		this.sessions.save(session);
-		advance(Duration.ofMinutes(15).minusSeconds(1));
-		request(session);
-		assertThat(find(session).getLastAccessedTime()).isEqualTo(session.getCreationTime());
 		advance(Duration.ofDays(1000));
 		request(session);
 		assertThat(find(session).getLastAccessedTime()).isEqualTo(KvClient.contextOf(client()).timer().now());
@@ -157,8 +154,8 @@ class EmbeddedSessionTests extends KvSessionContract {
 		this.sessions.save(session);
 		advance(Duration.ofSeconds(seconds - 1));
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
-		advance(Duration.ofSeconds(2 + seconds / 50));
-		assertThat(keys()).allMatch((key) -> key.startsWith("leases/"));
+		advance(Duration.ofSeconds(3 + seconds));
+		assertThat(keys()).isEmpty();
 	}
 
 	@Test
@@ -179,34 +176,27 @@ class EmbeddedSessionTests extends KvSessionContract {
 		}
 	}
 
-	@ParameterizedTest
-	@ValueSource(ints = { 16, 600 })
-	void forgedLeaseProlongsASessionByAtMostAQuarterOfAnHour(int minutes) {
+	@Test
+	void removingTheLeaseDoesNotProlongASession() {
 		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
-		KvEntry entry = entry(session);
-		ClientContext writer = KvClient.contextOf(client());
-		writer
-			.withLease(writer.timer().now().plus(LATEST).plus(Duration.ofMinutes(minutes)),
-					(lease) -> writer.putAsync(Requests.put(entry.key(), entry.value(), lease)))
-			.join();
-		advance(LATEST.plus(Duration.ofMinutes(15)));
+		client().getAll(store().keys().prefix()).forEach((entry) -> client().put(entry.keyText(), entry.value()));
+		advance(TIMEOUT.plusSeconds(1));
 		assertThat(this.other.findById(session.getId())).isNull();
+		assertThat(keys()).isEmpty();
 	}
 
 	@Test
-	void prolongedSessionOutlivesItsValueAndThenExpires() throws Exception {
-		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
-		next(SessionCreatedEvent.class, session);
+	void sessionDoesNotExpireDuringARequest() {
+		KvSession session = saved(Map.of());
+		advance(TIMEOUT.minusSeconds(2));
+		KvSession slow = find(session);
+		slow.setLastAccessedTime(Instant.now());
+		await("the access").until(() -> find(session).getLastAccessedTime().equals(slow.getLastAccessedTime()));
 		advance(Duration.ofMinutes(10));
-		request(session);
-		Instant access = find(session).getLastAccessedTime();
-		advance(TIMEOUT.minusSeconds(1));
-		renewLease(session);
-		store().leases().sweep().join();
-		assertThat(find(session).isExpired()).isFalse();
-		advance(Duration.ofMinutes(1));
-		store().leases().sweep().join();
-		assertThat(next(SessionExpiredEvent.class, session).getLastAccessedTime()).isEqualTo(access);
+		assertThat(store().cleanup().sweep().join()).isZero();
+		slow.setAttribute("a", 1);
+		this.other.save(slow);
+		assertThat(attributes(find(session))).isEqualTo(Map.of("a", 1));
 	}
 
 	@Test
@@ -222,25 +212,25 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
-	void overdueLeaseIsRevokedWithoutARequest() throws Exception {
+	void expiredSessionIsDeletedWithoutARequest() throws Exception {
 		SessionLifecycle lifecycle = new SessionLifecycle(store(), (event) -> {
 		});
 		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
 		next(SessionCreatedEvent.class, session);
+		advance(TIMEOUT);
 		lifecycle.start();
 		closeLater(lifecycle::stop);
-		outlive(session);
-		await("the end of all keys").until(() -> keys().isEmpty());
+		advance(Duration.ofMinutes(1));
 		next(SessionExpiredEvent.class, session);
+		assertThat(keys()).isEmpty();
 	}
 
 	@Test
-	void forgedKeysDoNotStopTheRevocationOfLeases() {
+	void sweepGetsPastAPageOfForgedKeys() {
 		SessionStore store = store();
 		outlive(saved(Map.of()));
-		List.of("!", "+99999999999/").forEach((key) -> client().put(store.keys().leasePrefix() + key, ""));
-		store.leases().sweep().join();
-		assertThat(keys()).isEmpty();
+		IntStream.range(0, 1_001).forEach((key) -> client().put(store.keys().accessPrefix() + "!" + key, ""));
+		assertThat(store.cleanup().sweep().join()).isOne();
 	}
 
 	@Test
@@ -269,8 +259,8 @@ class EmbeddedSessionTests extends KvSessionContract {
 		advance(TIMEOUT.minusSeconds(1));
 		renewLease(late);
 		saved(Map.of());
-		late.setLastAccessedTime(Instant.now());
 		HeldCall held = this.server.kv().delay(KvMethod.TXN);
+		late.setLastAccessedTime(Instant.now());
 		CompletableFuture<?> save = late.save();
 		held.awaitArrival();
 		advance(Duration.ofMinutes(1));
@@ -402,7 +392,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		session.changeSessionId();
 		this.sessions.save(session);
 		outage.close();
-		assertThat(keys()).allMatch((key) -> key.startsWith("leases/") || key.startsWith("budget/"));
+		assertThat(keys()).isEmpty();
 	}
 
 	@Test
@@ -494,16 +484,12 @@ class EmbeddedSessionTests extends KvSessionContract {
 	/** The map has fewer buckets than one that was read, and so other bytes. */
 	@ParameterizedTest
 	@EnumSource
-	void attributeThatIsSavedUnchangedDoesNotUndoARemoval(SaveMode mode) {
+	void attributeThatWasOnlyReadDoesNotUndoARemoval(SaveMode mode) {
 		KvSessionRepository slow = new KvSessionRepository(
 				store(this.application, mode, UuidSessionIdGenerator.getInstance()), FlushMode.ON_SAVE);
 		KvSession session = saved(Map.of("cart", new HashMap<>(Map.of("tea", 1))));
 		KvSession reader = requireNonNull(slow.findById(session.getId()));
-		Object cart = reader.getAttribute("cart");
-		if (mode == SaveMode.ON_SET_ATTRIBUTE) {
-			// As Spring does for the beans of a session after each request.
-			reader.setAttribute("cart", cart);
-		}
+		assertThat(reader.<Object>getAttribute("cart")).isNotNull();
 		session.removeAttribute("cart");
 		this.sessions.save(session);
 		slow.save(reader);
@@ -577,7 +563,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		this.other.save(found);
 	}
 
-	/** Lets a session expire while its lease has half an hour left. */
+	/** Lets a session expire while its lease has time left. */
 	private void outlive(Session session) {
 		advance(TIMEOUT.minusSeconds(1));
 		renewLease(session);

@@ -1,19 +1,19 @@
 package dev.kvserver.spring.session;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
-import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.FlushMode;
@@ -21,6 +21,7 @@ import org.springframework.session.SaveMode;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.events.SessionCreatedEvent;
+import org.springframework.session.events.SessionExpiredEvent;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -59,27 +60,26 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
 		session.setMaxInactiveInterval(Duration.ofSeconds(-1));
 		this.sessions.save(session);
-		client().deleteAll("sessions/" + this.application + "/leases/");
 		session.changeSessionId();
 		session.setMaxInactiveInterval(Duration.ofSeconds(2));
 		this.sessions.save(session);
-		advance(Duration.ofSeconds(3));
+		advance(Duration.ofSeconds(6));
 		await("the end of all keys").until(() -> keys().isEmpty());
 
 		session.setAttribute("a", 1);
 		session.setMaxInactiveInterval(TIMEOUT);
 		this.sessions.save(session);
-		assertThat(keys()).allMatch((key) -> key.startsWith("leases/"));
+		assertThat(keys()).isEmpty();
 	}
 
 	@Test
-	void logoutOnlyLeavesTheSharedLease() {
+	void logoutLeavesNothing() {
 		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
 		KvSession late = find(session);
 		this.sessions.deleteById(session.getId());
 		late.changeSessionId();
 		this.other.save(late);
-		assertThat(keys()).singleElement().asString().matches("leases/\\d+/id-\\p{XDigit}+");
+		assertThat(keys()).isEmpty();
 	}
 
 	@Test
@@ -122,18 +122,15 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 	}
 
 	@Test
-	void accessMovesAllKeysToALaterLeaseAndKeepsTheValue() {
+	void accessOnlyWritesTheAccessKey() {
 		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
 		String prefix = "sessions/" + this.application + "/";
-		KvEntry before = client().getAll(prefix + "data/").get(0);
 		KvSession later = accessedLater(session);
 		this.other.save(later);
-		KvEntry after = client().getAll(prefix + "data/").get(0);
-		assertThat(after.value()).isEqualTo(before.value());
-		assertThat(after.lease()).isGreaterThan(before.lease());
-		assertThat(client().getAll(prefix + "index/")).extracting(KvEntry::lease).containsExactly(after.lease());
-		assertThat(find(session).getLastAccessedTime()).isBetween(later.getLastAccessedTime().minusSeconds(32),
-				later.getLastAccessedTime());
+		assertThat(client().getAll(prefix)).filteredOn((entry) -> entry.version() > 1)
+			.extracting(KvEntry::keyText)
+			.containsExactly(prefix + "access/" + SessionKeys.hash(session.getId()));
+		assertThat(find(session).getLastAccessedTime()).isEqualTo(later.getLastAccessedTime());
 	}
 
 	@Test
@@ -146,7 +143,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		writer.setAttribute("b", 2);
 		this.sessions.save(writer);
 		assertThat(attributes(find(writer))).isEqualTo(Map.of(PRINCIPAL, "ann", "a", 1, "b", 2));
-		assertThat(find(writer).getLastAccessedTime()).isAfter(reader.getLastAccessedTime().minusSeconds(33));
+		assertThat(find(writer).getLastAccessedTime()).isEqualTo(reader.getLastAccessedTime());
 	}
 
 	@Test
@@ -158,9 +155,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		renamed.changeSessionId();
 		this.sessions.save(renamed);
 		readers.forEach(this.other::save);
-		assertThat(keys()).filteredOn((key) -> !key.startsWith("leases/"))
-			.hasSize(2)
-			.allMatch((key) -> key.endsWith(SessionKeys.hash(renamed.getId())));
+		assertThat(keys()).hasSize(3).allMatch((key) -> key.endsWith(SessionKeys.hash(renamed.getId())));
 	}
 
 	private KvSession accessedLater(KvSession session) {
@@ -187,34 +182,42 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		client().put(store.keys().data("copied"),
 				requireNonNull(client().get(store.keys().data(admin.getId()))).value());
 		client().put(store.keys().data("forged"), new SessionRecord("forged", store.now(), store.now(), TIMEOUT,
-				Map.of(), Set.of(), SessionStanding.LOGGED_IN)
+				Map.of(), Set.of(), EvictionPriority.LOGGED_IN)
 			.encode());
+		for (String id : List.of("copied", "forged")) {
+			client().put(store.keys().access(id),
+					requireNonNull(client().get(store.keys().access(admin.getId()))).value());
+		}
 		assertThat(this.other.findById("copied")).isNull();
 		assertThat(this.other.findById("forged")).isNull();
 		assertThat(store.client().encryption().rejected()).isEqualTo(2);
 	}
 
-	/** As in the Servlet API. Redis deletes such a session. */
 	@Test
-	void timeoutOfZeroIsNoLimit() {
-		for (KvSession session : List.of(this.sessions.createSession(), saved(Map.of()))) {
-			session.setMaxInactiveInterval(Duration.ZERO);
-			session.setLastAccessedTime(Instant.EPOCH);
-			this.sessions.save(session);
-			assertThat(find(session).isExpired()).isFalse();
-			assertThat(find(session).getMaxInactiveInterval()).isZero();
-		}
-		// Without a login, they need a lease by which they can be evicted.
-		assertThat(client().getAll("sessions/" + this.application + "/data/"))
-			.extracting((entry) -> client().store().leaseTimeToLive(entry.lease()).join().getTTL())
-			.hasSize(2)
-			.allMatch((seconds) -> seconds > Duration.ofDays(50 * 365).toSeconds());
-		KvSession user = saved(Map.of(PRINCIPAL, "ann"));
-		user.setMaxInactiveInterval(Duration.ZERO);
-		this.sessions.save(user);
-		assertThat(client().getAll("sessions/" + this.application + "/data/" + SessionKeys.hash(user.getId())))
-			.extracting(KvEntry::lease)
-			.containsExactly(0L);
+	void earlierAttributesDoNotCountWithALaterAccess() {
+		KvSession session = saved(Map.of("role", "admin"));
+		KvEntry earlier = client().getAll("sessions/" + this.application + "/data/").get(0);
+		session.removeAttribute("role");
+		this.sessions.save(session);
+		client().put(earlier.keyText(), earlier.value());
+		assertThat(this.other.findById(session.getId())).isNull();
+	}
+
+	@Test
+	void sweepDeletesAllKeysOfUnusedSessions() throws Exception {
+		KvSession used = saved(Map.of());
+		KvSession unused = this.sessions.createSession();
+		unused.setAttribute(PRINCIPAL, "ann");
+		unused.setLastAccessedTime(unused.getCreationTime().minus(TIMEOUT).plusSeconds(3));
+		this.sessions.save(unused);
+		advance(Duration.ofSeconds(4));
+		SessionStore store = store(this.application, SaveMode.ALWAYS, UuidSessionIdGenerator.getInstance());
+		await("the expiry").until(() -> store.cleanup().sweep().join() == 1);
+		assertThat(keys()).hasSize(2).allMatch((key) -> key.endsWith(SessionKeys.hash(used.getId())));
+		next(SessionCreatedEvent.class, used);
+		next(SessionCreatedEvent.class, unused);
+		assertThat(next(SessionExpiredEvent.class, unused).getLastAccessedTime())
+			.isEqualTo(unused.getLastAccessedTime());
 	}
 
 	@Test

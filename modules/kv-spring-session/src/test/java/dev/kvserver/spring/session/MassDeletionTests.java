@@ -13,15 +13,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.session.events.SessionDeletedEvent;
 import org.springframework.session.events.SessionDestroyedEvent;
 import org.springframework.session.events.SessionExpiredEvent;
-
-import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.Requests;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -96,9 +97,12 @@ class MassDeletionTests {
 				assertPublished(events, SOME, SessionDeletedEvent.class);
 				fill(store, SOME);
 				store.client()
-					.getAllAsync(store.keys().leasePrefix())
+					.getAllAsync(store.keys().accessPrefix())
 					.join()
-					.forEach((key) -> store.client().revokeAsync(key.lease()).join());
+					.stream()
+					.map(KvEntry::lease)
+					.distinct()
+					.forEach((lease) -> store.client().revokeAsync(lease).join());
 				assertPublished(events, SOME, SessionExpiredEvent.class);
 				await("the counts")
 					.until(() -> counts.deleted().sum() == SOME && counts.expired().sum() == SESSIONS + 2 * SOME);

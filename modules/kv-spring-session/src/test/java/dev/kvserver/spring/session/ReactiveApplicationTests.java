@@ -3,12 +3,6 @@ package dev.kvserver.spring.session;
 import java.time.Duration;
 import java.util.Objects;
 
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvNoMajorityException;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
-import dev.kvserver.spring.boot.test.HeldCall;
-import dev.kvserver.spring.boot.test.KvMethod;
-import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +10,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.HeldCall;
+import dev.kvserver.spring.boot.test.KvMethod;
+import dev.kvserver.spring.boot.test.TestKv;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -63,7 +63,7 @@ class ReactiveApplicationTests {
 	@Test
 	void failedReadOfTheSessionGives503() {
 		await().untilAsserted(() -> {
-			this.kv.failNext(KvMethod.RANGE, EtcdError.TIMEOUT);
+			this.kv.failNext(KvMethod.TXN, EtcdError.TIMEOUT);
 			assertUnavailable(this.browser.get().uri("/visit").cookie("SESSION", "any").exchange());
 		});
 	}
@@ -71,7 +71,7 @@ class ReactiveApplicationTests {
 	@ParameterizedTest
 	@CsvSource({ "/actuator/health, 200", "/actuator/kv, 302" })
 	void actuatorAnswersWithoutTheSessionAndKeepsTheCookie(String path, int status) {
-		this.kv.failNext(KvMethod.RANGE, EtcdError.TIMEOUT);
+		this.kv.failNext(KvMethod.TXN, EtcdError.TIMEOUT);
 		this.browser.get()
 			.uri(path)
 			.accept(MediaType.TEXT_HTML, MediaType.ALL)
@@ -93,6 +93,8 @@ class ReactiveApplicationTests {
 				.getResponseCookies()
 				.getFirst("SESSION"))
 			.getValue();
+		// The first transaction reads the session.
+		this.kv.delay(KvMethod.TXN).release();
 		HeldCall save = this.kv.delay(KvMethod.TXN);
 		this.browser.get()
 			.uri("/actuator/health")

@@ -22,15 +22,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvNoMajorityException;
-import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
-import dev.kvserver.spring.boot.test.HeldCall;
-import dev.kvserver.spring.boot.test.KvMethod;
-import dev.kvserver.spring.boot.test.TestKv;
 import jakarta.annotation.PreDestroy;
 import jakarta.servlet.http.HttpSession;
 import jakarta.servlet.http.HttpSessionEvent;
@@ -42,6 +33,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.HeldCall;
+import dev.kvserver.spring.boot.test.KvMethod;
+import dev.kvserver.spring.boot.test.TestKv;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -128,9 +128,8 @@ class ServletApplicationTests {
 			assertThat(get("/cart")).isEqualTo("ann has " + items);
 		}
 		this.kv.advance(Duration.ofMinutes(11));
-		assertThat(this.kv.dump()).isEmpty();
-		await("the listener").until(() -> this.shop.events.contains("destroyed ann"));
 		assertThat(get("/cart")).contains("Please sign in");
+		await("the listener").until(() -> this.shop.events.contains("destroyed ann"));
 	}
 
 	@Test
@@ -139,12 +138,16 @@ class ServletApplicationTests {
 				AuthorityUtils.createAuthorityList("ROLE_ADMIN")));
 		SessionRecord forged = new SessionRecord("chosen", store.now(), store.now(), Duration.ofMinutes(10),
 				Map.of(SessionContract.CONTEXT, store.settings().codec().encode(admin)), Set.of(),
-				SessionStanding.LOGGED_IN);
-		String put = "{\"key\":\"%s\",\"value\":\"%s\"}"
-			.formatted(base64(ByteString.copyFromUtf8(store.keys().data("chosen"))), base64(forged.encode()));
-		assertThat(send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v3/kv/put"))
-			.version(HttpClient.Version.HTTP_1_1)
-			.POST(HttpRequest.BodyPublishers.ofString(put)))).contains("revision");
+				EvictionPriority.LOGGED_IN);
+		ByteString data = forged.encode();
+		ByteString access = forged.access(data.size(), SessionAccess.digest(data)).encode();
+		for (var key : Map.of(store.keys().data("chosen"), data, store.keys().access("chosen"), access).entrySet()) {
+			String put = "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(ByteString.copyFromUtf8(key.getKey())),
+					base64(key.getValue()));
+			assertThat(send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v3/kv/put"))
+				.version(HttpClient.Version.HTTP_1_1)
+				.POST(HttpRequest.BodyPublishers.ofString(put)))).contains("revision");
+		}
 
 		long rejected = store.client().encryption().rejected();
 		assertThat(send(request("/cart").header("Cookie", "SID=" + base64(ByteString.copyFromUtf8("chosen")))))
@@ -159,7 +162,7 @@ class ServletApplicationTests {
 		logIn();
 		// The end of the previous request can take the fault.
 		await().untilAsserted(() -> {
-			this.kv.failNext(KvMethod.RANGE, EtcdError.TIMEOUT);
+			this.kv.failNext(KvMethod.TXN, EtcdError.TIMEOUT);
 			assertThat(unavailable(path)).isEqualTo("The service is temporarily unavailable");
 		});
 		assertThat(get("/cart")).startsWith("ann has");
@@ -192,7 +195,7 @@ class ServletApplicationTests {
 	private void whileSessionIsUnreadable(HttpRequest.Builder request, Consumer<HttpResponse<String>> check)
 			throws Exception {
 		for (int i = 0; i < 2; i++) {
-			this.kv.failNext(KvMethod.RANGE, EtcdError.TIMEOUT);
+			this.kv.failNext(KvMethod.TXN, EtcdError.TIMEOUT);
 			HttpResponse<String> response = this.browser.send(request.build(), HttpResponse.BodyHandlers.ofString());
 			assertThat(response.headers().allValues("Set-Cookie")).isEmpty();
 			check.accept(response);
@@ -207,11 +210,13 @@ class ServletApplicationTests {
 		HttpRequest.Builder health = request("/actuator/health").setHeader("Accept", "*/*")
 			.header("Cookie", "SID=" + base64(ByteString.copyFromUtf8(session.getId())))
 			.timeout(Duration.ofMinutes(1));
-		try (HeldCall read = this.kv.delay(KvMethod.RANGE)) {
+		try (HeldCall read = this.kv.delay(KvMethod.TXN)) {
 			assertThat(send(health)).contains("UP");
 			read.awaitArrival();
 		}
 		this.kv.advance(Duration.ofMinutes(9));
+		// The first transaction reads the session.
+		this.kv.delay(KvMethod.TXN).release();
 		try (HeldCall write = this.kv.delay(KvMethod.TXN)) {
 			assertThat(send(health)).contains("UP");
 			write.awaitArrival();
@@ -250,7 +255,7 @@ class ServletApplicationTests {
 	@ValueSource(booleans = { false, true })
 	@ExtendWith(OutputCaptureExtension.class)
 	void exceptionHandlerRespondsAlthoughTheSessionCannotBeSaved(boolean controllerFails, CapturedOutput output) {
-		// The sweep of leases can take the fault.
+		// The end of the previous request can take the fault.
 		await().untilAsserted(() -> {
 			this.cookies.getCookieStore().removeAll();
 			String visitor = UUID.randomUUID().toString();

@@ -3,14 +3,14 @@ package dev.kvserver.spring.session;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -18,19 +18,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.api.KvEntry;
-import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.proto.spacepb.SpaceLimit;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.HeldCall;
+import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKvExtension;
-
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -80,29 +79,21 @@ class SessionAccessTests {
 				.dataDirectory(directory.resolve(UUID.randomUUID().toString())))
 			.build();
 
-		/**
-		 * No two requests share a sector of the log here. It also has the grants,
-		 * checkpoints and ends of the leases.
-		 */
 		@ParameterizedTest
-		@CsvSource({ "5, true", "30, true", "30, false", "480, true" })
-		void clickEachMinuteLogsLessThanAFifthOfTheSession(int timeoutMinutes, boolean login, KvServer running) {
-			KvSessionRepository sessions = new KvSessionRepository(
-					store(this.server.client(), Duration.ofMinutes(timeoutMinutes)), FlushMode.ON_SAVE);
-			List<String> users = Stream.generate(() -> create(sessions, login, 4_096)).limit(20).toList();
-			users.forEach((id) -> request(sessions, id, SessionAccessTests::changeNothing));
-			double start = logBytes(running);
-			int minutes = 30;
-			for (int minute = 0; minute < minutes; minute++) {
+		@ValueSource(ints = { 4_096, 40_960 })
+		void clicksOnlyCopyTheSessionOncePerTimeout(int bytes, KvServer running) {
+			SessionStore store = store(this.server.client(), Duration.ofMinutes(30));
+			KvSessionRepository sessions = new KvSessionRepository(store, FlushMode.ON_SAVE);
+			String id = create(sessions, true, bytes);
+			List<Double> logged = new ArrayList<>();
+			for (int minute = 0; minute < 65; minute++) {
 				this.server.kv().advance(Duration.ofMinutes(1));
-				users.forEach((id) -> request(sessions, id, SessionAccessTests::changeNothing));
+				double before = logBytes(running);
+				request(sessions, id, SessionAccessTests::changeNothing);
+				logged.add(logBytes(running) - before);
 			}
-			double end = logBytes(running);
-			request(sessions, users.get(0), (session) -> session.setAttribute("page", 1));
-			double click = (end - start) / (minutes * users.size());
-			double rewrite = logBytes(running) - end;
-			assertThat(rewrite).isBetween(4_000.0, 5_200.0);
-			assertThat(click).isPositive().isLessThan(rewrite / 5);
+			assertThat(logged).filteredOn((click) -> click > bytes).hasSize(2);
+			assertThat(requireNonNull(this.server.client().get(store.keys().data(id))).version()).isEqualTo(3);
 		}
 
 		private double logBytes(KvServer running) {
@@ -122,56 +113,61 @@ class SessionAccessTests {
 
 		@ParameterizedTest
 		@ValueSource(booleans = { false, true })
-		void sessionEndsNeverEarlyAndAtMostAFiftiethLate(boolean login) {
+		void sessionEndsNeverEarlyAndAtMostASecondLate(boolean login) {
 			SplittableRandom random = new SplittableRandom(login ? 1 : 2);
 			for (int round = 0; round < 15; round++) {
 				live(random, TIMEOUTS.get(round % TIMEOUTS.size()), login);
 			}
 		}
 
-		/** If the ids of its second are taken, a lease ends a second later. */
 		@Test
-		void leaseThatEndsLaterThanAskedForDoesNotEndASession() {
-			SessionStore store = store(this.server.client(), Duration.ofMinutes(1));
-			KvSessionRepository sessions = new KvSessionRepository(store, FlushMode.ON_SAVE);
-			String id = create(sessions, true, 10);
-			for (int click = 0; click < 29; click++) {
-				this.server.kv().advance(Duration.ofSeconds(30));
-				request(sessions, id, SessionAccessTests::changeNothing);
+		void clickEncryptsTheSessionForANewSecret() {
+			String old = "o".repeat(20) + "0123456789abcdefghijklmn";
+			String fresh = "n".repeat(20) + "0123456789abcdefghijklmn";
+			try (KvClient before = client(old); KvClient during = client(fresh, old); KvClient after = client(fresh)) {
+				String id = create(repository(before), false, 10);
+				request(repository(during), id, SessionAccessTests::changeNothing);
+				assertThat(repository(after).findById(id)).isNotNull();
 			}
-			this.server.kv().advance(Duration.ofSeconds(30).minusMillis(1));
-			Instant end = store.now().plusSeconds(61).minusMillis(1);
-			IntStream.range(0, DeadlineLeases.NUMBERS / 2)
-				.mapToObj((number) -> LeaseGrantRequest.newBuilder().setID(DeadlineLeases.id(end, number)).setTTL(60))
-				.map((grant) -> store.client().store().leaseGrant(grant.build()))
-				.toList()
-				.forEach(CompletableFuture::join);
-			request(sessions, id, SessionAccessTests::changeNothing);
-			assertThat(DeadlineLeases.deadline(lease(store, id))).isAfter(end);
-			this.server.kv().advance(Duration.ofMinutes(1).minusMillis(1));
-			assertThat(sessions.findById(id)).isNotNull();
 		}
 
-		/** Ids are random, and so many leases are almost certain to repeat one. */
-		@ParameterizedTest
-		@ValueSource(booleans = { false, true })
-		void leaseWithTheIdOfARevokedOneGetsItsKey(boolean login) {
+		private KvClient client(String... secrets) {
+			return KvClient.builder(this.server.client().store()).secrets(() -> List.of(secrets)).build();
+		}
+
+		private static KvSessionRepository repository(KvClient client) {
+			return new KvSessionRepository(store(client, Duration.ofMinutes(30)), FlushMode.ON_SAVE);
+		}
+
+		@Test
+		void sessionThatWasUsedSinceTheSampleIsNotEvicted() {
 			SessionStore store = store(this.server.client(), Duration.ofMinutes(30));
 			KvSessionRepository sessions = new KvSessionRepository(store, FlushMode.ON_SAVE);
-			List<String> visitors = Stream.generate(() -> create(sessions, login, 10)).limit(100).toList();
-			visitors.forEach((id) -> request(sessions, id, SessionAccessTests::changeNothing));
-			this.server.kv().advance(Duration.ofMinutes(1));
-			for (String id : visitors) {
-				request(sessions, id, SessionAccessTests::changeNothing);
-				long lease = lease(store, id);
-				assertThat(this.server.client().getAll(store.keys().leasePrefix())).extracting(KvEntry::lease)
-					.contains(lease);
-				store.client().revokeAsync(lease).join();
-			}
+			String id = create(sessions, true, 10);
+			this.server.kv().advance(Duration.ofSeconds(1));
+			Budget.Shortage shortage = new Budget.Shortage(
+					SpaceLimit.newBuilder().setHoldsValues(true).setRangeBytes(100).build(), 100, 3);
+			HeldCall deletion = this.server.kv().delay(KvMethod.TXN);
+			CompletableFuture<Long> evicted = store.cleanup().evict(shortage);
+			deletion.awaitArrival();
+			request(sessions, id, SessionAccessTests::changeNothing);
+			deletion.release();
+			assertThat(evicted.join()).isZero();
+			assertThat(store.cleanup().evict(shortage).join()).isOne();
+			assertThat(this.server.client().getAll(store.keys().prefix())).isEmpty();
 		}
 
-		private static long lease(SessionStore store, String id) {
-			return requireNonNull(store.find(id).join()).lease();
+		@Test
+		void largeNewSessionIsFoundAmongSeveralPagesOfLogins() {
+			SessionStore store = store(this.server.client(), Duration.ofMinutes(30));
+			KvSessionRepository sessions = new KvSessionRepository(store, FlushMode.ON_SAVE);
+			IntStream.range(0, 2_500).forEach((user) -> create(sessions, true, 10));
+			SpaceLimit used = SpaceLimit.newBuilder().setHoldsValues(true).setRangeBytes(2_000_000).build();
+			for (int round = 0; round < 8; round++) {
+				String large = create(sessions, false, 500_000);
+				assertThat(store.cleanup().evict(new Budget.Shortage(used, 2_000_000, 7_502)).join()).isOne();
+				assertThat(sessions.findById(large)).isNull();
+			}
 		}
 
 		private void live(SplittableRandom random, Duration firstTimeout, boolean login) {
@@ -196,19 +192,15 @@ class SessionAccessTests {
 				});
 				KvSession found = requireNonNull(sessions.findById(id));
 				timeout = found.getMaxInactiveInterval();
-				Duration lag = Collections.min(List.of(lateness(timeout), Duration.ofMinutes(15)));
-				assertThat(found.getLastAccessedTime()).isBetween(store.now().minus(lag), store.now());
+				assertThat(found.getLastAccessedTime()).isBetween(store.now().truncatedTo(ChronoUnit.SECONDS),
+						store.now());
 			}
 			this.server.kv().advance(timeout.minusMillis(1));
 			assertThat(sessions.findById(id)).isNotNull();
 			assertThat(sessions.findByPrincipalName("ann")).hasSize(login ? 1 : 0);
-			this.server.kv().advance(lateness(timeout).plusMillis(1));
+			this.server.kv().advance(Duration.ofMillis(1_001));
 			assertThat(sessions.findById(id)).isNull();
 			assertThat(sessions.findByPrincipalName("ann")).isEmpty();
-		}
-
-		private static Duration lateness(Duration timeout) {
-			return Collections.max(List.of(timeout.dividedBy(50), Duration.ofSeconds(1)));
 		}
 
 	}

@@ -10,20 +10,20 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -31,7 +31,6 @@ import org.springframework.session.UuidSessionIdGenerator;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Visitors create several times as many sessions as a small store can hold. */
 class SessionBudgetTests {
@@ -56,6 +55,11 @@ class SessionBudgetTests {
 
 	private SessionStore store = store(Duration.ofMinutes(30));
 
+	@BeforeEach
+	void setLimit() {
+		Budgets.of(this.store.client()).setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 2);
+	}
+
 	@AfterEach
 	void storeWasNeverFull() {
 		this.client.close();
@@ -63,7 +67,7 @@ class SessionBudgetTests {
 	}
 
 	@Test
-	void sessionsWithoutASecondRequestGoFirstAndLoginsNever() {
+	void sessionsWithoutASecondRequestGoFirstAndLoginsLast() {
 		String user = logIn(visit(SMALL));
 		String returned = request(visit(SMALL));
 		String once = visit(SMALL);
@@ -74,13 +78,14 @@ class SessionBudgetTests {
 		flood(SMALL, (bytes) -> request(visit(bytes)));
 		String late = logIn(request(visit(SMALL)));
 		assertThat(existing(user, returned, late)).containsExactly(user, late);
+		assertThat(this.store.cleanup().evictedLogins()).isZero();
 		assertThat(this.store.budget().refusalCount()).isZero();
 	}
 
 	@Test
-	void loginPageOutlastsAFloodOfLargeSessions() {
+	void loginPageOutlastsAFloodOfSessionsWithASecondRequest() {
 		String form = visit(100);
-		flood(LARGE, this::visit);
+		flood(SMALL, (bytes) -> request(visit(bytes)));
 		assertThat(existing(logIn(form))).hasSize(1);
 	}
 
@@ -120,49 +125,40 @@ class SessionBudgetTests {
 	}
 
 	@Test
-	void loginsEndAtTheBudgetAndLeaveRoomForTheApplication() {
-		List<String> users = new ArrayList<>();
-		assertThatExceptionOfType(OverBudgetException.class)
-			.isThrownBy(() -> flood(LARGE, (bytes) -> users.add(logIn(visit(bytes)))))
-			.withMessageContainingAll("sessions/a/", "'kv.server.store.quota'");
-		assertThat(users.size() * LARGE).isGreaterThan(QUOTA_BYTES / 3);
-		assertThat(existing(users.toArray(String[]::new))).isEqualTo(users);
-		this.client.put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 4]));
-
-		change(users.get(0), (session) -> session.setAttribute("filler", new byte[10]));
-		change(users.get(1), (session) -> session.removeAttribute(SessionContract.PRINCIPAL));
-		assertThat(repository().findByPrincipalName("ann")).hasSize(users.size() - 1);
+	void leastRecentlyUsedLoginsMakeRoomAndDoNotReturn() {
+		String active = logIn(visit(SMALL));
+		KvSession idle = requireNonNull(repository().findById(logIn(visit(SMALL))));
+		flood(LARGE, (bytes) -> {
+			logIn(visit(bytes));
+			change(active, (session) -> session.setAttribute("page", 1));
+		});
+		idle.setAttribute("late", 1);
+		repository().save(idle);
+		String form = visit(100);
+		assertThat(existing(active, idle.getId(), form)).containsExactly(active, form);
+		assertThat(this.store.cleanup().evictedLogins()).isPositive();
+		assertThat(this.store.budget().refusalCount()).isZero();
 	}
 
-	/** Each visitor gets another lease, as with many instances. */
 	@Test
-	void visitorsGetTheRoomThatLoginsLeave() {
-		Budget budget = this.store.budget();
-		for (int user = 0; user < 16; user++) {
-			KvSession session = created(LARGE);
-			session.setAttribute(SessionContract.PRINCIPAL, "ann");
-			repository().save(session);
+	void unreadableSessionsGoFirst() {
+		String user = logIn(visit(SMALL));
+		for (int id = 0; id < 16; id++) {
+			this.client.put(this.store.keys().access("lost" + id), "forged");
+			this.client.put(this.store.keys().data("lost" + id), ByteString.copyFrom(new byte[LARGE]));
 		}
-		await("a round without an eviction")
-			.until(() -> budget.figures() != null && requireNonNull(budget.figures()).usedBytes() > 16 * LARGE);
-		List<String> visitors = new ArrayList<>();
-		for (int minutes = 10; minutes < 50; minutes++) {
-			this.store = store(Duration.ofMinutes(minutes));
-			visitors.add(visit(1_000));
-		}
-		assertThat(existing(visitors.toArray(String[]::new))).isEqualTo(visitors);
-	}
-
-	/** Each step waits for the timer of the budget. */
-	@Test
-	@Tag("integration")
-	void idleSessionsGiveWayToTheApplication() {
 		flood(LARGE, this::visit);
-		for (int part = 1; part <= 3; part++) {
-			this.client.put("values/" + part, ByteString.copyFrom(new byte[QUOTA_BYTES / 4]));
-			int left = QUOTA_BYTES - part * QUOTA_BYTES / 4;
-			await("an eviction").until(() -> this.client.getAll("sessions/a/data/").size() * LARGE < 0.6 * left);
+		assertThat(this.client.get(this.store.keys().data("lost0"))).isNull();
+		assertThat(existing(user)).hasSize(1);
+	}
+
+	@Test
+	void dataWithoutAccessKeysDoesNotBlockTheEviction() {
+		for (int id = 0; id < 17; id++) {
+			this.client.put(this.store.keys().data("lost" + id), ByteString.copyFrom(new byte[LARGE]));
 		}
+		flood(LARGE, this::visit);
+		assertThat(this.client.get(this.store.keys().data("lost0"))).isNull();
 	}
 
 	private SessionStore store(Duration timeout) {

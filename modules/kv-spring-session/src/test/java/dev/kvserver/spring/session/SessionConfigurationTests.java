@@ -8,13 +8,6 @@ import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
-import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
-import dev.kvserver.spring.boot.test.TestKvExtension;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.servlet.http.HttpSessionEvent;
@@ -24,6 +17,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -103,7 +104,7 @@ class SessionConfigurationTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "spring.session.timeout=5m, 300", "spring.session.timeout=0, -1", "other=0, 1800" })
+	@CsvSource({ "spring.session.timeout=5m, 300", "spring.session.timeout=-1, -1", "other=0, 1800" })
 	void timeoutIsThatOfSpringBoot(String property, long seconds) {
 		this.servlet.withPropertyValues(property)
 			.run((context) -> assertThat(
@@ -162,11 +163,20 @@ class SessionConfigurationTests {
 			sessions.save(created.get(1));
 			sessions.deleteById(created.get(0).getId());
 			await("the gauge").until(() -> registry.get("kv.session.active").gauge().value() == 2);
+			assertThat(registry.get("kv.session.evicted.logins").functionCounter().count()).isZero();
 			server.kv().advance(Duration.ofMinutes(31));
+			context.getBean(SessionStore.class).cleanup().sweep().join();
 			Map.of("created", 3, "deleted", 1, "expired", 2)
 				.forEach((type, count) -> await(type).until(
 						() -> registry.get("kv.session.events").tag("type", type).functionCounter().count() == count));
 		});
+	}
+
+	@Test
+	void timeoutOfZeroFailsTheStart() {
+		this.servlet.withPropertyValues("spring.session.timeout=0")
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContaining("Set 'spring.session.timeout' to -1"));
 	}
 
 	@Test
@@ -177,7 +187,7 @@ class SessionConfigurationTests {
 			sessions.save(sessions.createSession());
 			assertThat(server.kv().revision()).isEqualTo(before + 1);
 			assertThat(server.kv().dump().keySet()).map((key) -> key.split("/", -1)[2])
-				.containsExactly("budget", "data", "leases");
+				.containsExactly("access", "data");
 		});
 	}
 
@@ -233,7 +243,6 @@ class SessionConfigurationTests {
 				String id = requireNonNull(first.getResponseCookies().getFirst("SID"), first::toString).getValue();
 				web.get().uri("/").cookie("SID", id).exchange().expectBody(String.class).isEqualTo("2");
 				server.kv().advance(Duration.ofSeconds(11));
-				assertThat(server.kv().dump()).isEmpty();
 				web.get().uri("/").cookie("SID", id).exchange().expectBody(String.class).isEqualTo("1");
 			});
 	}

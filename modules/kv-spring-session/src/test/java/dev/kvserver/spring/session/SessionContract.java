@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.context.SecurityContext;
@@ -238,6 +239,30 @@ abstract class SessionContract<S extends Session> {
 	}
 
 	@Test
+	void timeoutOfZeroEndsTheSession() {
+		S session = saved(Map.of());
+		session.setMaxInactiveInterval(Duration.ZERO);
+		this.sessions.save(session);
+		assertThat(this.other.findById(session.getId())).isNull();
+	}
+
+	@Test
+	void lastSaveAlsoWinsWithWhatItHadRead() {
+		S fast = saved(Map.of("a", 0));
+		S slow = find(fast);
+		fast.setAttribute("a", 1);
+		fast.setAttribute("b", 1);
+		fast.setMaxInactiveInterval(Duration.ofHours(2));
+		this.sessions.save(fast);
+		slow.setAttribute("a", 0);
+		slow.removeAttribute("b");
+		slow.setMaxInactiveInterval(TIMEOUT);
+		this.other.save(slow);
+		assertThat(attributes(find(fast))).isEqualTo(Map.of("a", 0));
+		assertThat(find(fast).getMaxInactiveInterval()).isEqualTo(TIMEOUT);
+	}
+
+	@Test
 	void negativeTimeoutIsNoLimit() {
 		S session = saved(Map.of());
 		session.setMaxInactiveInterval(Duration.ofSeconds(-1));
@@ -343,7 +368,7 @@ abstract class SessionContract<S extends Session> {
 		session.setMaxInactiveInterval(Duration.ofSeconds(3));
 		this.sessions.save(session);
 		next(SessionCreatedEvent.class, session);
-		advance(Duration.ofSeconds(4));
+		advance(Duration.ofSeconds(8));
 		assertThat(attributes(next(SessionExpiredEvent.class, session))).isEqualTo(Map.of(PRINCIPAL, "ann"));
 		assertThat(this.other.findById(session.getId())).isNull();
 		assertThat(this.other.findByPrincipalName("ann")).isEmpty();

@@ -15,6 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.ForwardingKvStore;
@@ -26,7 +28,6 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.TestKvExtension;
-
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -89,7 +90,7 @@ class SessionFailoverTests {
 			repository(lossy).save(reader);
 			KvSession found = requireNonNull(other.findById(session.getId()));
 			assertThat(found.<Integer>getAttribute("a")).isOne();
-			assertThat(found.getLastAccessedTime()).isAfter(reader.getLastAccessedTime().minusSeconds(33));
+			assertThat(found.getLastAccessedTime()).isEqualTo(reader.getLastAccessedTime());
 		}
 	}
 

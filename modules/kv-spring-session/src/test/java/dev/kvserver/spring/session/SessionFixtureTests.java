@@ -4,9 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
-import org.springframework.session.FlushMode;
-import org.springframework.session.SaveMode;
 
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
@@ -15,6 +14,8 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.testing.FormatFixtures;
+import org.springframework.session.FlushMode;
+import org.springframework.session.SaveMode;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,9 +51,14 @@ class SessionFixtureTests {
 		}
 	}
 
+	/** An access key ends with the digest of an encrypted, and so random, value. */
 	private static String describe(KvEntry entry, SessionStore store) {
-		return entry.value().isEmpty() ? entry.keyText().replace(Long.toHexString(entry.lease()), "<lease>")
-				: FormatFixtures.text(entry.key(), requireNonNull(store.client().encryption().decrypt(entry)).value());
+		if (entry.value().isEmpty()) {
+			return entry.keyText();
+		}
+		ByteString value = requireNonNull(store.client().encryption().decrypt(entry)).value();
+		int random = entry.keyText().startsWith(store.keys().accessPrefix()) ? Long.BYTES : 0;
+		return FormatFixtures.text(entry.key(), value.substring(0, value.size() - random));
 	}
 
 	private static final class StoppedTimer implements KvTimer {

@@ -7,24 +7,29 @@ import java.util.Map;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.testing.DecoderFuzzing;
 
 /** Sessions, as they are after their decryption. */
 class SessionRecordFuzzTests extends DecoderFuzzing {
 
+	private static final SessionAccess ACCESS = new SessionAccess(Instant.EPOCH, Duration.ofMinutes(30),
+			EvictionPriority.NEW, Set.of("index"), 10, 1);
+
 	@Override
 	protected List<ByteString> samples() {
 		Instant time = Instant.parse("2030-01-01T00:00:00Z");
-		return List.of(new SessionRecord("id", time, time, Duration.ofMinutes(30), Map.of("name", text("value")),
-				Set.of("index"), SessionStanding.NEW)
+		return List.of(ACCESS.encode(), new SessionRecord("id", time, time, Duration.ofMinutes(30),
+				Map.of("name", text("value")), Set.of("index"), EvictionPriority.NEW)
 			.encode());
 	}
 
 	@Override
 	protected void decode(ByteString value) {
 		try {
-			SessionRecord session = SessionRecord.decode(text("key"), value);
+			SessionRecord.decode(text("key"), value, ACCESS);
+			SessionAccess session = SessionAccess.decode(text("key"), value);
 			if (session != null) {
 				session.hasEnded(Instant.EPOCH);
 			}

@@ -1,29 +1,31 @@
 package dev.kvserver.conformance.clients;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
-import dev.kvserver.client.internal.budget.Eviction;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -53,6 +55,14 @@ class BudgetOnEtcdTests {
 
 	private final Budget budget = Budgets.of(KvClient.contextOf(this.client)).get(BudgetKind.SESSIONS, "sessions/");
 
+	@BeforeEach
+	void evictTheFloodFirst() {
+		RangeRequest first = Requests.prefix(Keys.of("sessions/")).setLimit(1).build();
+		this.budget.setEvictor((shortage) -> this.store.range(first)
+			.thenCompose(
+					(found) -> KvClient.contextOf(this.client).deleteAsync(Requests.delete(found.getKvs(0).getKey()))));
+	}
+
 	@AfterEach
 	void etcdWasNeverFull() {
 		try (this.client) {
@@ -62,25 +72,25 @@ class BudgetOnEtcdTests {
 
 	@Test
 	void floodIsEvictedIfEtcdCompacts() {
-		write("returned", 3, 500);
+		Budgets.of(KvClient.contextOf(this.client)).setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 4);
+		IntStream.range(0, 300).forEach((key) -> write("returned-" + key, 100));
 		for (int key = 0; key < 2 * QUOTA_BYTES / LARGE; key++) {
-			long revision = write("flood-" + key, 0, LARGE);
+			long revision = write("flood-" + key, LARGE);
 			if (key % 20 == 0) {
 				this.store.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build())
 					.join();
 			}
 		}
-		assertThat(this.client.get("sessions/returned")).isNotNull();
+		assertThat(this.client.getAll("sessions/returned")).hasSize(300);
+		assertThat(this.client.getAll("sessions/flood")).as("most of the 83 that fit").hasSizeBetween(55, 90);
 		assertThat(this.client.get("sessions/flood-0")).isNull();
 	}
 
 	@Test
-	void withoutCompactionLargeEntriesEndBeforeSmallOnes() {
-		assertThatThrownBy(
-				() -> IntStream.range(0, QUOTA_BYTES / LARGE).forEach((key) -> write("flood-" + key, 0, LARGE)))
+	void withoutCompactionAFloodLeavesRoomForTheApplication() {
+		assertThatThrownBy(() -> IntStream.range(0, QUOTA_BYTES / LARGE).forEach((key) -> write("flood-" + key, LARGE)))
 			.hasCauseInstanceOf(OverBudgetException.class)
 			.hasMessageContaining("compact the history");
-		write("login-page", 1, 500);
 		this.client.put("values/a", "still has room");
 	}
 
@@ -88,18 +98,17 @@ class BudgetOnEtcdTests {
 	void firstWriteIsNotTakenForTheSizeOfTheKeysThatExist() {
 		IntStream.range(0, 200).forEach((key) -> this.client.put("sessions/old-" + key, ""));
 		this.client.put("values/a", ByteString.copyFrom(new byte[1_000_000]));
-		write("large", 0, LARGE);
+		write("large", LARGE);
 		await("the estimate")
 			.until(() -> this.budget.figures() != null && requireNonNull(this.budget.figures()).usedBytes() >= LARGE);
 		assertThat(requireNonNull(this.budget.figures()).usedBytes()).isLessThan(2 * LARGE);
 	}
 
-	private long write(String key, int rank, int bytes) {
+	private long write(String key, int bytes) {
+		RequestOp put = Requests.putOp(Keys.of("sessions/" + key), ByteString.copyFrom(new byte[bytes]), 0);
 		return this.budget
-			.write(WriteCost.ofNewKey(bytes), new Eviction(rank, Instant.now().plusSeconds(3_600)),
-					(lease) -> TxnRequest.newBuilder()
-						.addSuccess(Requests.putOp(Keys.of("sessions/" + key), ByteString.copyFrom(new byte[bytes]),
-								lease)))
+			.write(WriteCost.ofNewKey(bytes),
+					() -> this.client.txnAsync(TxnRequest.newBuilder().addSuccess(put).build()))
 			.join()
 			.getHeader()
 			.getRevision();

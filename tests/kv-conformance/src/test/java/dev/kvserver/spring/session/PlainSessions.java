@@ -12,7 +12,6 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.session.KvSession;
 import dev.kvserver.spring.session.SessionSettings;
 import dev.kvserver.spring.session.SessionStore;
-
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
 
@@ -45,7 +44,7 @@ public final class PlainSessions {
 			this.session = session;
 		}
 
-		/** Saves a value, and returns how often the key of the session was written. */
+		/** Saves a value, and returns how often the access key of the session was written. */
 		public long save(String value) {
 			this.session.setAttribute("value", value);
 			return save();
@@ -60,7 +59,7 @@ public final class PlainSessions {
 		private long save() {
 			Futures.await(this.session.save());
 			return requireNonNull(
-					Futures.await(this.store.client().getAsync(this.store.keys().data(this.session.getId()))))
+					Futures.await(this.store.client().getAsync(this.store.keys().access(this.session.getId()))))
 				.version();
 		}
 

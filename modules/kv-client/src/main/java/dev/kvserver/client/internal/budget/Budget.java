@@ -5,34 +5,30 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
-import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.ExpiringLeases;
-import dev.kvserver.client.internal.context.WriteEvidence;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.spacepb.SpaceLimit;
 
 /**
- * Keeps the keys of a feature within their {@linkplain Usage share of the store}.
+ * Keeps the keys of a feature within their limit.
  * <p>
- * A <em>round</em> measures them, and evicts some if they take more than two thirds of
- * the budget. The last third takes the writes that arrive meanwhile. A write is judged by
- * the last measurement, and usually costs no further request. It waits for the next round
- * if much was written since, so that a burst cannot outrun the eviction. It is only
- * refused by a round that began after it, and that has found nothing to evict.
+ * A <em>round</em> measures them. If they are close to the limit, and the feature has an
+ * {@link Evictor}, it also evicts one batch. A write is judged by the last measurement,
+ * and usually costs no further request. It waits for the next round if it does not fit,
+ * or if much was written since, so that a burst cannot outrun the eviction. It is only
+ * refused by a round that began after it.
  * <p>
  * Thread-safe; no method blocks.
  */
@@ -40,16 +36,17 @@ public final class Budget {
 
 	private static final Logger logger = LoggerFactory.getLogger(Budget.class);
 
-	static final double EVICTED_FROM = 2.0 / 3;
+	/** A batch is a small part of the limit, since all instances can evict at once. */
+	private static final int BATCHES_PER_LIMIT = 32;
 
-	/**
-	 * The threshold once most of the budget cannot be evicted. With the usual one, new
-	 * entries would go at once, although there is room for them.
-	 */
-	private static final double CROWDED_EVICTED_FROM = 7.0 / 8;
+	/** Nothing is evicted for a write that takes a larger part of the limit. */
+	private static final double WRITE_SHARE_MAX = 0.5;
+
+	/** A write gives up after so many rounds in a row that have evicted nothing. */
+	private static final int FRUITLESS_ROUNDS_MAX = 16;
 
 	/** What an instance may write without a measurement. Half of it starts one. */
-	private static final double UNMEASURED_MAX = 1.0 / 8;
+	private static final double UNMEASURED_MAX = 1.0 / 16;
 
 	/** Assumed until the first measurement. No server has less. */
 	private static final long INITIAL_CAPACITY_BYTES = 8 << 20;
@@ -61,10 +58,8 @@ public final class Budget {
 
 	private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
 
-	/** The pause without writes, if the feature has few keys and the store has room. */
+	/** The pause without writes, if the feature is far from its limit. */
 	private static final Duration IDLE_PAUSE = Duration.ofMinutes(1);
-
-	private final ClientContext sender;
 
 	private final ClientContext client;
 
@@ -74,7 +69,7 @@ public final class Budget {
 
 	private final SpaceGauge gauge;
 
-	private final EvictableLeases leases;
+	private final AtomicBoolean warnedOfCrowding = new AtomicBoolean();
 
 	private final LongAdder evictions = new LongAdder();
 
@@ -86,7 +81,7 @@ public final class Budget {
 
 	private volatile boolean measured;
 
-	private volatile double evictedFrom = EVICTED_FROM;
+	private volatile @Nullable Evictor evictor;
 
 	/** The writes so far. Guarded by this, like the following fields. */
 	private Writes admitted = Writes.NONE;
@@ -99,6 +94,9 @@ public final class Budget {
 	/** Tells the writes that wait for the next round whether it has evicted anything. */
 	private @Nullable CompletableFuture<Boolean> nextRound;
 
+	/** The largest write for which the next round has to make room. */
+	private WriteCost wanted = WriteCost.NONE;
+
 	private boolean running;
 
 	/** From then on, the last measurement is too old. */
@@ -107,15 +105,18 @@ public final class Budget {
 	private Runnable cancelTimer = () -> {
 	};
 
-	Budget(ClientContext client, BudgetKind kind, String prefix) {
-		this.sender = client;
+	Budget(ClientContext client, BudgetKind kind, String prefix, LongUnaryOperator limit) {
 		this.client = client.background();
 		this.kind = kind;
 		this.prefix = prefix;
-		this.gauge = new SpaceGauge(this.client, prefix);
-		this.leases = new EvictableLeases(this.client, prefix, kind);
-		this.usage = new Usage(kind, List.of(SpaceGauge.quota(INITIAL_CAPACITY_BYTES).build()));
+		this.gauge = new SpaceGauge(this.client, prefix, limit);
+		this.usage = new Usage(List.of(SpaceGauge.quota(INITIAL_CAPACITY_BYTES).build()), 0, limit);
 		this.staleNanos = System.nanoTime();
+	}
+
+	/** Lets writes at the limit wait for an eviction. Without one, they are refused. */
+	public void setEvictor(Evictor evictor) {
+		this.evictor = evictor;
 	}
 
 	public BudgetKind kind() {
@@ -138,10 +139,10 @@ public final class Budget {
 		}
 		Usage last = this.usage;
 		SpaceLimit limit = last.tightest();
-		return new Figures(limit.getRangeBytes(), last.budgetBytes(limit));
+		return new Figures(limit.getRangeBytes(), last.limitBytes(limit));
 	}
 
-	/** The number of leases whose entries this instance has evicted. */
+	/** The number of entries that this instance has evicted. */
 	public long evictionCount() {
 		return this.evictions.sum();
 	}
@@ -165,63 +166,44 @@ public final class Budget {
 	}
 
 	/**
-	 * Runs a transaction that writes an entry which is never evicted. Fails with an
-	 * {@link OverBudgetException} if there is no room.
+	 * Runs a transaction that writes an entry. Fails with an {@link OverBudgetException}
+	 * if there is no room.
 	 */
 	public CompletableFuture<TxnResponse> write(WriteCost cost, Supplier<CompletableFuture<TxnResponse>> txn) {
-		return submit(cost, false, txn);
-	}
-
-	/**
-	 * The same for an evictable entry. The function gets the id of its lease, and is
-	 * called again if that was revoked. The responses can have one more at their end.
-	 */
-	public CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction,
-			LongFunction<TxnRequest.Builder> txn) {
-		return write(cost, eviction, (lease) -> txn.apply(lease.id()), this.sender::txnAsync);
-	}
-
-	/** The same with {@link ClientContext#txnOnceAsync}. */
-	public CompletableFuture<TxnResponse> writeOnce(WriteCost cost, Eviction eviction, WriteEvidence evidence,
-			LongFunction<TxnRequest.Builder> txn) {
-		return write(cost, eviction, (lease) -> txn.apply(lease.id()),
-				(request) -> this.sender.txnOnceAsync(request, evidence));
-	}
-
-	/** The same with any way of sending the transaction. */
-	public CompletableFuture<TxnResponse> write(WriteCost cost, Eviction eviction,
-			Function<ExpiringLeases.Shared, TxnRequest.Builder> txn,
-			Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
-		return submit(cost, true,
-				() -> this.leases.write(send, eviction, this.usage.share(1, cost.bytes()), cost.bytes(), txn)
-					.exceptionallyCompose((failure) -> CompletableFuture
-						.failedFuture(Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)
-								? refusal(this.usage.tightest()) : failure)));
-	}
-
-	private CompletableFuture<TxnResponse> submit(WriteCost cost, boolean evictable,
-			Supplier<CompletableFuture<TxnResponse>> txn) {
 		long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.client.requestTimeout());
-		return attempt(new Write(cost, evictable, txn, deadlineNanos), true);
+		return attempt(new Write(cost, txn, deadlineNanos), 0);
 	}
 
-	/** The flag tells whether the next round may find more room than the last. */
-	private CompletableFuture<TxnResponse> attempt(Write write, boolean mayFindRoom) {
+	private CompletableFuture<TxnResponse> attempt(Write write, int fruitlessRounds) {
 		synchronized (this) {
-			SpaceLimit full = this.usage.refusing(write.cost(), write.evictable());
+			SpaceLimit full = this.measured ? this.usage.refusing(write.cost()) : null;
 			if (full != null || isTooFarAhead()) {
-				if ((full != null && !mayFindRoom) || System.nanoTime() - write.deadlineNanos() > 0) {
+				boolean evicts = full != null && evictsFor(write.cost());
+				if ((full != null && fruitlessRounds >= (evicts ? FRUITLESS_ROUNDS_MAX : 1))
+						|| System.nanoTime() - write.deadlineNanos() > 0) {
 					return CompletableFuture.failedFuture(refusal((full != null) ? full : this.usage.tightest()));
+				}
+				if (evicts) {
+					this.wanted = this.wanted.max(write.cost());
 				}
 				CompletableFuture<Boolean> round = Objects.requireNonNullElseGet(this.nextRound,
 						CompletableFuture::new);
 				this.nextRound = round;
 				refresh();
-				return round.thenCompose((evicted) -> attempt(write, evicted));
+				return round
+					.thenCompose((evicted) -> attempt(write, (evicted || full == null) ? 0 : fruitlessRounds + 1));
 			}
 			this.admitted = this.admitted.plus(write.cost());
 		}
 		return send(write);
+	}
+
+	/**
+	 * An eviction frees no history, so it is no remedy for a store that is nearly full.
+	 */
+	private boolean evictsFor(WriteCost cost) {
+		return this.evictor != null && this.usage.nearlyFull(cost) == null
+				&& this.usage.share(cost.newKeys(), cost.bytes()) <= WRITE_SHARE_MAX;
 	}
 
 	/**
@@ -239,10 +221,12 @@ public final class Budget {
 			.copy();
 	}
 
-	/** Whether the last measurement has left room for a small entry. */
+	/**
+	 * Whether the last measurement has found room in the store, whatever the limit is.
+	 */
 	public boolean hasRoom() {
 		refresh();
-		return this.usage.refusing(WriteCost.ofNewKey(0), false) == null;
+		return this.usage.nearlyFull(WriteCost.ofNewKey(0)) == null;
 	}
 
 	/**
@@ -271,7 +255,7 @@ public final class Budget {
 	}
 
 	private @Nullable SpaceLimit refusingAtOnce(WriteCost cost) {
-		return this.usage.refusing((cost.growthBytes() > 0) ? this.gauge.withUnmeasured(cost) : cost, false);
+		return this.usage.refusing((cost.growthBytes() > 0) ? this.gauge.withUnmeasured(cost) : cost);
 	}
 
 	private synchronized void end(WriteCost cost, boolean written) {
@@ -288,7 +272,8 @@ public final class Budget {
 
 	private OverBudgetException refusal(SpaceLimit full) {
 		this.refusals.increment();
-		return new OverBudgetException("The store has no room for more " + name() + ". " + this.usage.describe(full));
+		return new OverBudgetException(
+				"The store has no room for more " + name() + ". " + this.usage.describe(this.kind, full));
 	}
 
 	private String name() {
@@ -305,10 +290,12 @@ public final class Budget {
 		Writes before = this.ended;
 		CompletableFuture<Boolean> waiting = this.nextRound;
 		this.nextRound = null;
+		WriteCost largest = this.wanted;
+		this.wanted = WriteCost.NONE;
 		long beginNanos = System.nanoTime();
-		CompletableFuture<Integer> round = CompletableFuture.completedFuture(this.gauge)
+		CompletableFuture<Long> round = CompletableFuture.completedFuture(this.gauge)
 			.thenComposeAsync(SpaceGauge::measure, DaemonThreads.ASYNC)
-			.thenCompose((limits) -> evictIfNeeded(new Usage(this.kind, limits)));
+			.thenCompose((now) -> evictIfNeeded(now, largest));
 		Futures.onDone(round.whenCompleteAsync((evicted, failure) -> endRound(before, beginNanos, evicted, failure),
 				DaemonThreads.ASYNC), (evicted, failure) -> {
 					if (waiting != null) {
@@ -317,30 +304,32 @@ public final class Budget {
 				});
 	}
 
-	private CompletableFuture<Integer> evictIfNeeded(Usage now) {
+	private CompletableFuture<Long> evictIfNeeded(Usage now, WriteCost largest) {
 		this.usage = now;
 		this.measured = true;
-		double fill = now.fill();
-		if (fill <= EVICTED_FROM / 2) {
-			this.evictedFrom = EVICTED_FROM;
+		Evictor feature = this.evictor;
+		if (feature == null) {
+			return CompletableFuture.completedFuture(0L);
 		}
-		if (fill <= this.evictedFrom || this.kind.ranks() == 0) {
-			return CompletableFuture.completedFuture(0);
+		if (now.isCrowded(now.tightest()) && this.warnedOfCrowding.compareAndSet(false, true)) {
+			logger.warn("The store cannot hold the whole budget of the {}, so a flood would cause refusals instead of "
+					+ "evictions. {}", name(), now.describe(this.kind, now.tightest()));
 		}
-		return this.leases.evict(fill - this.evictedFrom, fill < 1).thenApply((evicted) -> {
+		SpaceLimit resource = (now.fill() > Usage.EVICTED_FROM) ? now.tightest() : now.overLimit(largest);
+		if (resource == null) {
+			return CompletableFuture.completedFuture(0L);
+		}
+		return feature.evict(new Shortage(resource, now.limitBytes(resource), now.keys())).thenApply((evicted) -> {
 			this.evictions.add(evicted);
-			if (evicted == 0) {
-				this.evictedFrom = CROWDED_EVICTED_FROM;
-			}
-			else if (this.warnings.tryAcquire()) {
-				logger.warn("The least valuable {} are evicted. {}", name(), now.describe(now.tightest()));
+			if (evicted > 0 && this.warnings.tryAcquire()) {
+				logger.warn("The least valuable {} are evicted. {}", name(), now.describe(this.kind, resource));
 			}
 			return evicted;
 		});
 	}
 
 	/** After a failure, writes go on by the last figures, and fail by themselves. */
-	private synchronized void endRound(Writes before, long beginNanos, @Nullable Integer evicted,
+	private synchronized void endRound(Writes before, long beginNanos, @Nullable Long evicted,
 			@Nullable Throwable failure) {
 		if (failure != null) {
 			logger.debug("The {} could not be measured or evicted", name(), failure);
@@ -353,7 +342,7 @@ public final class Budget {
 		this.staleNanos = nowNanos + ((evicted != null && evicted > 0) ? 0 : pauseNanos);
 		if (!this.client.isClosed()) {
 			this.cancelTimer = this.client.timer()
-				.schedule(this::beginRound, this.usage.needsAttention() ? Duration.ofNanos(pauseNanos) : IDLE_PAUSE);
+				.schedule(this::beginRound, isHalfFull() ? Duration.ofNanos(pauseNanos) : IDLE_PAUSE);
 		}
 		refresh();
 	}
@@ -365,6 +354,31 @@ public final class Budget {
 	 * @param limitBytes the size of the budget
 	 */
 	public record Figures(long usedBytes, long limitBytes) {
+	}
+
+	/**
+	 * What an {@link Evictor} has to know. All sizes are bytes of one resource.
+	 *
+	 * @param resource the resource in which the feature has reached its limit
+	 * @param limitBytes that limit
+	 * @param keys the number of all keys with the feature's prefix
+	 */
+	public record Shortage(SpaceLimit resource, long limitBytes, long keys) {
+
+		/** A batch ends with the entry by which it frees so much, or earlier. */
+		public long excessBytes() {
+			return Math.max(1, this.limitBytes / BATCHES_PER_LIMIT);
+		}
+
+		public long usedBytes() {
+			return this.resource.getRangeBytes();
+		}
+
+		/** Returns what so many keys take, whose names and values have so many bytes. */
+		public long cost(long count, long bytes) {
+			return Usage.cost(this.resource, count, bytes);
+		}
+
 	}
 
 	/** A sum of writes. */
@@ -383,8 +397,7 @@ public final class Budget {
 	}
 
 	/** A write that asks for room. */
-	private record Write(WriteCost cost, boolean evictable, Supplier<CompletableFuture<TxnResponse>> txn,
-			long deadlineNanos) {
+	private record Write(WriteCost cost, Supplier<CompletableFuture<TxnResponse>> txn, long deadlineNanos) {
 	}
 
 }

@@ -2,22 +2,29 @@ package dev.kvserver.client.internal.budget;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongUnaryOperator;
 
 import com.google.protobuf.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.PagedRead;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.spacepb.SpaceLimit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Measures the keys with a prefix, and the limits of the store. Our server reports both
  * with a count. etcd reports its size and its quota in its status, but tells the size of
  * a range only by sending all values. That size is therefore estimated from the count and
- * from what this instance has written. Thread-safe, with one measurement at a time.
+ * from what this instance has written. Once the limit is within reach, the values are
+ * read from time to time, so that an error of the estimate evicts nothing. Thread-safe,
+ * with one measurement at a time.
  */
 final class SpaceGauge {
 
@@ -26,15 +33,30 @@ final class SpaceGauge {
 	/** etcd's default. Before 3.6, it does not report its quota. */
 	private static final long ASSUMED_QUOTA_BYTES = 2L << 30;
 
+	/** etcd holds its whole file against the quota, including pages that are free. */
+	private static final double USABLE_QUOTA = 7.0 / 8;
+
 	/** The metadata of a key in etcd's database. */
 	private static final int BYTES_PER_KEY = 64;
 
 	/** One large write must not be taken for all that the other instances have added. */
 	private static final int EXTRAPOLATION_MAX = 8;
 
+	/** The values are read again after the estimate has added this part of the limit. */
+	private static final double UNREAD_MAX = 1.0 / 8;
+
+	/**
+	 * Near the limit, they are also read after a pause of so many times the last read.
+	 */
+	private static final int PAUSE_PER_READ = 20;
+
+	private static final int PART_BYTES = 1 << 20;
+
 	private final ClientContext client;
 
 	private final RangeRequest request;
+
+	private final LongUnaryOperator limit;
 
 	/** The last one that was received. */
 	private volatile StatusResponse status = StatusResponse.getDefaultInstance();
@@ -52,7 +74,19 @@ final class SpaceGauge {
 
 	private long addedBytes;
 
-	SpaceGauge(ClientContext client, String prefix) {
+	/** The size of the keys that were added last. */
+	private double recentKeyBytes;
+
+	/** What the estimate has added since the values were read. */
+	private double unreadBytes = Double.POSITIVE_INFINITY;
+
+	/** The number of keys at that read. Other instances may add all further ones. */
+	private long readKeys;
+
+	private long nextReadNanos = System.nanoTime();
+
+	SpaceGauge(ClientContext client, String prefix, LongUnaryOperator limit) {
+		this.limit = limit;
 		this.client = client;
 		this.request = SpaceFields.countWithReport(ByteString.copyFromUtf8(prefix));
 	}
@@ -76,19 +110,21 @@ final class SpaceGauge {
 		return new WriteCost(write.newKeys() + this.addedKeys, write.bytes() + this.addedBytes, write.replacedBytes());
 	}
 
-	/** The result has at least one limit. */
-	CompletableFuture<List<SpaceLimit>> measure() {
+	CompletableFuture<Usage> measure() {
 		return this.client.withTimeout(this.client.store().range(this.request)).thenCompose((counted) -> {
 			List<SpaceLimit> reported = SpaceFields.report(counted).getLimitsList();
 			long bytes = estimate(counted.getCount());
-			return reported.isEmpty() ? status().thenApply((known) -> List.of(limitOf(known, bytes)))
+			CompletableFuture<List<SpaceLimit>> resources = reported.isEmpty()
+					? status().thenCompose((known) -> corrected(known, bytes))
 					: CompletableFuture.completedFuture(reported);
+			return resources.thenApply((all) -> new Usage(all, counted.getCount(), this.limit));
 		});
 	}
 
 	/**
 	 * Takes the new keys of other instances to be like those of this one, and the deleted
-	 * keys to have the average size. The values that existed before count as other data.
+	 * keys to have the average size. If the recent keys are larger, their size counts,
+	 * since a flood evicts its own keys first.
 	 */
 	private synchronized long estimate(long keys) {
 		if (this.estimatedKeys < 0) {
@@ -96,15 +132,62 @@ final class SpaceGauge {
 		}
 		long added = Math.max(this.addedKeys, Math.min(keys - this.estimatedKeys, EXTRAPOLATION_MAX * this.addedKeys));
 		this.estimatedKeys += added;
-		this.estimatedBytes += (added > 0) ? (double) this.addedBytes * added / this.addedKeys
-				: (double) this.addedBytes;
-		if (this.estimatedKeys > 0) {
-			this.estimatedBytes = Math.max(0, this.estimatedBytes) * Math.min(1, (double) keys / this.estimatedKeys);
+		double growth = (added > 0) ? (double) this.addedBytes * added / this.addedKeys : (double) this.addedBytes;
+		this.estimatedBytes += growth;
+		this.unreadBytes += Math.abs(growth);
+		if (added > 0) {
+			this.recentKeyBytes = growth / added;
 		}
+		if (this.estimatedKeys > keys) {
+			double keyBytes = Math.max(this.recentKeyBytes, this.estimatedBytes / this.estimatedKeys);
+			this.estimatedBytes -= keyBytes * (this.estimatedKeys - keys);
+		}
+		this.estimatedBytes = Math.max(0, this.estimatedBytes);
 		this.estimatedKeys = keys;
 		this.addedKeys = 0;
 		this.addedBytes = 0;
 		return (long) this.estimatedBytes + keys * BYTES_PER_KEY;
+	}
+
+	private CompletableFuture<List<SpaceLimit>> corrected(StatusResponse known, long bytes) {
+		SpaceLimit estimated = limitOf(known, bytes);
+		if (!needsRead(estimated)) {
+			return CompletableFuture.completedFuture(List.of(estimated));
+		}
+		long beginNanos = System.nanoTime();
+		return sizeFrom(this.request.getKey(), WriteCost.NONE)
+			.thenApply((size) -> List.of(limitOf(known, replaceEstimate(size, beginNanos))));
+	}
+
+	private synchronized boolean needsRead(SpaceLimit estimated) {
+		long limitBytes = this.limit.applyAsLong(estimated.getCapacityBytes());
+		boolean grown = this.unreadBytes > UNREAD_MAX * limitBytes
+				|| this.estimatedKeys > (1 + UNREAD_MAX) * this.readKeys;
+		return (estimated.getUsedBytes() > limitBytes / 2 && grown)
+				|| (estimated.getRangeBytes() > Usage.EVICTED_FROM * limitBytes
+						&& System.nanoTime() - this.nextReadNanos >= 0);
+	}
+
+	/** Each part has its own revision, so that a compaction does not fail a long read. */
+	private CompletableFuture<WriteCost> sizeFrom(ByteString key, WriteCost before) {
+		PagedRead read = new PagedRead(this.client,
+				RangeRequest.newBuilder().setKey(key).setRangeEnd(this.request.getRangeEnd()).build());
+		return read.next(Long.MAX_VALUE, PART_BYTES).thenComposeAsync((part) -> {
+			long bytes = part.stream().mapToLong((entry) -> entry.key().size() + entry.value().size()).sum();
+			WriteCost sum = new WriteCost(before.newKeys() + part.size(), before.bytes() + bytes, 0);
+			return read.hasMore() ? sizeFrom(Keys.after(part.get(part.size() - 1).key()), sum)
+					: CompletableFuture.completedFuture(sum);
+		}, DaemonThreads.ASYNC);
+	}
+
+	private synchronized long replaceEstimate(WriteCost size, long beginNanos) {
+		long nowNanos = System.nanoTime();
+		this.nextReadNanos = nowNanos + PAUSE_PER_READ * (nowNanos - beginNanos);
+		this.unreadBytes = 0;
+		this.readKeys = size.newKeys();
+		this.estimatedKeys = size.newKeys();
+		this.estimatedBytes = (double) size.bytes();
+		return size.bytes() + size.newKeys() * BYTES_PER_KEY;
 	}
 
 	private CompletableFuture<StatusResponse> status() {
@@ -128,9 +211,8 @@ final class SpaceGauge {
 		long inUse = status.getDbSizeInUse();
 		long own = (inUse > 0) ? Math.min(estimatedBytes, inUse) : estimatedBytes;
 		boolean known = status.getDbSizeQuota() > 0;
-		return quota(known ? status.getDbSizeQuota() : ASSUMED_QUOTA_BYTES).setUsedBytes(known ? inUse : own)
-			.setRangeBytes(own)
-			.build();
+		long quotaBytes = known ? status.getDbSizeQuota() : ASSUMED_QUOTA_BYTES;
+		return quota((long) (USABLE_QUOTA * quotaBytes)).setUsedBytes(known ? inUse : own).setRangeBytes(own).build();
 	}
 
 }

@@ -1,107 +1,122 @@
 package dev.kvserver.client.internal.budget;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.spacepb.SpaceLimit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * One measurement of a budget. Immutable.
- * <p>
- * A fixed share of the store would be too much once the application's own data has grown,
- * or if several applications use the store. So a budget is a share of what all
- * <em>other</em> keys leave free, which network switches know as a dynamic threshold. It
- * shrinks when they grow, and any number of budgets together never fill the store.
+ * One measurement of a budget. The limit applies to the heap and to the quota of the
+ * store. It does not follow the disk, or a growing log file would evict sessions.
  *
- * @param kind the feature
- * @param limits the limits of the store, at least one
+ * @param resources what limits the store, at least the heap or the quota
+ * @param keys the number of the feature's keys
+ * @param limit returns the limit of the feature for the capacity of a resource
  */
-record Usage(BudgetKind kind, List<SpaceLimit> limits) {
+record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
+
+	/** The rest of the limit takes the writes that arrive during an eviction. */
+	static final double EVICTED_FROM = 0.9;
 
 	/** Even a write that replaces a value adds to the history. */
 	private static final double REWRITES_UP_TO = 0.95;
 
-	/**
-	 * Eviction does not free a history that nobody compacts, so large entries stop early.
-	 */
-	private static final double LARGE_ENTRIES_UP_TO = 0.8;
+	private Stream<SpaceLimit> divided() {
+		return this.resources.stream().filter((resource) -> !resource.getName().equals("disk"));
+	}
 
-	/** Which part of the budget is used; above 1 if it is exceeded. */
+	long limitBytes(SpaceLimit resource) {
+		return this.limit.applyAsLong(resource.getCapacityBytes());
+	}
+
+	/** Which part of the limit is used; above 1 if it is exceeded. */
 	double fill() {
 		return fill(tightest());
 	}
 
-	private double fill(SpaceLimit limit) {
-		return (limit.getRangeBytes() + 1.0) / (budgetBytes(limit) + 1);
+	private double fill(SpaceLimit resource) {
+		return (resource.getRangeBytes() + 1.0) / limitBytes(resource);
 	}
 
-	/** The limit of which the budget is used most. */
+	/** The resource in which the feature is closest to its limit. */
 	SpaceLimit tightest() {
-		return Collections.max(this.limits, Comparator.comparingDouble(this::fill));
+		return divided().max(Comparator.comparingDouble(this::fill)).orElseThrow();
 	}
 
-	long budgetBytes(SpaceLimit limit) {
-		return (long) (this.kind.share()
-				* Math.max(0, SpaceFields.BUDGETED_SHARE * limit.getCapacityBytes() - othersBytes(limit)));
+	/** Which part of the limit so many keys and bytes take. */
+	double share(long count, long bytes) {
+		return divided().mapToDouble((resource) -> (double) cost(resource, count, bytes) / limitBytes(resource))
+			.max()
+			.orElseThrow();
 	}
 
-	private static long othersBytes(SpaceLimit limit) {
-		return Math.max(0, limit.getUsedBytes() - limit.getRangeBytes());
+	static long cost(SpaceLimit resource, long count, long bytes) {
+		return count * resource.getBytesPerKey() + (resource.getHoldsValues() ? bytes : 0);
+	}
+
+	private static long growth(SpaceLimit resource, WriteCost write) {
+		return cost(resource, write.newKeys(), write.growthBytes());
+	}
+
+	/** Returns the resource in which a write would exceed the limit, or {@code null}. */
+	@Nullable SpaceLimit overLimit(WriteCost write) {
+		return divided().filter(
+				(resource) -> growth(resource, write) > Math.max(0, limitBytes(resource) - resource.getRangeBytes()))
+			.findFirst()
+			.orElse(null);
 	}
 
 	/**
-	 * Which part of the budget so many keys and bytes take. A tiny budget is rounded up.
+	 * Returns the resource whose rest is left to the application's own writes, or
+	 * {@code null}.
 	 */
-	double share(long keys, long bytes) {
-		double share = 0;
-		for (SpaceLimit limit : this.limits) {
-			share = Math.max(share,
-					cost(limit, keys, bytes) / Math.max((double) budgetBytes(limit), limit.getCapacityBytes() / 64.0));
-		}
-		return share;
-	}
-
-	private static long cost(SpaceLimit limit, long keys, long bytes) {
-		return keys * limit.getBytesPerKey() + (limit.getHoldsValues() ? bytes : 0);
-	}
-
-	/** Whether the application could need the feature's space, or space is short. */
-	boolean needsAttention() {
-		return this.limits.stream()
-			.anyMatch((limit) -> limit.getRangeBytes() > limit.getCapacityBytes() / 32
-					|| limit.getUsedBytes() >= LARGE_ENTRIES_UP_TO * limit.getCapacityBytes());
-	}
-
-	/** Returns the limit that has no room for a write, or {@code null}. */
-	@Nullable SpaceLimit refusing(WriteCost write, boolean evictable) {
-		for (SpaceLimit limit : this.limits) {
-			long growth = cost(limit, write.newKeys(), write.growthBytes());
-			boolean large = evictable && write.isLarge() && limit.getHoldsValues();
-			if (limit.getUsedBytes() >= REWRITES_UP_TO * limit.getCapacityBytes()
-					|| (growth > 0 && limit.getRangeBytes() + growth > budgetBytes(limit))
-					|| (growth > 0 && large && othersBytes(limit) >= LARGE_ENTRIES_UP_TO * limit.getCapacityBytes())) {
-				return limit;
+	@Nullable SpaceLimit nearlyFull(WriteCost write) {
+		for (SpaceLimit resource : this.resources) {
+			double upTo = (growth(resource, write) > 0) ? SpaceFields.BUDGETED_SHARE : REWRITES_UP_TO;
+			if (resource.getUsedBytes() >= upTo * resource.getCapacityBytes()) {
+				return resource;
 			}
 		}
 		return null;
 	}
 
-	/** Returns sentences with the figures of a limit and the remedy. */
-	String describe(SpaceLimit limit) {
-		String remedy = switch (limit.getName()) {
-			case "heap" -> "raise the server's heap (-Xmx) or 'kv.server.memory'";
-			case "disk" -> "enlarge the server's disk";
-			default -> "raise 'kv.server.store.quota' (etcd: --quota-backend-bytes)";
-		};
+	/** Returns the resource that has no room for a write, or {@code null}. */
+	@Nullable SpaceLimit refusing(WriteCost write) {
+		SpaceLimit full = nearlyFull(write);
+		return (full != null) ? full : overLimit(write);
+	}
+
+	/** Whether the store would be nearly full before an eviction begins. */
+	boolean isCrowded(SpaceLimit resource) {
+		return othersBytes(resource) + EVICTED_FROM * limitBytes(resource) > SpaceFields.BUDGETED_SHARE
+				* resource.getCapacityBytes();
+	}
+
+	private static long othersBytes(SpaceLimit resource) {
+		return Math.max(0, resource.getUsedBytes() - resource.getRangeBytes());
+	}
+
+	/** Returns sentences with the figures of a resource and the remedy. */
+	String describe(BudgetKind kind, SpaceLimit resource) {
+		if (resource.getName().equals("disk")) {
+			return "The server's disk is nearly full. Delete keys and compact the history, or enlarge the disk";
+		}
+		String enlarge = resource.getName().equals("heap") ? "the server's heap (-Xmx) or 'kv.server.memory'"
+				: "'kv.server.store.quota' (etcd: --quota-backend-bytes)";
 		String own = "They take %d KB of the store's %s, and their budget is %d KB. "
-			.formatted(limit.getRangeBytes() >> 10, limit.getName(), budgetBytes(limit) >> 10);
-		long others = 100 * othersBytes(limit) / limit.getCapacityBytes();
-		return own + ((others < 50) ? "Unless this is an attack, "
-				: "Other keys and history take " + others + " % of it. Delete keys and compact the history, or ")
-				+ remedy;
+			.formatted(resource.getRangeBytes() >> 10, resource.getName(), limitBytes(resource) >> 10);
+		if (isCrowded(resource)) {
+			return own + "Other keys and history take " + 100 * othersBytes(resource) / resource.getCapacityBytes()
+					+ " % of the store. Delete keys and compact the history, lower 'kv.client.limits', or raise "
+					+ enlarge;
+		}
+		return own + "If they need more, raise '" + kind.property() + "' (up to three quarters of the store), or "
+				+ enlarge;
 	}
 
 }

@@ -9,14 +9,15 @@ package dev.kvserver.client.internal.budget;
  */
 public record WriteCost(long newKeys, long bytes, long replacedBytes) {
 
+	static final WriteCost NONE = new WriteCost(0, 0, 0);
+
 	/** Returns the cost of one new key. */
 	public static WriteCost ofNewKey(long bytes) {
 		return new WriteCost(1, bytes, 0);
 	}
 
-	/** Whether visitors can do much more harm with this write than with a usual one. */
-	public boolean isLarge() {
-		return this.bytes > 8 << 10;
+	WriteCost max(WriteCost other) {
+		return (other.growthBytes() > growthBytes()) ? other : this;
 	}
 
 	long growthBytes() {

@@ -27,11 +27,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 /**
  * The leases of values with a time to live. They are never renewed. Values that expire in
  * the same second share one, so a put rarely needs a second request. A lease has a
- * limited number of keys, since the server deletes them in one step.
- * <p>
- * The leases that a budget may revoke early have ids of their own. An id is free again
- * after its revocation, and a late writer or a second revocation must not meet a lease
- * that has to last. Thread-safe.
+ * limited number of keys, since the server deletes them in one step. Thread-safe.
  */
 public final class ExpiringLeases {
 
@@ -39,13 +35,13 @@ public final class ExpiringLeases {
 
 	private static final int DEADLINES_MAX = 4_096;
 
-	private static final int GRANTS_MAX = 50;
+	/** Each watcher of the keys gets the events of a lease at once. */
+	private static final long BYTES_MAX = 4 << 20;
 
-	/** If so many ids of a deadline were taken, the next second is tried. */
+	/**
+	 * If so many ids of a deadline were taken, a later one is tried, in growing steps.
+	 */
 	private static final int GRANTS_PER_DEADLINE = 10;
-
-	/** The lower half of the numbers is for ordinary leases. */
-	private static final int FIRST_EVICTABLE_NUMBER = DeadlineLeases.NUMBERS / 2;
 
 	private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(100 * 365);
 
@@ -57,31 +53,14 @@ public final class ExpiringLeases {
 
 	private final Clock clock;
 
-	private final int firstNumber;
-
 	/** The lease that takes further keys, for recent deadlines. Guarded by this. */
 	private final Map<Instant, Shared> open = new LinkedHashMap<>();
 
 	ExpiringLeases(KvStore store, RequestTimeout timeouts, Failovers failovers, Clock clock) {
-		this(store, timeouts, failovers, clock, 0);
-	}
-
-	private ExpiringLeases(KvStore store, RequestTimeout timeouts, Failovers failovers, Clock clock, int firstNumber) {
 		this.failovers = failovers;
 		this.store = store;
 		this.timeouts = timeouts;
 		this.clock = clock;
-		this.firstNumber = firstNumber;
-	}
-
-	/** Creates a separate set of leases, which a budget may revoke early. */
-	public ExpiringLeases newEvictable() {
-		return new ExpiringLeases(this.store, this.timeouts, this.failovers, this.clock, FIRST_EVICTABLE_NUMBER);
-	}
-
-	/** Whether an id is one that only {@link #newEvictable()} gives out. */
-	public static boolean isEvictable(long id) {
-		return DeadlineLeases.deadline(id) != null && DeadlineLeases.number(id) >= FIRST_EVICTABLE_NUMBER;
 	}
 
 	/** Returns a time to live, unless it is out of range. */
@@ -125,15 +104,14 @@ public final class ExpiringLeases {
 
 	/**
 	 * Like {@link #write}, for one key and without blocking.
-	 * @param load which part of a lease the key fills, 0 if only the number of keys
-	 * counts
+	 * @param bytes the size of the value, 0 if only the number of keys counts
 	 */
-	public <R> CompletableFuture<R> writeAsync(Instant end, double load, Function<Shared, CompletableFuture<R>> write) {
+	public <R> CompletableFuture<R> writeAsync(Instant end, long bytes, Function<Shared, CompletableFuture<R>> write) {
 		Instant deadline = roundUp(end);
-		Shared lease = take(deadline, load);
+		Shared lease = take(deadline, bytes);
 		return Futures.recover(lease.whenGranted(write), EtcdError.LEASE_NOT_FOUND, () -> {
 			forget(Map.of(deadline, lease));
-			return take(deadline, load).whenGranted(write);
+			return take(deadline, bytes).whenGranted(write);
 		});
 	}
 
@@ -145,14 +123,14 @@ public final class ExpiringLeases {
 		leases.forEach(this.open::remove);
 	}
 
-	private Shared take(Instant deadline, double load) {
+	private Shared take(Instant deadline, long bytes) {
 		Shared lease;
 		synchronized (this) {
 			lease = this.open.get(deadline);
-			if (lease != null && !lease.id.isCompletedExceptionally() && lease.add(load)) {
+			if (lease != null && !lease.id.isCompletedExceptionally() && lease.add(bytes)) {
 				return lease;
 			}
-			lease = new Shared(this.clock.now(), load);
+			lease = new Shared(bytes);
 			this.open.put(deadline, lease);
 			if (this.open.size() > DEADLINES_MAX) {
 				this.open.remove(this.open.keySet().iterator().next());
@@ -167,8 +145,7 @@ public final class ExpiringLeases {
 			Duration left = Duration.between(this.clock.now(), deadline);
 			LeaseGrantRequest request = Requests.leaseGrant((left.toSeconds() < 1) ? Duration.ofSeconds(1) : left)
 				.toBuilder()
-				.setID(DeadlineLeases.id(deadline,
-						this.firstNumber + ThreadLocalRandom.current().nextInt(FIRST_EVICTABLE_NUMBER)))
+				.setID(DeadlineLeases.id(deadline, ThreadLocalRandom.current().nextInt(DeadlineLeases.NUMBERS)))
 				.build();
 			Futures.onDone(
 					Futures.detached(() -> this.failovers.begin()
@@ -177,10 +154,10 @@ public final class ExpiringLeases {
 						if (failure == null) {
 							result.complete(request.getID());
 						}
-						else if (Futures.failedWith(failure, EtcdError.LEASE_EXISTS) && attempt < GRANTS_MAX) {
+						else if (Futures.failedWith(failure, EtcdError.LEASE_EXISTS)) {
 							// Use another ID: that lease may be full or another user's.
-							grant(deadline.plusSeconds((attempt % GRANTS_PER_DEADLINE == 0) ? 1 : 0), result,
-									attempt + 1);
+							int later = (attempt % GRANTS_PER_DEADLINE == 0) ? attempt / GRANTS_PER_DEADLINE : 0;
+							grant(deadline.plusSeconds(later), result, attempt + 1);
 						}
 						else {
 							result.completeExceptionally(failure);
@@ -197,23 +174,18 @@ public final class ExpiringLeases {
 
 		private final CompletableFuture<Long> id = new CompletableFuture<>();
 
-		private final Instant opened;
-
-		/** Guarded by the owner, like the load. */
+		/** Guarded by the owner, like the bytes. */
 		private int keys = 1;
 
-		private double load;
+		private long bytes;
 
-		private volatile boolean listed;
-
-		private Shared(Instant opened, double load) {
-			this.opened = opened;
-			this.load = load;
+		private Shared(long bytes) {
+			this.bytes = bytes;
 		}
 
-		private boolean add(double more) {
-			this.load += more;
-			return ++this.keys <= KEYS_MAX && this.load <= 1;
+		private boolean add(long more) {
+			this.bytes += more;
+			return ++this.keys <= KEYS_MAX && this.bytes <= BYTES_MAX;
 		}
 
 		private <R> CompletableFuture<R> whenGranted(Function<Shared, CompletableFuture<R>> write) {
@@ -223,19 +195,6 @@ public final class ExpiringLeases {
 		/** Does not block, since a write only gets a lease that was granted. */
 		public long id() {
 			return this.id.join();
-		}
-
-		public Instant opened() {
-			return this.opened;
-		}
-
-		/** Whether the store has a key by which all instances find this lease. */
-		public boolean isListed() {
-			return this.listed;
-		}
-
-		public void setListed() {
-			this.listed = true;
 		}
 
 	}

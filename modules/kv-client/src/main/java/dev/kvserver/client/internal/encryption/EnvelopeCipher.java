@@ -82,6 +82,10 @@ final class EnvelopeCipher {
 			.toList();
 	}
 
+	int secretCount() {
+		return this.masterKeys.size();
+	}
+
 	ByteString encrypt(ByteString name, ByteString plaintext) {
 		return encrypt(name, plaintext, LEVEL);
 	}

@@ -212,6 +212,11 @@ public final class ValueEncryption {
 		return new DecryptingListener(this, listener);
 	}
 
+	/** Whether the secret is being changed, so that a value may need a previous one. */
+	public boolean hasPreviousSecrets() {
+		return cipher().secretCount() > 1;
+	}
+
 	/** Returns how often a value was not authentic. */
 	public long rejected() {
 		return this.rejected.get();

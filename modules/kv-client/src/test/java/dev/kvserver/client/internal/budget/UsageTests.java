@@ -1,12 +1,15 @@
 package dev.kvserver.client.internal.budget;
 
+import java.util.EnumSet;
 import java.util.List;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import dev.kvserver.api.internal.SpaceFields;
-import dev.kvserver.proto.spacepb.SpaceLimit;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,16 +21,17 @@ class UsageTests {
 	void noBudgetActsInAnAmpleStore(BudgetKind kind) {
 		long data = 10 << 20;
 		long size = SpaceFields.AMPLE_FACTOR * data;
-		Usage usage = new Usage(kind,
-				List.of(SpaceLimit.newBuilder()
-					.setCapacityBytes(size)
-					.setUsedBytes(data + size / 8)
-					.setRangeBytes(data)
-					.setHoldsValues(true)
-					.build()));
+		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
+				KvClient client = KvClient.builder(server.store()).build()) {
+			Budgets budgets = Budgets.of(KvClient.contextOf(client));
+			budgets.declare(EnumSet.allOf(BudgetKind.class));
+			Usage usage = new Usage(
+					List.of(SpaceGauge.quota(size).setUsedBytes(data + size / 8).setRangeBytes(data).build()), 1,
+					(capacity) -> budgets.limitBytes(kind, capacity));
 
-		assertThat(usage.fill()).isLessThan((kind.ranks() > 0) ? Budget.EVICTED_FROM : 1);
-		assertThat(usage.refusing(WriteCost.ofNewKey(20_000), true)).isNull();
+			assertThat(usage.fill()).isLessThan(Usage.EVICTED_FROM);
+			assertThat(usage.refusing(WriteCost.ofNewKey(20_000))).isNull();
+		}
 	}
 
 }

@@ -16,6 +16,7 @@ import dev.kvserver.spring.boot.internal.connection.PropertiesKvConnectionDetail
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
+import dev.kvserver.spring.boot.internal.sharing.StoreDivision;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
@@ -98,6 +99,12 @@ public final class KvClientAutoConfiguration {
 			KvClient.contextOf(client).encryption().expectUse();
 		}
 		return client;
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	StoreDivision kvStoreDivision(ConfigurableListableBeanFactory beans) {
+		return new StoreDivision(beans);
 	}
 
 	@Bean

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Locale;
 
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Configuration properties of the client.
@@ -59,6 +61,8 @@ public class KvClientProperties implements KvPropertyGroup {
 	private final Keepalive keepalive = new Keepalive();
 
 	private final Retry retry = new Retry();
+
+	private final Limits limits = new Limits();
 
 	/**
 	 * How to distribute calls over the endpoints.
@@ -125,12 +129,83 @@ public class KvClientProperties implements KvPropertyGroup {
 		return this.retry;
 	}
 
+	public Limits getLimits() {
+		return this.limits;
+	}
+
 	public LoadBalancing getLoadBalancing() {
 		return this.loadBalancing;
 	}
 
 	public void setLoadBalancing(LoadBalancing loadBalancing) {
 		this.loadBalancing = loadBalancing;
+	}
+
+	/**
+	 * The space that features may take in the store.
+	 */
+	public static class Limits {
+
+		/**
+		 * Space that HTTP sessions may take in the store, from 1MB to three quarters of
+		 * the store. Near the limit, sessions are evicted. Defaults to a fixed share of
+		 * the store.
+		 */
+		private @Nullable DataSize sessions;
+
+		/**
+		 * Space that the values of shared caches may take in the store, from 1MB to three
+		 * quarters of the store. Near the limit, old values are evicted. Defaults to a
+		 * fixed share of the store.
+		 */
+		private @Nullable DataSize caches;
+
+		/**
+		 * Space that rate limits may take in the store, from 1MB to three quarters of the
+		 * store. At the limit, new names are refused. Defaults to a fixed share of the
+		 * store.
+		 */
+		private @Nullable DataSize rateLimits;
+
+		/**
+		 * Space that all queues together may take in the store, from 1MB to three
+		 * quarters of the store. At the limit, new items are refused. Defaults to a fixed
+		 * share of the store.
+		 */
+		private @Nullable DataSize queues;
+
+		public @Nullable DataSize getSessions() {
+			return this.sessions;
+		}
+
+		public void setSessions(@Nullable DataSize sessions) {
+			this.sessions = sessions;
+		}
+
+		public @Nullable DataSize getCaches() {
+			return this.caches;
+		}
+
+		public void setCaches(@Nullable DataSize caches) {
+			this.caches = caches;
+		}
+
+		public @Nullable DataSize getRateLimits() {
+			return this.rateLimits;
+		}
+
+		public void setRateLimits(@Nullable DataSize rateLimits) {
+			this.rateLimits = rateLimits;
+		}
+
+		public @Nullable DataSize getQueues() {
+			return this.queues;
+		}
+
+		public void setQueues(@Nullable DataSize queues) {
+			this.queues = queues;
+		}
+
 	}
 
 	/**

@@ -81,7 +81,7 @@ class SmallJobTests {
 		Gauge budget = this.web.getBean(MeterRegistry.class).get("kv.budget.limit").tag("feature", "sessions").gauge();
 		double before = budget.value();
 		assertThat(runJob(logs, refusal.replaceFirst("(?s).*Start it with (-Xmx\\d+m).*", "$1"))).contains(DONE);
-		await("a smaller budget").until(() -> get("/visits").statusCode() == 200 && budget.value() < before / 2);
+		await("a smaller budget").until(() -> get("/visits").statusCode() == 200 && budget.value() < before * 3 / 4);
 		assertThat(get("/actuator/health/kv").body()).contains("\"UP\"", "\"limitedBy\":\"job (member ");
 		assertThat(guests).allMatch((id) -> sessions.findById(id) != null);
 	}

@@ -1,8 +1,8 @@
-/* What the budgets of an application say: the space that its sessions, caches and rate limits may take. */
+/* What the budgets of an application say: the space that its sessions, caches, rate limits and queues may take. */
 import { count } from '../core/format.js';
 
 /** @type {Record<string, string | undefined>} */
-const LABELS = { sessions: 'Sessions', caches: 'Caches', 'rate-limits': 'Rate limits' };
+const LABELS = { sessions: 'Sessions', caches: 'Caches', 'rate-limits': 'Rate limits', queues: 'Queues' };
 
 /**
  * Returns the label of a budget, the share of it that is used, a tone and a text for its state, and its counts as a
@@ -11,8 +11,7 @@ const LABELS = { sessions: 'Sessions', caches: 'Caches', 'rate-limits': 'Rate li
  */
 export function describeBudget(budget) {
 	const { kind, used_bytes: used = 0, limit_bytes: limit = 0, eviction_count = 0, refusal_count = 0 } = budget;
-	// Evicting a rate limit would reset it.
-	const evicts = kind !== 'rate-limits';
+	const evicts = kind === 'sessions' || kind === 'caches';
 	const share = used < limit ? used / limit : 1;
 	const refused = `${count(refusal_count, 'write')} refused`;
 	return {
@@ -31,5 +30,6 @@ function stateOf(share, evicts) {
 	if (share === 1) {
 		return { tone: 'bad', state: 'full' };
 	}
-	return share < 2 / 3 ? { tone: '', state: '' } : { tone: 'warn', state: evicts ? 'evicting' : 'filling up' };
+	// An eviction begins at 90 %, and leaves a little less.
+	return share < 0.85 ? { tone: '', state: '' } : { tone: 'warn', state: evicts ? 'evicting' : 'filling up' };
 }

@@ -220,9 +220,9 @@ function toneOf(share) {
 
 function budgets(all) {
 	return html`<div class="gauges budgets">${all.map(budgetGauge)}</div>
-		<p class="more">The limits follow the free space of the store. From two thirds of a limit on, the least valuable
-			sessions and cache values are evicted in groups. At the limit, new entries are refused. The counts are those
-			of this instance since its start.</p>`;
+		<p class="more">Sessions and cache values are evicted from 90 % of their limit. New rate limits and queue items
+			are refused at theirs. To change a limit, set <code>kv.client.limits</code>. The counts are those of this
+			instance since its start.</p>`;
 }
 
 function budgetGauge(budget) {

@@ -6,9 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.Budgets;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,13 +13,17 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.Budgets;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 
 /**
- * The meters of the budgets of sessions, shared caches and rate limits. A budget gets
- * them when its feature is first used. A scrape gets the last figures, and does not wait.
+ * The meters of the budgets of sessions, shared caches, rate limits and queues. A budget
+ * gets them when its feature is first used. A scrape gets the last figures, and does not
+ * wait.
  */
 public final class BudgetMeters implements MeterBinder {
 
@@ -68,7 +69,7 @@ public final class BudgetMeters implements MeterBinder {
 			.tags(tags)
 			.register(registry);
 		FunctionCounter.builder("kv.budget.evictions", budget, Budget::evictionCount)
-			.description("Groups of entries that this instance has evicted")
+			.description("Entries that this instance has evicted")
 			.tags(tags)
 			.register(registry);
 		FunctionCounter.builder("kv.budget.refusals", budget, Budget::refusalCount)

@@ -4,7 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
+
+import io.grpc.netty.NettySslContextChannelCredentials;
+import io.netty.handler.ssl.SslContext;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
@@ -16,13 +21,11 @@ import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
-import io.grpc.netty.NettySslContextChannelCredentials;
-import io.netty.handler.ssl.SslContext;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Creates clients from {@code kv.client} and the connection details. An exception for an
@@ -66,7 +69,18 @@ public final class ClientFactory {
 		set("retry.backoff", backoff, (first) -> builder.backoff(first, first));
 		set("retry.max-backoff", this.properties.getRetry().getMaxBackoff(),
 				(longest) -> builder.backoff(backoff, longest));
+		KvClientProperties.Limits limits = this.properties.getLimits();
+		limit("sessions", limits.getSessions(), builder::maxSessionBytes);
+		limit("caches", limits.getCaches(), builder::maxCacheBytes);
+		limit("rate-limits", limits.getRateLimits(), builder::maxRateLimitBytes);
+		limit("queues", limits.getQueues(), builder::maxQueueBytes);
 		return builder;
+	}
+
+	private static void limit(String feature, @Nullable DataSize size, LongFunction<?> option) {
+		if (size != null) {
+			set("limits." + feature, size, (value) -> option.apply(value.toBytes()));
+		}
 	}
 
 	/**

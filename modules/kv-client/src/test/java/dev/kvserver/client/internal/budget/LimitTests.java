@@ -1,0 +1,169 @@
+package dev.kvserver.client.internal.budget;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** The limits of features in a small store. */
+class LimitTests {
+
+	private static final int MEGABYTE = 1 << 20;
+
+	private static final String ITEM = "x".repeat(50_000);
+
+	private final KvServer server = KvServer.open(KvServerOptions.builder()
+		.store(StoreOptions.builder().quotaBytes(4 * MEGABYTE).build())
+		.earlyCompaction(true)
+		.build());
+
+	private final KvClient client = builder().build();
+
+	private final Budgets budgets = Budgets.of(KvClient.contextOf(this.client));
+
+	private KvClientBuilder builder() {
+		return KvClient.builder(this.server.store()).requestTimeout(Duration.ofMinutes(1));
+	}
+
+	@AfterEach
+	void close() {
+		this.client.close();
+		this.server.close();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "SESSIONS, SESSIONS, 12", "SESSIONS CACHES, SESSIONS, 9", "SESSIONS CACHES, CACHES, 3",
+			"SESSIONS CACHES QUEUES, SESSIONS, 6", "SESSIONS CACHES QUEUES RATE_LIMITS, SESSIONS, 3",
+			"SESSIONS, QUEUES, 3", "QUEUES, QUEUES, 12", "CACHES QUEUES, QUEUES, 6" })
+	void defaultLimitIsAFixedShare(String declared, BudgetKind kind, int sixteenths) {
+		this.budgets.declare(Stream.of(declared.split(" ", -1)).map(BudgetKind::valueOf).collect(Collectors.toSet()));
+		queue(this.client).add(ITEM);
+		assertThat(this.budgets.limitBytes(kind, 16)).isEqualTo(sixteenths);
+	}
+
+	@Test
+	void fullQueueRefusesOnlyNewItems() throws Exception {
+		KvQueue<String> queue = queue(this.client);
+		fill(queue);
+		assertThat(queue.size()).isBetween(60L, 68L);
+		queue.take().close();
+		await("the retry").until(() -> queue.delayed().list().count() == 1);
+		while (queue.size() > 50) {
+			assertThat(queue.take().acknowledge()).isTrue();
+		}
+		queue.add(ITEM);
+	}
+
+	@Test
+	void higherLimitTakesMoreItems() {
+		try (KvClient low = builder().maxQueueBytes(MEGABYTE).build();
+				KvClient high = builder().maxQueueBytes(2 * MEGABYTE).build()) {
+			fill(queue(low));
+			assertThat(queue(low).size()).isBetween(20L, 23L);
+			fill(queue(high));
+			assertThat(queue(high).size()).isBetween(40L, 45L);
+		}
+	}
+
+	@Test
+	void backlogNeitherEvictsNorRefusesSessions() {
+		this.budgets.declare(EnumSet.of(BudgetKind.SESSIONS, BudgetKind.QUEUES));
+		Budget sessions = sessions();
+		IntStream.range(0, 40).forEach((key) -> write(sessions, key, ITEM.length()));
+		fill(queue(this.client));
+		write(sessions, 40, ITEM.length());
+		assertThat(this.client.getAll("sessions/")).hasSize(41);
+	}
+
+	@Test
+	void largeWriteWaitsForRoomUnlessItTakesHalfOfTheLimit() {
+		this.budgets.setLimit(BudgetKind.SESSIONS, MEGABYTE);
+		Budget sessions = sessions();
+		IntStream.range(10, 26).forEach((key) -> write(sessions, key, ITEM.length()));
+		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> write(sessions, 30, 600_000));
+		assertThat(sessions.evictionCount()).isZero();
+		write(sessions, 30, 450_000);
+		assertThat(sessions.evictionCount()).isBetween(3L, 8L);
+	}
+
+	@Test
+	void ownDataEvictsNothing() {
+		Budget sessions = sessions();
+		write(sessions, 0, MEGABYTE);
+		IntStream.range(0, 55).forEach((key) -> this.client.put("values/" + key, ITEM));
+		await("a measurement").until(() -> !sessions.hasRoom());
+		assertThatExceptionOfType(OverBudgetException.class).isThrownBy(() -> write(sessions, 1, 100))
+			.withMessageContaining("Delete keys");
+		this.client.deleteAll("values/");
+		write(sessions, 1, 100);
+		assertThat(sessions.evictionCount()).isZero();
+	}
+
+	@Test
+	void writeGetsALeaseIfAllIdsOfManySecondsAreTaken() {
+		Instant end = Instant.now().plusSeconds(600).truncatedTo(ChronoUnit.SECONDS);
+		for (int id = 0; id < 8 * DeadlineLeases.NUMBERS; id++) {
+			long taken = DeadlineLeases.id(end.plusSeconds(id / DeadlineLeases.NUMBERS), id % DeadlineLeases.NUMBERS);
+			this.client.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(taken).setTTL(600).build()).join();
+		}
+		long lease = KvClient.contextOf(this.client)
+			.expiring()
+			.writeAsync(end, 0, (shared) -> CompletableFuture.completedFuture(shared.id()))
+			.join();
+		assertThat(DeadlineLeases.deadline(lease)).isBetween(end.plusSeconds(8), end.plusSeconds(16));
+	}
+
+	private static KvQueue<String> queue(KvClient client) {
+		return new KvQueues(client).queue("mails", KvCodec.text());
+	}
+
+	private static void fill(KvQueue<String> queue) {
+		assertThatExceptionOfType(OverBudgetException.class)
+			.isThrownBy(() -> IntStream.range(0, 100).forEach((item) -> queue.add(ITEM)))
+			.withMessageContaining("raise 'kv.client.limits.queues'");
+	}
+
+	private Budget sessions() {
+		Budget budget = this.budgets.get(BudgetKind.SESSIONS, "sessions/");
+		budget.setEvictor((shortage) -> this.client.getAllAsync("sessions/")
+			.thenCompose((all) -> this.client.deleteAllAsync(all.get(0).keyText())));
+		return budget;
+	}
+
+	private void write(Budget budget, int key, int bytes) {
+		RequestOp put = Requests.putOp(Keys.of("sessions/" + key), ByteString.copyFrom(new byte[bytes]), 0);
+		Futures.await(budget.write(WriteCost.ofNewKey(bytes),
+				() -> this.client.txnAsync(TxnRequest.newBuilder().addSuccess(put).build())));
+	}
+
+}

@@ -1,0 +1,72 @@
+package dev.kvserver.spring.boot.internal.sharing;
+
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
+import dev.kvserver.spring.boot.fixture.InMemoryServer;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The beans and the properties of an application decide the limits of its features. */
+class StoreDivisionTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(InMemoryServer.class, KvClientAutoConfiguration.class,
+				KvCoordinationAutoConfiguration.class, KvBucket4jAutoConfiguration.class))
+		.withBean(BudgetedFeature.class, () -> new BudgetedFeature(BudgetKind.SESSIONS, (beans) -> true));
+
+	@Test
+	void featureThatNoBeanAsksForTakesNothingFromSessions() {
+		this.runner.run((context) -> {
+			context.getBean(KvQueues.class).queue("late", KvCodec.text()).add("item");
+			assertThat(limit(context, BudgetKind.SESSIONS) / limit(context, BudgetKind.QUEUES)).isEqualTo(4);
+		});
+	}
+
+	@Test
+	void injectedFeaturesHaveTheirSharesBeforeTheirFirstUse() {
+		this.runner.withBean(Shop.class)
+			.run((context) -> assertThat(limit(context, BudgetKind.SESSIONS) / limit(context, BudgetKind.QUEUES))
+				.isEqualTo(2));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void propertySetsALimit(BudgetKind kind) {
+		this.runner.withPropertyValues(kind.property() + "=2MB")
+			.run((context) -> assertThat(limit(context, kind)).isEqualTo(2 << 20));
+	}
+
+	@Test
+	void forgottenUnitFailsTheStart() {
+		this.runner.withPropertyValues("kv.client.limits.sessions=64")
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("kv.client.limits.sessions", "at least 1MB"));
+	}
+
+	private static long limit(ApplicationContext context, BudgetKind kind) {
+		Budget budget = Budgets.of(KvClient.contextOf(context.getBean(KvClient.class))).get(kind, "empty/");
+		await("a measurement").until(() -> budget.figures() != null);
+		return requireNonNull(budget.figures()).limitBytes();
+	}
+
+	record Shop(KvQueues queues, ProxyManager<String> buckets) {
+	}
+
+}

@@ -1,0 +1,123 @@
+package dev.kvserver.spring.cache;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.Evictor;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.ResponseOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+
+/**
+ * Evicts the oldest {@link SharedValues} of one page of keys after the other. Most hits
+ * never reach the store, so it only knows when a value was written.
+ * <p>
+ * A value goes together with its marker. A load that began before the value was put could
+ * otherwise store an older one.
+ */
+final class CacheEvictor implements Evictor {
+
+	private static final int PAGE_KEYS = 1_000;
+
+	/** An entry takes two operations, and etcd accepts 128 in a transaction. */
+	private static final int BATCH_ENTRIES_MAX = 64;
+
+	/** Only a read tells the size of a value, which can have megabytes. */
+	private static final int READ_KEYS_MAX = 4;
+
+	private final ClientContext client;
+
+	private final ByteString misses;
+
+	private final ByteString values;
+
+	private volatile ByteString nextPage;
+
+	CacheEvictor(ClientContext client, String prefix) {
+		this.client = client.background();
+		this.misses = Keys.of(prefix + "misses/");
+		this.values = Keys.of(prefix + "values/");
+		this.nextPage = this.misses;
+	}
+
+	@Override
+	public CompletableFuture<Long> evict(Budget.Shortage shortage) {
+		RangeRequest page = Requests.prefix(this.values)
+			.setKey(this.nextPage)
+			.setKeysOnly(true)
+			.setLimit(PAGE_KEYS)
+			.build();
+		return send(Stream.of(Requests.op(page))).thenCompose((responses) -> {
+			RangeResponse found = responses.get(0).getResponseRange();
+			this.nextPage = found.getMore() ? Keys.after(found.getKvs(found.getKvsCount() - 1).getKey()) : this.misses;
+			return enoughOf(oldestOf(found), 0, shortage.excessBytes(), shortage);
+		}).thenCompose(this::delete);
+	}
+
+	/** Returns the names of the entries in the older half of a page, the oldest first. */
+	private List<ByteString> oldestOf(RangeResponse page) {
+		Map<ByteString, Long> written = new HashMap<>();
+		for (KeyValue key : page.getKvsList()) {
+			Stream.of(this.misses, this.values)
+				.filter(key.getKey()::startsWith)
+				.forEach((prefix) -> written.merge(key.getKey().substring(prefix.size()), key.getModRevision(),
+						Math::max));
+		}
+		return written.entrySet()
+			.stream()
+			.sorted(Map.Entry.comparingByValue())
+			.limit(Math.min(BATCH_ENTRIES_MAX, (written.size() + 1) / 2))
+			.map(Map.Entry::getKey)
+			.toList();
+	}
+
+	/**
+	 * Returns the names up to the one with which those from an index on take so many
+	 * bytes.
+	 */
+	private CompletableFuture<List<ByteString>> enoughOf(List<ByteString> names, int from, long bytes,
+			Budget.Shortage shortage) {
+		if (bytes <= 0 || from == names.size()) {
+			return CompletableFuture.completedFuture(names.subList(0, from));
+		}
+		return send(names.stream().skip(from).limit(READ_KEYS_MAX).map(this.values::concat).map(Requests::getOp))
+			.thenCompose((responses) -> {
+				long left = bytes;
+				int taken = 0;
+				while (left > 0 && taken < responses.size()) {
+					left -= shortage.cost(1, responses.get(taken++).getSerializedSize());
+				}
+				return enoughOf(names, from + taken, left, shortage);
+			});
+	}
+
+	private CompletableFuture<Long> delete(List<ByteString> names) {
+		Stream<ByteString> keys = names.stream()
+			.flatMap((name) -> Stream.of(this.values.concat(name), this.misses.concat(name)));
+		return send(keys.map(Requests::deleteOp)).thenApply((responses) -> IntStream.range(0, responses.size())
+			.filter((index) -> responses.get(index).getResponseDeleteRange().getDeleted() > 0)
+			.map((index) -> index / 2)
+			.distinct()
+			.count());
+	}
+
+	private CompletableFuture<List<ResponseOp>> send(Stream<RequestOp> operations) {
+		return this.client.txnAsync(TxnRequest.newBuilder().addAllSuccess(operations.toList()).build())
+			.thenApply(TxnResponse::getResponsesList);
+	}
+
+}

@@ -1,0 +1,38 @@
+package dev.kvserver.spring.session;
+
+/** Which sessions {@link SessionCleanup} evicts first, in that order. */
+enum EvictionPriority {
+
+	/** Only known to the request that has created it, like most sessions of a flood. */
+	NEW(1),
+
+	/** Has had a second request, but has no login. */
+	RETURNED(2),
+
+	/** Has a login. */
+	LOGGED_IN(3);
+
+	private final int code;
+
+	EvictionPriority(int code) {
+		this.code = code;
+	}
+
+	static EvictionPriority of(int code) {
+		return (code == NEW.code) ? NEW : (code == RETURNED.code) ? RETURNED : LOGGED_IN;
+	}
+
+	/** The number that is stored. */
+	int code() {
+		return this.code;
+	}
+
+	EvictionPriority afterAnotherRequest() {
+		return (this == NEW) ? RETURNED : this;
+	}
+
+	EvictionPriority withLogin(boolean login) {
+		return login ? LOGGED_IN : (this == LOGGED_IN) ? RETURNED : this;
+	}
+
+}

@@ -1,0 +1,100 @@
+package dev.kvserver.spring.session;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.format.KeyFormats;
+
+/**
+ * The value of a session's small key. It has what a request without changes writes, and
+ * all that is needed to expire or evict the session.
+ *
+ * @param accessed when the session was accessed last
+ * @param timeout how long it lives without an access; negative for no limit
+ * @param priority when it is evicted
+ * @param indexes the hashes of the index values under which it is found
+ * @param dataBytes the size of the value with the attributes
+ * @param dataDigest the digest of that value, so that nobody can combine earlier
+ * attributes with a recent access
+ */
+record SessionAccess(Instant accessed, Duration timeout, EvictionPriority priority, Set<String> indexes, int dataBytes,
+		long dataDigest) {
+
+	/** A longer timeout is no limit. etcd has no leases of more than 285 years. */
+	private static final Duration TIMEOUT_MAX = Duration.ofDays(100 * 365);
+
+	/** The format level that introduced this encoding. */
+	private static final int LEVEL = 1;
+
+	static long digest(ByteString data) {
+		return Hashing.sha256().hashBytes(data.asReadOnlyByteBuffer()).asLong();
+	}
+
+	/**
+	 * Returns when a session ends, or {@link Instant#MAX}. The timeout counts from the
+	 * end of the second, since further accesses in that second are not stored.
+	 */
+	static Instant end(Instant accessed, Duration timeout) {
+		if (timeout.isNegative() || timeout.compareTo(TIMEOUT_MAX) > 0) {
+			return Instant.MAX;
+		}
+		return timeout.isZero() ? Instant.EPOCH : Instant.ofEpochSecond(accessed.getEpochSecond() + 1).plus(timeout);
+	}
+
+	boolean hasEnded(Instant now) {
+		return !now.isBefore(end(this.accessed, this.timeout));
+	}
+
+	ByteString encode() {
+		ByteString.Output bytes = ByteString.newOutput();
+		CodedOutputStream out = CodedOutputStream.newInstance(bytes, 64);
+		try {
+			out.writeUInt32NoTag(LEVEL);
+			out.writeInt64NoTag(this.accessed.toEpochMilli());
+			out.writeSInt64NoTag(this.timeout.toSeconds());
+			out.writeUInt32NoTag(this.timeout.toNanosPart());
+			out.writeUInt32NoTag(this.priority.code());
+			out.writeUInt32NoTag(this.indexes.size());
+			for (String index : this.indexes) {
+				out.writeStringNoTag(index);
+			}
+			out.writeUInt32NoTag(this.dataBytes);
+			out.writeFixed64NoTag(this.dataDigest);
+			out.flush();
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		return bytes.toByteString();
+	}
+
+	/** Returns {@code null} if the value is malformed. Fails for another format. */
+	static @Nullable SessionAccess decode(ByteString key, ByteString value) {
+		CodedInputStream in = value.newCodedInput();
+		try {
+			KeyFormats.require(LEVEL, in.readUInt32(), "The session", key);
+			Instant accessed = Instant.ofEpochMilli(in.readInt64());
+			Duration timeout = Duration.ofSeconds(in.readSInt64(), in.readUInt32());
+			EvictionPriority priority = EvictionPriority.of(in.readUInt32());
+			Set<String> indexes = new HashSet<>();
+			for (int left = in.readUInt32(); left > 0; left--) {
+				indexes.add(in.readString());
+			}
+			return new SessionAccess(accessed, timeout, priority, indexes, in.readUInt32(), in.readFixed64());
+		}
+		catch (IOException | ArithmeticException ex) {
+			return null;
+		}
+	}
+
+}

@@ -1,0 +1,210 @@
+package dev.kvserver.spring.session;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.budget.WriteCost;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+
+/**
+ * One attempt to store a version of a session. It always writes the access key, and the
+ * data key only if that needs another value or lease.
+ * <p>
+ * All keys of a session share a lease, which deletes them if no instance does. It lasts
+ * about one timeout longer than the session, so that accesses only have to replace it
+ * once in that time.
+ * <p>
+ * {@link SessionEvents} only sees deletions. So a new session that has to be announced is
+ * also written to a key that is deleted right afterwards. And the data key of a former id
+ * is emptied before it is deleted, which would otherwise be a logout.
+ * {@link SessionCounts} sees no values, and needs a second key.
+ */
+final class SessionWrite {
+
+	/** A larger session would not fit into a request twice, with the default limit. */
+	private static final int ANNOUNCED_BYTES_MAX = 750 * 1024;
+
+	private static final Duration LEASE_MARGIN_MAX = Duration.ofDays(365);
+
+	/** The ends of leases are rounded to this part of the margin, so they are shared. */
+	private static final int STEPS_PER_MARGIN = 16;
+
+	private final SessionStore store;
+
+	private final ClientContext client;
+
+	private final SessionKeys keys;
+
+	private final @Nullable StoredSession current;
+
+	private final SessionRecord next;
+
+	/** {@code null} if the data key stays as it is. */
+	private final @Nullable ByteString data;
+
+	private final SessionAccess access;
+
+	private final ByteString accessValue;
+
+	/** The lease in the request that was sent last, 0 for none. */
+	private volatile long lease;
+
+	SessionWrite(SessionStore store, @Nullable StoredSession current, SessionRecord next) {
+		this.store = store;
+		this.client = store.client();
+		this.keys = store.keys();
+		this.current = current;
+		this.next = next;
+		if (current != null && next.isAccessOf(current.content()) && keepsLease(current, next)
+				&& current.data().currentSecret()) {
+			this.data = null;
+			this.access = next.access(current.data().bytes(), current.data().digest());
+		}
+		else {
+			this.data = encrypt(this.keys.data(next.id()), next.encode());
+			this.access = next.access(this.data.size(), SessionAccess.digest(this.data));
+		}
+		this.accessValue = encrypt(this.keys.access(next.id()), this.access.encode());
+	}
+
+	private static boolean keepsLease(StoredSession current, SessionRecord next) {
+		Instant leaseEnd = DeadlineLeases.deadline(current.data().lease());
+		return next.timeout().equals(current.content().timeout())
+				&& ((leaseEnd != null) ? !leaseEnd.isBefore(next.end()) : next.end().equals(Instant.MAX));
+	}
+
+	private ByteString encrypt(String key, ByteString plaintext) {
+		return this.client.encryption().encrypt(Keys.of(key), plaintext);
+	}
+
+	CompletableFuture<@Nullable StoredSession> commit(SessionStore.Retry retry) {
+		return this.store.budget()
+			.write(cost(), this::sendWithLease)
+			.thenCompose((response) -> response.getSucceeded() ? written(response.getHeader().getRevision())
+					: refused(response, retry));
+	}
+
+	private WriteCost cost() {
+		int small = this.accessValue.size();
+		int indexes = this.next.indexes().size();
+		if (this.data == null) {
+			return new WriteCost(0, small, small);
+		}
+		if (this.current == null) {
+			return new WriteCost(2L + indexes, (long) small + this.data.size(), 0);
+		}
+		return new WriteCost(Math.max(0, indexes - this.current.content().indexes().size()),
+				(long) small + this.data.size(), (long) small + this.current.data().bytes());
+	}
+
+	private CompletableFuture<TxnResponse> sendWithLease() {
+		if (this.current != null && keepsLease(this.current, this.next)) {
+			return send(this.current.data().lease());
+		}
+		if (this.next.end().equals(Instant.MAX)) {
+			return send(0);
+		}
+		long margin = Math.max(1, Math.min(this.next.timeout().toSeconds(), LEASE_MARGIN_MAX.toSeconds()));
+		long step = Math.max(1, Long.highestOneBit(margin / STEPS_PER_MARGIN));
+		Instant leaseEnd = Instant.ofEpochSecond((this.next.end().getEpochSecond() + margin) / step * step);
+		return this.client.expiring().writeAsync(leaseEnd, this.access.dataBytes(), (shared) -> send(shared.id()));
+	}
+
+	private CompletableFuture<TxnResponse> send(long leaseId) {
+		this.lease = leaseId;
+		TxnRequest.Builder txn = (this.current != null) ? this.store.ifUnchanged(this.current)
+				: TxnRequest.newBuilder();
+		txn.addSuccess(put(this.keys.access(this.next.id()), this.accessValue));
+		if (this.data == null) {
+			// Without the reads, the request usually fits into one sector of the log.
+			txn.clearFailure();
+			// If a lost attempt has stored the access, the next one finds nothing to do.
+			return this.client.repeat(() -> this.client.txnAsync(txn.build()));
+		}
+		txn.addSuccess(put(this.keys.data(this.next.id()), this.data));
+		addIndexes(txn);
+		// Each encryption differs, and nobody else knows a new id yet.
+		if (this.current != null && !hasNewId()) {
+			return this.client.txnOnceAsync(txn.build(), new WriteEvidence(this.current.accessRevision(), true));
+		}
+		addNewId(txn);
+		return this.client.txnOnceAsync(txn.build(), WriteEvidence.PRESENT);
+	}
+
+	private RequestOp put(String key, ByteString value) {
+		return Requests.putOp(Keys.of(key), value, this.lease);
+	}
+
+	private boolean hasNewId() {
+		return this.current == null || !this.current.content().id().equals(this.next.id());
+	}
+
+	private void addIndexes(TxnRequest.Builder txn) {
+		List<String> before = (this.current != null) ? this.keys.indexes(this.current.content()) : List.of();
+		List<String> after = this.keys.indexes(this.next);
+		boolean moves = this.current == null || this.current.data().lease() != this.lease;
+		before.stream()
+			.filter((index) -> !after.contains(index))
+			.forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
+		after.stream()
+			.filter((index) -> moves || !before.contains(index))
+			.forEach((index) -> txn.addSuccess(put(index, ByteString.EMPTY)));
+	}
+
+	private void addNewId(TxnRequest.Builder txn) {
+		ByteString key = Keys.of(this.keys.data(this.next.id()));
+		txn.addCompare(Requests.modifiedAt(key, 0)).addFailure(Requests.getOp(key));
+		if (this.current != null) {
+			txn.addSuccess(Requests.deleteOp(Keys.of(this.keys.access(this.current.content().id()))));
+		}
+		SessionRecord announced = (this.access.dataBytes() <= ANNOUNCED_BYTES_MAX) ? this.next
+				: this.next.withoutAttributes();
+		for (String temporary : temporaryKeys()) {
+			txn.addSuccess(
+					put(temporary, (this.current == null) ? encrypt(temporary, announced.encode()) : ByteString.EMPTY));
+		}
+	}
+
+	private List<String> temporaryKeys() {
+		if (this.current == null) {
+			return this.store.settings().createdEvents() ? List.of(this.keys.announcement(this.next.id())) : List.of();
+		}
+		String former = this.current.content().id();
+		return hasNewId() ? List.of(this.keys.data(former), this.keys.former(former)) : List.of();
+	}
+
+	private CompletableFuture<@Nullable StoredSession> written(long revision) {
+		long created = (this.current == null || hasNewId()) ? revision : this.current.data().createRevision();
+		StoredSession.Data state = (this.current != null && this.data == null) ? this.current.data()
+				: new StoredSession.Data(created, revision, this.lease, this.access.dataBytes(),
+						this.access.dataDigest(), true);
+		StoredSession stored = new StoredSession(this.next, revision, state);
+		List<String> temporary = temporaryKeys();
+		return temporary.isEmpty() ? CompletableFuture.completedFuture(stored)
+				: this.store.temporaryKeys().delete(temporary.toArray(String[]::new)).thenApply((ended) -> stored);
+	}
+
+	private CompletableFuture<@Nullable StoredSession> refused(TxnResponse response, SessionStore.Retry retry) {
+		if (this.data == null) {
+			return this.store.find(this.next.id()).thenCompose(retry::with);
+		}
+		if (hasNewId()
+				&& response.getResponses(response.getResponsesCount() - 1).getResponseRange().getKvsCount() > 0) {
+			throw new IllegalStateException("The SessionIdGenerator has returned the id of another session");
+		}
+		return retry.with((this.current != null) ? this.store.decode(response) : null);
+	}
+
+}
