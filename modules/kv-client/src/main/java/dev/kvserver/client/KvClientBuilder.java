@@ -11,8 +11,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Checks;
@@ -32,6 +30,7 @@ import dev.kvserver.client.internal.namespace.NamespacedKvStore;
 import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.transport.GrpcKvStore;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link KvClient}. Not thread-safe. */
 public final class KvClientBuilder {

@@ -16,7 +16,6 @@ import java.util.function.UnaryOperator;
 import com.google.protobuf.ByteString;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;

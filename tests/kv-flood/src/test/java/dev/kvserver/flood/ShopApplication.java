@@ -10,10 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
-import io.github.bucket4j.BucketConfiguration;
-import io.github.bucket4j.distributed.proxy.ProxyManager;
-import jakarta.servlet.http.HttpSession;
-
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.queue.KvClaim;
@@ -22,6 +18,10 @@ import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.leader.KvLeadership;
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import jakarta.servlet.http.HttpSession;
+
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.Cacheable;

@@ -16,10 +16,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
@@ -51,6 +47,9 @@ import dev.kvserver.proto.etcdserverpb.ResponseOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The keys of a {@link KvQueue}. Thread-safe.

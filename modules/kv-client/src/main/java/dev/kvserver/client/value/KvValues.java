@@ -13,10 +13,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
@@ -42,6 +38,9 @@ import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A view of all keys with a prefix, whose values have one type. A {@link KvCodec}

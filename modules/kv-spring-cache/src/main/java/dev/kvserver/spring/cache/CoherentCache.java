@@ -14,7 +14,6 @@ import dev.kvserver.spring.cache.CacheLoads.Load;
 import dev.kvserver.spring.cache.CacheLoads.Loaded;
 import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueRetrievalException;
 import org.springframework.cache.Cache.ValueWrapper;

@@ -2,13 +2,13 @@ package dev.kvserver.spring.cache;
 
 import java.util.function.Function;
 
-import io.micrometer.core.instrument.binder.MeterBinder;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.BudgetedFeature;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import io.micrometer.core.instrument.binder.MeterBinder;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

@@ -11,8 +11,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.budget.BudgetKind;
@@ -23,6 +21,7 @@ import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvLocalState;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;

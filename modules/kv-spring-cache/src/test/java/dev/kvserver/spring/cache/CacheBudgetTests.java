@@ -5,10 +5,6 @@ import java.util.Collections;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.Budgets;
@@ -19,6 +15,10 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.cache.Instances.Instance;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;

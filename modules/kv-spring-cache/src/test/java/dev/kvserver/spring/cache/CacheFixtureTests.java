@@ -13,14 +13,14 @@ import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.SimpleKey;
 
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.FormatFixtures;
-import org.springframework.cache.Cache;
-import org.springframework.cache.interceptor.SimpleKey;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

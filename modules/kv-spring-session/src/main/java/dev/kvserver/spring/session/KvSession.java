@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.spring.session.SessionRecord.Assigned;
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.Session;

@@ -7,8 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
-import io.micrometer.core.instrument.binder.MeterBinder;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.value.KvCodec;
@@ -16,6 +14,8 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.internal.sharing.BudgetedFeature;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import io.micrometer.core.instrument.binder.MeterBinder;
+
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;

@@ -8,10 +8,6 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Keys;
@@ -22,6 +18,9 @@ import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.Session;
 import org.springframework.session.events.AbstractSessionEvent;

@@ -2,12 +2,11 @@ package dev.kvserver.spring.session;
 
 import java.time.Duration;
 
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.watch.KvWatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.client.watch.KvWatch;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 

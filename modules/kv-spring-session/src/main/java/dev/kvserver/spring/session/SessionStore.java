@@ -17,11 +17,6 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
@@ -43,6 +38,10 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.spring.session.SessionRecord.Assigned;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes sessions for both repositories. Thread-safe; no method blocks.

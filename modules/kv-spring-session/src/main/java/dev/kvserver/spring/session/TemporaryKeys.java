@@ -2,15 +2,14 @@ package dev.kvserver.spring.session;
 
 import java.util.concurrent.CompletableFuture;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the keys that are left when a session is announced, is deleted or gets a new

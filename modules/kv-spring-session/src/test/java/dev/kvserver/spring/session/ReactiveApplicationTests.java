@@ -3,6 +3,12 @@ package dev.kvserver.spring.session;
 import java.time.Duration;
 import java.util.Objects;
 
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.HeldCall;
+import dev.kvserver.spring.boot.test.KvMethod;
+import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,12 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvNoMajorityException;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
-import dev.kvserver.spring.boot.test.HeldCall;
-import dev.kvserver.spring.boot.test.KvMethod;
-import dev.kvserver.spring.boot.test.TestKv;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;

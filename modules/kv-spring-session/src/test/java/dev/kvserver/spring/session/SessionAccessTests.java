@@ -30,6 +30,7 @@ import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKvExtension;
+
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;

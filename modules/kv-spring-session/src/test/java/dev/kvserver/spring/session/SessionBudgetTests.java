@@ -10,11 +10,6 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
@@ -24,6 +19,11 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;

@@ -8,6 +8,13 @@ import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
+import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.servlet.http.HttpSessionEvent;
@@ -17,14 +24,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
-import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
-import dev.kvserver.spring.boot.test.TestKvExtension;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;

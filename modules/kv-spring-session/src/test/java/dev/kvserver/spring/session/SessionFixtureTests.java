@@ -6,6 +6,8 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.springframework.session.FlushMode;
+import org.springframework.session.SaveMode;
 
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
@@ -14,8 +16,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.testing.FormatFixtures;
-import org.springframework.session.FlushMode;
-import org.springframework.session.SaveMode;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.testing.DecoderFuzzing;
 

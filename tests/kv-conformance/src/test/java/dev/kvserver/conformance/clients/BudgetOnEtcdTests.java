@@ -5,12 +5,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
@@ -26,6 +20,11 @@ import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;

@@ -12,6 +12,7 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.session.KvSession;
 import dev.kvserver.spring.session.SessionSettings;
 import dev.kvserver.spring.session.SessionStore;
+
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
 

@@ -8,7 +8,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;

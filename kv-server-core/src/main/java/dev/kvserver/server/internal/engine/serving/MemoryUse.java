@@ -7,13 +7,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.report.KvMemoryStatus;
+import org.jspecify.annotations.Nullable;
 
 /** Reads how much of its memory plan a server uses. Any thread; does not block. */
 public final class MemoryUse {

@@ -1,12 +1,11 @@
 package dev.kvserver.server.internal.replication.consensus;
 
 import com.google.protobuf.Message;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the requests of all members into one durable order and passes them to the

@@ -5,8 +5,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.internal.ReceiptFields;
 import dev.kvserver.api.internal.SpaceFields;
@@ -42,6 +40,7 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the KV requests of the gRPC service and of the embedded store: validates a

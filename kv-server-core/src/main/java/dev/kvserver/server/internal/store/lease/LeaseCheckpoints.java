@@ -5,12 +5,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.server.internal.store.lease.PendingRenewals.PendingRenewal;
 import dev.kvserver.server.internal.support.loop.Agent;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Logs the remaining time of long leases, so that they do not start with their full TTL

@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.support.loop.Agent;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The work of the lease thread: it starts the time of new leases, finds expired ones,

@@ -14,14 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.metrics.LeaseMetrics;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All leases with their keys and remaining time.

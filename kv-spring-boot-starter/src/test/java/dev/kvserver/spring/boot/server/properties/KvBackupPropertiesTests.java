@@ -7,16 +7,6 @@ import java.time.Duration;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
@@ -34,6 +24,15 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfigu
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
 import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;

@@ -5,9 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
 
 import com.google.protobuf.ByteString;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.SpaceFields;
@@ -17,6 +14,8 @@ import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.spacepb.SpaceLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Measures the keys with a prefix, and the limits of the store. Our server reports both

@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.spacepb.SpaceLimit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One measurement of a budget. The limit applies to the heap and to the quota of the

@@ -3,7 +3,6 @@ package dev.kvserver.client.internal.encryption;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.testing.DecoderFuzzing;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -13,6 +13,7 @@ import dev.kvserver.spring.boot.internal.sharing.BudgetedFeature;
 import dev.kvserver.spring.boot.internal.sharing.ConditionalOnMissingOrWrappingBean;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

@@ -19,6 +19,7 @@ import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.listener.KvQueueListener;
 import dev.kvserver.spring.boot.properties.KvLeaderProperties;
 import dev.kvserver.spring.boot.properties.KvLockProperties;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.LazyInitializationExcludeFilter;

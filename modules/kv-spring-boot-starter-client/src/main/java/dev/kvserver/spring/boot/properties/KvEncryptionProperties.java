@@ -3,7 +3,6 @@ package dev.kvserver.spring.boot.properties;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**

@@ -33,6 +33,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.Postgres;
+
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;

@@ -9,10 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.KvDataDirectory;
@@ -37,6 +33,10 @@ import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.FileSystemUtils;

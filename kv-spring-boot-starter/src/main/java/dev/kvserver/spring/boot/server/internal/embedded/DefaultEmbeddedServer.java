@@ -5,11 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-import io.grpc.ClientInterceptor;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -18,6 +13,10 @@ import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
 import dev.kvserver.spring.boot.internal.sharing.SharedStoreCheck;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import io.grpc.ClientInterceptor;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 
 /** Connects the beans of the client to the embedded server. */

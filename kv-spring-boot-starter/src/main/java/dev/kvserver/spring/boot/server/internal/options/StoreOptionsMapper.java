@@ -7,6 +7,7 @@ import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties.StoreType;
+
 import org.springframework.util.StringUtils;
 
 /** Decides where the data is kept: in a database, in a directory or in memory. */

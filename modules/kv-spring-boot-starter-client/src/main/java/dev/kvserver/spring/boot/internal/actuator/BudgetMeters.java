@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.Budgets;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -13,9 +16,6 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.Budgets;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;

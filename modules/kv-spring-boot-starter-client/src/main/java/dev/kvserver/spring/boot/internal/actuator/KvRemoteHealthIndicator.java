@@ -3,12 +3,12 @@ package dev.kvserver.spring.boot.internal.actuator;
 import java.util.concurrent.ExecutionException;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.internal.config.SecretCheck;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;

@@ -9,14 +9,14 @@ import java.util.List;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.StringUtils;
 
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.util.StringUtils;
 
 /**
  * Determines the secrets of the client. Properties from the store are ignored, also in

@@ -12,6 +12,7 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
+
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;

@@ -7,10 +7,6 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-import io.grpc.netty.NettySslContextChannelCredentials;
-import io.netty.handler.ssl.SslContext;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
@@ -21,6 +17,9 @@ import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
+import io.grpc.netty.NettySslContextChannelCredentials;
+import io.netty.handler.ssl.SslContext;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;

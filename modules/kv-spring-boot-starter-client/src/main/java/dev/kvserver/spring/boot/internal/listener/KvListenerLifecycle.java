@@ -10,6 +10,7 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
+
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;

@@ -9,13 +9,6 @@ import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
@@ -41,6 +34,13 @@ import dev.kvserver.spring.boot.internal.config.EncryptionSecretsTests.Cards;
 import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.testing.KeyLayoutPage;
+import io.grpc.MethodDescriptor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
