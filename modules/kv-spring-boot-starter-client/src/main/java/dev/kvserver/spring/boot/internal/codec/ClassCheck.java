@@ -9,10 +9,10 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -37,11 +37,15 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.jsontype.TypeDeserializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.jsontype.impl.SimpleNameIdResolver;
+import tools.jackson.databind.jsontype.impl.TypeNameIdResolver;
 import tools.jackson.databind.ser.AnyGetterWriter;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.PropertyWriter;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
+
+import org.springframework.util.ClassUtils;
 
 /**
  * Refuses a type with state that Jackson does not write, or cannot read back. It follows
@@ -172,20 +176,31 @@ final class ClassCheck {
 					&& (holder == null || this.annotations.findPolymorphicTypeInfo(this.config, holder) == null)) {
 				return false;
 			}
+			boolean concrete = !type.isAbstract();
 			for (NamedType subtype : this.config.getSubtypeResolver()
 				.collectAndResolveSubtypesByClass(this.config, holder, type)) {
 				if (type.isTypeOrSuperTypeOf(subtype.getType())) {
 					visit(this.writing.constructSpecializedType(type, subtype.getType()), holder);
+					concrete |= !Modifier.isAbstract(subtype.getType().getModifiers());
 				}
 			}
+			if (!concrete && needsKnownSubtypes(this.reading.findTypeDeserializer(type))) {
+				this.problems.add("Jackson knows no subtype of " + type.getRawClass().getName()
+						+ ". List them with @JsonSubTypes, or seal the type");
+			}
 			return true;
+		}
+
+		private static boolean needsKnownSubtypes(@Nullable TypeDeserializer ids) {
+			return ids != null && !ids.hasDefaultImpl() && (ids.getTypeIdResolver() instanceof TypeNameIdResolver
+					|| ids.getTypeIdResolver() instanceof SimpleNameIdResolver);
 		}
 
 		private void checkObject(JavaType type, ValueDeserializer<?> reader, @Nullable AnnotatedMember holder) {
 			String name = type.getRawClass().getName();
 			if (reader instanceof AbstractDeserializer) {
 				this.problems.add("Jackson cannot create a " + name + ", which is abstract. Declare a class, or "
-						+ "name the subtypes with @JsonTypeInfo");
+						+ "name the subtypes with @JsonTypeInfo and @JsonSubTypes");
 				return;
 			}
 			ValueSerializer<?> writer = this.writing.findValueSerializer(type);
@@ -244,7 +259,11 @@ final class ClassCheck {
 				}
 			}
 			for (BeanPropertyDefinition property : missing) {
-				if (!withoutField.remove(property.getField().getRawType())) {
+				Class<?> field = property.getField().getRawType();
+				Optional<Class<?>> accessor = withoutField.stream()
+					.filter((each) -> ClassUtils.isAssignable(each, field))
+					.findFirst();
+				if (!withoutField.remove(field) && !accessor.map(withoutField::remove).orElse(false)) {
 					report(property,
 							(written.containsKey(property.getName()) ? "cannot be read back" : "is not written")
 									+ ". Annotate it with @JsonProperty");

@@ -27,7 +27,6 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
-import dev.kvserver.client.value.KvCodec;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +41,7 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 import tools.jackson.databind.util.StdConverter;
 
+import dev.kvserver.client.value.KvCodec;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.ProblemDetail;
@@ -90,7 +90,8 @@ class ClassCheckTests {
 				new Snake("a", "b"), new Derived(1), new NonEmpty(), new Lazy(), new Flat(1, new Item("a", 1)),
 				with(new Open(), (it) -> it.set("a", 1)), new Row(1, 2), with(new Fields(), (it) -> it.count = 1),
 				new Login(), new Narrow(new Reading(1)), with(new Names(), (it) -> it.add("a")),
-				with(new MendedCart(), (it) -> it.getItems().add("a")), new Nothing());
+				with(new MendedCart(), (it) -> it.getItems().add("a")), new Nothing(),
+				with(new Boxed(), (it) -> it.setActive(true)));
 	}
 
 	@ParameterizedTest
@@ -115,7 +116,8 @@ class ClassCheckTests {
 				arguments(new Wide(new Reading(1)), "@JsonTypeInfo"),
 				arguments(new Keyed(Map.of(new Item("a", 1), 1)), "Key deserializer"),
 				arguments(new Zoo(with(new Cat(), (it) -> it.lives = 1)), "'lives'"),
-				arguments(DataSize.ofBytes(1), "DataSize"), arguments(ResponseEntity.ok("a"), "Jackson"),
+				arguments(new Unlisted(new Kind(1)), "knows no subtype"), arguments(DataSize.ofBytes(1), "DataSize"),
+				arguments(ResponseEntity.ok("a"), "Jackson"),
 				arguments(BitSet.valueOf(new long[] { 1 }), "reads nothing"));
 	}
 
@@ -178,6 +180,31 @@ class ClassCheckTests {
 			this.isLocked = value;
 		}
 
+	}
+
+	static class Boxed {
+
+		private Boolean isActive = false;
+
+		public boolean isActive() {
+			return this.isActive;
+		}
+
+		public void setActive(boolean value) {
+			this.isActive = value;
+		}
+
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+	interface WithoutSubtypes {
+
+	}
+
+	record Kind(int size) implements WithoutSubtypes {
+	}
+
+	record Unlisted(WithoutSubtypes kind) {
 	}
 
 	static class Prefixed {
