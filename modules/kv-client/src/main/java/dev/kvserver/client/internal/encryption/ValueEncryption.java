@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
@@ -57,6 +58,8 @@ public final class ValueEncryption {
 
 	private volatile boolean expected;
 
+	private volatile Predicate<String> leftover = (fingerprint) -> false;
+
 	/** Done when no operation waits for the gate. Written under the lock of this. */
 	private volatile CompletableFuture<?> held = CompletableFuture.completedFuture(true);
 
@@ -86,6 +89,16 @@ public final class ValueEncryption {
 	/** Returns the fingerprint of the current secret, and those of the previous ones. */
 	public List<String> fingerprints() {
 		return cipher().fingerprints();
+	}
+
+	/** Returns the fingerprints that belong in the store, which leftovers do not. */
+	public List<String> fingerprintsToRecord() {
+		return fingerprints().stream().filter(this.leftover.negate()).toList();
+	}
+
+	/** Sets which fingerprints are of previous secrets that nobody has configured. */
+	public void setLeftover(Predicate<String> leftover) {
+		this.leftover = leftover;
 	}
 
 	/** Sets what decides about the secrets. Without a gate, they can always be used. */

@@ -1,5 +1,8 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
@@ -90,12 +93,14 @@ public final class KvClientAutoConfiguration {
 		if (Threading.VIRTUAL.isActive(environment)) {
 			builder.executor(new VirtualThreadTaskExecutor("kv-client-listener-"));
 		}
-		builder.secrets(() -> EncryptionSecrets.resolve(environment, defaultSecret(store, details, context)));
+		Set<String> leftovers = ConcurrentHashMap.newKeySet();
+		builder.secrets(
+				() -> EncryptionSecrets.resolve(environment, defaultSecret(store, details, context), leftovers::add));
 		tracer.ifAvailable(builder::tracer);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		KvClient client = builder.build();
-		if (EncryptionSecrets.isConfigured(environment)) {
-			// Otherwise, an instance without the secret could be the first to record one.
+		KvClient.contextOf(client).encryption().setLeftover(leftovers::contains);
+		if (EncryptionSecrets.mustBeRecorded(environment)) {
 			KvClient.contextOf(client).encryption().expectUse();
 		}
 		return client;

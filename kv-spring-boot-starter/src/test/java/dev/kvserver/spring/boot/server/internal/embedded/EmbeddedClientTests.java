@@ -173,6 +173,25 @@ class EmbeddedClientTests {
 			.run((context) -> assertThat(cards(context).get("a")).isEqualTo("private"));
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void fileOfAGeneratedSecretAdmitsNoWrongInstance(boolean generatedFirst, @TempDir Path data) {
+		String secret = "0123456789abcdef0123456789abcdef";
+		ApplicationContextRunner none = this.contextRunner.withBean(Wallet.class)
+			.withPropertyValues("kv.server.store.data-dir=" + data);
+		ApplicationContextRunner right = none.withPropertyValues("kv.encryption.secret=" + secret);
+		ContextConsumer<AssertableApplicationContext> reads = (context) -> assertThat(cards(context).get("a"))
+			.isEqualTo("100");
+		ContextConsumer<AssertableApplicationContext> refused = (context) -> assertThat(context).getFailure()
+			.hasStackTraceContaining("secret-fingerprints/");
+		(generatedFirst ? none : right).run((context) -> cards(context).put("a", "100"));
+		none.run(generatedFirst ? reads : refused);
+		right.run(reads);
+		none.run(refused);
+		none.withPropertyValues("kv.encryption.secret=wrong" + secret).run(refused);
+		none.withPropertyValues("kv.encryption.previous-secrets=" + secret).run(reads);
+	}
+
 	@Test
 	void generatedSecretStaysReadableWhenAnotherIsConfigured(@TempDir Path data) throws IOException {
 		Path file = data.resolve("encryption-secret");

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -40,9 +41,11 @@ public final class EncryptionSecrets {
 	 * generated earlier is one of those for as long as its file exists.
 	 * @param environment the properties
 	 * @param generated provides the secret to use if none is configured
+	 * @param leftovers receives the fingerprint of a previous secret that only a file has
 	 * @throws InvalidPropertiesException if there is none, or one is not safe
 	 */
-	public static List<String> resolve(ConfigurableEnvironment environment, DefaultSecret generated) {
+	public static List<String> resolve(ConfigurableEnvironment environment, DefaultSecret generated,
+			Consumer<String> leftovers) {
 		Binder binder = ImportPolicyPostProcessor.binderWithoutStore(environment);
 		KvEncryptionProperties properties = properties(environment);
 		List<String> secrets = new ArrayList<>();
@@ -62,7 +65,7 @@ public final class EncryptionSecrets {
 							+ "variable KV_ENCRYPTION_SECRET.");
 		}
 		properties.getPreviousSecrets().forEach((previous) -> add(secrets, PREVIOUS, previous));
-		generated.secretFiles().forEach((file) -> addGenerated(secrets, file));
+		generated.secretFiles().forEach((file) -> addGenerated(secrets, file, leftovers));
 		if (secrets.size() > ValueEncryption.SECRETS_MAX) {
 			throw new InvalidPropertiesException("There are more than " + ValueEncryption.SECRETS_MAX + " secrets.",
 					"Remove the oldest ones from '" + PREVIOUS + "'.");
@@ -70,9 +73,16 @@ public final class EncryptionSecrets {
 		return secrets;
 	}
 
-	/** Whether the application has a secret that serves nothing but encryption. */
-	public static boolean isConfigured(ConfigurableEnvironment environment) {
-		return StringUtils.hasText(properties(environment).getSecret());
+	/**
+	 * Whether the start records the secrets even if nothing uses them. Otherwise, an
+	 * instance without the secret could be the first, or the store could miss a rotation.
+	 */
+	public static boolean mustBeRecorded(ConfigurableEnvironment environment) {
+		KvEncryptionProperties properties = properties(environment);
+		Binder binder = ImportPolicyPostProcessor.binderWithoutStore(environment);
+		return StringUtils.hasText(properties.getSecret())
+				|| properties.getPreviousSecrets().stream().anyMatch(StringUtils::hasText)
+				|| StringUtils.hasText(binder.bind("kv.cluster.previous-secret", String.class).orElseGet(() -> ""));
 	}
 
 	/** Returns the properties as they are without those from the store. */
@@ -81,7 +91,7 @@ public final class EncryptionSecrets {
 			.bindOrCreate("kv.encryption", KvEncryptionProperties.class);
 	}
 
-	private static void addGenerated(List<String> secrets, Path file) {
+	private static void addGenerated(List<String> secrets, Path file, Consumer<String> leftovers) {
 		if (!Files.exists(file)) {
 			return;
 		}
@@ -89,6 +99,7 @@ public final class EncryptionSecrets {
 			String secret = ValueEncryption.requireStrong(Files.readString(file));
 			if (!secrets.contains(secret)) {
 				secrets.add(secret);
+				leftovers.accept(ValueEncryption.fingerprint(secret));
 				logger.warn("The generated secret in " + file + " is a previous secret now, which can still read and "
 						+ "forge values. Instances without this file need its content in '" + PREVIOUS + "'. Delete "
 						+ "the file when all values have been rewritten or have expired");

@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.internal.config;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,16 +30,18 @@ import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 
 /**
- * Compares the secrets of a client with the fingerprints in the store. An instance is
- * admitted if it has one of these secrets, or if the store has none. It then stores its
- * own, unless it only has previous ones: an old instance that restarts during a rollout
- * must not make the store forget the new secret.
+ * Compares the secrets of a client with the fingerprints in the store. An instance stores
+ * its own if it has the current secret, which is the first, or if the store has none. One
+ * that has nothing but previous secrets is admitted without a write, since old instances
+ * restart during a rollout. Any other is refused. A generated secret that is left over in
+ * its file is not stored, since every start with that file has it, however wrong it is.
  *
  * <pre>
  * stored     instance   stored afterwards
  * (none)     old        old
  * old        new old    new old
  * new old    old        new old
+ * new old    other old  (refused)
  * new old    new        new
  * new        old        (refused)
  * </pre>
@@ -144,7 +145,9 @@ final class FingerprintGate implements SecretGate {
 	private void failed(List<String> own, KvException cause) {
 		if (cause.code() == Status.Code.PERMISSION_DENIED) {
 			logger.warn("A wrong secret can go unnoticed: " + cause.getMessage()
-					+ ". Let this application read and write the key '" + this.key.toStringUtf8() + "'");
+					+ ". Let this application read and write the key '" + this.key.toStringUtf8()
+					+ "'. If it can only read the key, it cannot finish replacing a secret: it is refused "
+					+ "once the previous secret is removed");
 			this.verdict.complete(true);
 			return;
 		}
@@ -159,6 +162,7 @@ final class FingerprintGate implements SecretGate {
 	private void compareAndRecord(List<String> own) {
 		// No later start could have a secret that ends with this process.
 		boolean temporary = own.get(0).equals(ValueEncryption.fingerprint(GeneratedSecrets.ofProcess()));
+		List<String> recorded = this.client.encryption().fingerprintsToRecord();
 		while (true) {
 			RangeResponse response = this.client.range(Requests.range(this.key));
 			KeyValue found = (response.getKvsCount() > 0) ? response.getKvs(0) : KeyValue.getDefaultInstance();
@@ -167,14 +171,15 @@ final class FingerprintGate implements SecretGate {
 				.limit(ValueEncryption.SECRETS_MAX)
 				.map(MatchResult::group)
 				.toList();
-			if (!stored.isEmpty() && Collections.disjoint(stored, own) && !this.discarded.contains(stored.get(0))) {
+			boolean mayReplace = stored.isEmpty() || own.contains(stored.get(0))
+					|| this.discarded.contains(stored.get(0));
+			if (!mayReplace && !stored.containsAll(recorded)) {
 				throw refusal(stored.get(0));
 			}
-			boolean onlyPrevious = stored.containsAll(own) && !own.contains(stored.get(0));
-			if (temporary || onlyPrevious || stored.equals(own)) {
+			if (temporary || !mayReplace || stored.equals(recorded)) {
 				return;
 			}
-			if (replace(found, own)) {
+			if (replace(found, recorded)) {
 				stored.stream()
 					.filter((each) -> !own.contains(each))
 					.forEach((each) -> logger.warn("This instance lacks the earlier secret with the fingerprint " + each
@@ -205,14 +210,15 @@ final class FingerprintGate implements SecretGate {
 
 	private InvalidPropertiesException refusal(String current) {
 		return new InvalidPropertiesException(
-				"This instance has none of the secrets whose fingerprints are in the key '" + this.key.toStringUtf8()
+				"This instance lacks the secret whose fingerprint is the first in the key '" + this.key.toStringUtf8()
 						+ "'.",
 				"Set 'kv.encryption.secret' to the secret of the application, or add that one to "
 						+ "'kv.encryption.previous-secrets'. It may be an earlier 'kv.cluster.secret', or the content "
 						+ "of the file 'encryption-secret' in the data directory of the first server. If the key "
 						+ "belongs to another application, give this one its own 'spring.application.name'. "
-						+ "If the secret is lost, set 'kv.encryption.discard-fingerprints=" + current
-						+ "', which ends all sessions, and leaves the encrypted values unreadable.");
+						+ "If the secret is lost, or an instance with a wrong secret has recorded it, stop the "
+						+ "instances that have it, and set 'kv.encryption.discard-fingerprints=" + current
+						+ "'. Sessions and encrypted values that need that secret become unreadable.");
 	}
 
 }

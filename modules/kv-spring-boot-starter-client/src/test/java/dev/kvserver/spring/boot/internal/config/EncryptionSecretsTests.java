@@ -44,6 +44,11 @@ class EncryptionSecretsTests {
 				KvListenerAutoConfiguration.class, KvClientMetricsAutoConfiguration.class))
 		.withPropertyValues("kv.client.request-timeout=1m");
 
+	private static List<String> resolve(MockEnvironment environment) {
+		return EncryptionSecrets.resolve(environment, () -> SECRET, (leftover) -> {
+		});
+	}
+
 	private static KvValues<String> cards(ApplicationContext context) {
 		return KvValues.of(context.getBean(KvClient.class), "cards/", KvCodec.text()).encrypted();
 	}
@@ -52,10 +57,10 @@ class EncryptionSecretsTests {
 	void propertyPrecedesTheClusterAndTheGeneratedSecret() {
 		MockEnvironment environment = new MockEnvironment().withProperty("kv.cluster.secret", "a" + SECRET)
 			.withProperty("kv.cluster.previous-secret", "b" + SECRET);
-		assertThat(EncryptionSecrets.resolve(environment, () -> SECRET)).containsExactly("a" + SECRET, "b" + SECRET);
+		assertThat(resolve(environment)).containsExactly("a" + SECRET, "b" + SECRET);
 		environment.setProperty("kv.encryption.secret", "c" + SECRET + "\n");
 		environment.setProperty("kv.encryption.previous-secrets", "d" + SECRET);
-		List<String> secrets = EncryptionSecrets.resolve(environment, () -> SECRET);
+		List<String> secrets = resolve(environment);
 		assertThat(secrets).containsExactly("c" + SECRET, "d" + SECRET)
 			.allSatisfy((secret) -> assertThat(
 					new SecretSanitizer(environment).apply(new SanitizableData(null, "command", "app " + secret))
@@ -67,7 +72,7 @@ class EncryptionSecretsTests {
 	@CsvSource({ "hunter2, too weak", "${A_VARIABLE_WITH_A_LONG_NAME_THAT_IS_NOT_SET}, placeholder" })
 	void unsafeSecretIsRefusedAndNotShown(String secret, String reason) {
 		MockEnvironment environment = new MockEnvironment().withProperty("kv.encryption.secret", secret);
-		assertThatException().isThrownBy(() -> EncryptionSecrets.resolve(environment, () -> SECRET))
+		assertThatException().isThrownBy(() -> resolve(environment))
 			.withMessageContainingAll("kv.encryption.secret", reason)
 			.withMessageNotContaining(secret);
 	}
@@ -83,11 +88,14 @@ class EncryptionSecretsTests {
 	@Test
 	void storeCannotSetASecretThroughAPlaceholder() throws InterruptedException {
 		try (ConfigurableApplicationContext context = ImportingApplication.run("spring.config.import=optional:kv:",
-				"kv.encryption.previous-secrets=${shop.secret}")) {
+				"kv.encryption.previous-secrets=${shop.secret:}")) {
 			context.getBean(KvClient.class).put("config/orders/shop/secret", SECRET);
 			assertThat(context.getBean(ImportingApplication.class).nextChange()).contains("shop.secret");
-			assertThatException().isThrownBy(() -> cards(context)).withMessageContaining("outside of the store");
+			assertThat(context.getEnvironment().getProperty("kv.encryption.previous-secrets")).isEqualTo(SECRET);
+			assertThat(KvClient.contextOf(context.getBean(KvClient.class)).encryption().hasPreviousSecrets()).isFalse();
 		}
+		this.runner.withPropertyValues("kv.encryption.previous-secrets=${shop.secret}")
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("outside of the store"));
 	}
 
 	@Test

@@ -118,9 +118,49 @@ class SecretCheckTests {
 	@Test
 	void abandonedRotationCanBeFollowedByAnother() {
 		ApplicationContextRunner third = this.application.withPropertyValues("kv.encryption.secret=3" + NEW);
-		List.of(this.old, this.both, this.old, third.withPropertyValues("kv.encryption.previous-secrets=" + OLD), third)
+		List.of(this.old, this.both, this.old,
+				third.withPropertyValues("kv.encryption.previous-secrets=" + OLD + "," + NEW), third)
 			.forEach(SecretCheckTests::assertStarts);
 		assertRefused(this.both);
+	}
+
+	@Test
+	void rotationCanBeReversed() {
+		List.of(this.old, this.both, this.old.withPropertyValues("kv.encryption.previous-secrets=" + NEW), this.old)
+			.forEach(SecretCheckTests::assertStarts);
+		assertRefused(this.application);
+	}
+
+	@Test
+	void mistypedSecretIsRefusedDuringARotation() {
+		assertStarts(this.old);
+		assertStarts(this.both);
+		assertRefused(this.both.withPropertyValues("kv.encryption.secret=typo" + NEW));
+		assertStarts(this.application);
+	}
+
+	@Test
+	void adviceReplacesWhatAWrongInstanceHasRecorded() {
+		this.old.run((context) -> cards(context).put("a", "100"));
+		this.root.delete(KEY);
+		assertStarts(this.application);
+		String advice = "kv.encryption.discard-fingerprints=" + ValueEncryption.fingerprint(NEW);
+		this.old.run((context) -> assertThat(context).getFailure()
+			.rootCause()
+			.hasMessageContainingAll("wrong secret", advice));
+		this.old.withPropertyValues(advice).run((context) -> assertThat(cards(context).get("a")).isEqualTo("100"));
+		assertRefused(this.application);
+	}
+
+	@Test
+	void rotationIsRecordedAlthoughNothingUsesTheSecrets() {
+		for (String previous : List.of("kv.cluster.previous-secret=", "kv.encryption.previous-secrets=")) {
+			this.root.delete(KEY);
+			assertStarts(this.old);
+			assertStarts(this.withoutValues.withPropertyValues("kv.encryption.secret=", "kv.cluster.secret=" + NEW,
+					previous + OLD));
+			assertStarts(this.application);
+		}
 	}
 
 	@Test
@@ -280,7 +320,7 @@ class SecretCheckTests {
 	void userWithoutPermissionStarts(CapturedOutput output) {
 		this.server.enableAuth();
 		assertStarts(this.application.withPropertyValues("kv.client.username=app", "kv.client.password=secret"));
-		assertThat(output).contains("permission denied", KEY);
+		assertThat(output).contains("permission denied", KEY, "cannot finish replacing a secret");
 	}
 
 	@Test
