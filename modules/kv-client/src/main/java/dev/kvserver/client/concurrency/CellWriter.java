@@ -1,5 +1,7 @@
 package dev.kvserver.client.concurrency;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
@@ -19,6 +22,7 @@ import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.client.internal.update.Batches;
 import dev.kvserver.client.internal.update.Conflicts;
 import dev.kvserver.client.internal.update.Step;
+import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -35,6 +39,9 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 
 	/** Conflicts that are further apart are not worth a further key. */
 	private static final long COMPETITION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	/** How long a new cell may outlast a counter whose expiry keeps changing. */
+	private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(1);
 
 	private final ByteString key;
 
@@ -96,6 +103,14 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 	 * @param revision the revision of the store
 	 */
 	private record Known(long sum, long part, @Nullable KvEntry own, @Nullable KvEntry first, long revision) {
+
+		/** Whether the cell exists, and lasts at least as long as the counter. */
+		boolean keepsLease() {
+			return this.own != null && this.first != null
+					&& (this.own.lease() == this.first.lease() || (Cells.hasDeadline(this.own)
+							&& Cells.hasDeadline(this.first) && this.own.lease() > this.first.lease()));
+		}
+
 	}
 
 	/** The attempts for one batch. */
@@ -108,6 +123,8 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 		private final List<Addition> batch;
 
 		private final Conflicts conflicts;
+
+		private boolean expiryChanged;
 
 		Write(ClientContext client, List<Addition> batch) {
 			this.client = client;
@@ -144,9 +161,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			if (this.batch.stream().allMatch((addition) -> addition.overflow != null)) {
 				return Step.END;
 			}
-			// Another instance in this cell may compute the same value.
-			WriteEvidence evidence = new WriteEvidence(before.revision(), false);
-			return Step.after(this.client.txnOnceAsync(request(before, expected - before.sum()), evidence),
+			return Step.after(send(before, expected - before.sum()),
 					(response) -> response.getSucceeded()
 							? Step.after(cellsAfter(response), (after) -> end(after, after.sum() - expected))
 							: onConflict(Cells.of(this.key, response), before));
@@ -169,23 +184,53 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			return value;
 		}
 
-		private TxnRequest request(Known before, long delta) {
+		private CompletableFuture<TxnResponse> send(Known before, long delta) {
+			// Another instance in this cell may compute the same value.
+			WriteEvidence evidence = new WriteEvidence(before.revision(), false);
+			KvEntry first = before.first();
+			long lease = (first != null) ? first.lease() : 0;
+			Instant deadline = DeadlineLeases.deadline(lease);
+			if (this.expiryChanged && deadline != null && !before.keepsLease()) {
+				// The lease of the counter may change again before the write arrives.
+				return this.client.withLease(deadline.plus(EXPIRY_MARGIN),
+						(later) -> this.client.txnOnceAsync(request(before, delta, later), evidence));
+			}
+			return this.client.txnOnceAsync(request(before, delta, lease), evidence);
+		}
+
+		/** The lease is for a cell that cannot keep its own. */
+		private TxnRequest request(Known before, long delta, long lease) {
 			KvEntry own = before.own();
+			KvEntry first = before.first();
 			ByteString cell = CellWriter.this.cell;
-			TxnRequest.Builder txn = TxnRequest.newBuilder()
-				.addCompare(Requests.modifiedAt(cell, (own != null) ? own.modRevision() : 0));
+			TxnRequest.Builder txn = TxnRequest.newBuilder();
+			if (own != null && first != null && before.keepsLease() && Cells.hasDeadline(first)) {
+				// Each new expiry changes the revision of the cell. Without that
+				// condition,
+				// the client stops a lost attempt with a fence.
+				txn.addCompare(Requests.createdAt(cell, own.createRevision()))
+					.addCompare(Cells.sameLifetime(this.client, first));
+			}
+			else {
+				txn.addCompare(Requests.modifiedAt(cell, (own != null) ? own.modRevision() : 0));
+			}
 			if (own != null) {
-				// A restored store uses revisions again.
+				// Also needed beside the revision, which a restored store uses again.
 				txn.addCompare(Requests.hasValue(cell, own.value()));
 			}
 			PutRequest.Builder put = Requests.put(cell, Cells.format(this.client, cell, before.part() + delta), 0)
 				.toBuilder();
-			KvEntry first = before.first();
 			if (first == null) {
 				txn.addSuccess(Cells.deleteFurther(this.key));
 			}
-			else if (own != null && own.lease() == first.lease()) {
+			else if (before.keepsLease()) {
 				put.setIgnoreLease(true);
+			}
+			else if (lease != first.lease()) {
+				// The cell may end after the counter, but never before it.
+				put.setLease(lease);
+				txn.addCompare(Cells.sameLifetime(this.client, first))
+					.addCompare(Requests.hasLease(this.key, lease).toBuilder().setResult(Compare.CompareResult.LESS));
 			}
 			else {
 				// The cell expires with the counter, whose expiry may just have changed.
@@ -226,8 +271,13 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			}
 			KvEntry first = cells.find(this.key);
 			if (first != null && compared.first() != null && first.lease() != compared.first().lease()) {
-				// A new expiry changes all cells, so another one would not have helped.
-				return attempt(toKnown(cells, false), true);
+				this.expiryChanged = true;
+				Known current = toKnown(cells, false);
+				if (current.part() == compared.part()) {
+					// A new expiry changes all cells, so another one would not have
+					// helped.
+					return attempt(current, true);
+				}
 			}
 			long now = this.client.timer().nanoTime();
 			Long last = CellWriter.this.lastConflictNanos;

@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.RestoreRule;
@@ -93,6 +94,23 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 			.setRangeEnd(cell(this.key, COUNT))
 			.setResult(Compare.CompareResult.LESS)
 			.build();
+	}
+
+	/**
+	 * The condition that a counter is still live, or still expired, as its first key was
+	 * when it was read. A deadline that is still ahead may have moved.
+	 */
+	static Compare sameLifetime(ClientContext client, KvEntry first) {
+		if (!hasDeadline(first) || client.expiring().isExpired(first)) {
+			return Requests.hasLease(first.key(), first.lease());
+		}
+		// The ids of leases are ordered by their deadlines.
+		long lastExpired = DeadlineLeases.id(client.timer().now(), DeadlineLeases.NUMBERS - 1);
+		return Requests.hasLease(first.key(), lastExpired).toBuilder().setResult(Compare.CompareResult.GREATER).build();
+	}
+
+	static boolean hasDeadline(KvEntry cell) {
+		return DeadlineLeases.deadline(cell.lease()) != null;
 	}
 
 	/** Returns what a cell stores for a number. */

@@ -198,7 +198,7 @@ public final class KvCounter {
 		KvEntry first = cells.find(this.key);
 		return TxnRequest.newBuilder()
 			.addCompare(Requests.createdAt(this.key, (first != null) ? first.createRevision() : 0))
-			.addCompare(Requests.hasLease(this.key, (first != null) ? first.lease() : 0));
+			.addCompare((first != null) ? Cells.sameLifetime(this.client, first) : Requests.hasLease(this.key, 0));
 	}
 
 	/** Moves the live cells to a lease, with whatever numbers they have by then. */
@@ -220,7 +220,9 @@ public final class KvCounter {
 				txn.addCompare(Requests.modifiedAt(cell.key(), cell.modRevision()));
 			}
 		}
-		return this.client.txnOnce(txn.build(), WriteEvidence.NONE).getSucceeded();
+		// If the counter has had this lease during the call, it does not matter from
+		// whom.
+		return this.client.txnOnce(txn.build(), new WriteEvidence(cells.revision(), true)).getSucceeded();
 	}
 
 	/** The waiting additions of all counters of a client. */

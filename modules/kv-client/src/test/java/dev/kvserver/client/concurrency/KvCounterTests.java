@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -253,6 +254,71 @@ class KvCounterTests {
 			this.near.expire(Duration.ofHours(hours));
 		}
 		assertThat(this.client.getAll("counters/")).hasSize(1);
+	}
+
+	@Test
+	void slowInstanceSucceedsWhileAnotherKeepsAddingAndMovingTheExpiry() {
+		VirtualTimer timer = new VirtualTimer();
+		KvCounter fast = counter(timer);
+		AtomicInteger rounds = new AtomicInteger();
+		KvCounter slow = new KvCounters(before(() -> {
+			assertThat(rounds.incrementAndGet()).as("requests of the slow instance").isLessThan(30);
+			fast.incrementAndGet();
+			fast.expire(Duration.ofSeconds(600 + rounds.get() % 2));
+		}, timer)).counter("a");
+		for (int i = 1; i <= 10; i++) {
+			assertThat(slow.incrementAndGet()).isEqualTo(rounds.get() + i);
+			assertThat(this.client.getAll("counters/")).allMatch((cell) -> cell.lease() >= stored().lease());
+		}
+		assertThat(slow.expire(Duration.ofHours(1))).isTrue();
+		assertThat(slow.delete()).isTrue();
+		assertThat(this.client.getAll("counters/")).isEmpty();
+	}
+
+	@Test
+	void additionNoticesThatAShortenedExpiryHasPassed() {
+		VirtualTimer timer = new VirtualTimer();
+		KvCounter counter = counter(timer);
+		counter.set(5, Duration.ofHours(1));
+		assertThat(counter.incrementAndGet()).isEqualTo(6);
+		counter(timer).expire(Duration.ofSeconds(1));
+		timer.advance(Duration.ofSeconds(2));
+		assertThat(counter.incrementAndGet()).isOne();
+	}
+
+	@Test
+	void lateAttemptAddsNothingEvenIfItsNumberHasReturned() throws Exception {
+		this.far.set(5, Duration.ofHours(1));
+		CompletableFuture<TxnRequest> late = new CompletableFuture<>();
+		KvClient unlucky = this.instances.client(new ForwardingStore(this.instances.store) {
+
+			@Override
+			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				return (!Requests.isRead(request) && late.complete(request))
+						? CompletableFuture.failedFuture(new KvUnavailableException("lost", null)) : super.txn(request);
+			}
+
+		});
+		assertThat(new KvCounters(unlucky).counter("a").incrementAndGet()).isEqualTo(6);
+		assertThat(this.far.addAndGet(-1)).isEqualTo(5);
+		assertThat(get(this.instances.store.txn(get(late))).getSucceeded()).isFalse();
+	}
+
+	@Test
+	void expirySurvivesALostResponse() {
+		this.far.set(5);
+		KvClient unlucky = this.instances.client(new ForwardingStore(this.instances.store) {
+
+			@Override
+			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				return Requests.isRead(request) ? super.txn(request) : super.txn(request).thenApply((response) -> {
+					throw new KvUnavailableException("lost", null);
+				});
+			}
+
+		});
+		assertThat(new KvCounters(unlucky).counter("a").expire(Duration.ofHours(1))).isTrue();
+		assertThat(stored().version()).isEqualTo(2);
 	}
 
 	@Test

@@ -66,6 +66,9 @@ final class CacheWriter {
 	/** The ids to evict, which are blocked once each. Guarded by this. */
 	private final Set<EntryId> lost = new LinkedHashSet<>();
 
+	/** The evictions of lost ids that are under way. */
+	private final Map<EntryId, CompletableFuture<?>> evicting = new ConcurrentHashMap<>();
+
 	/** Whether an eviction of a lost id is scheduled or under way. Guarded by this. */
 	private boolean repeating;
 
@@ -100,14 +103,17 @@ final class CacheWriter {
 	}
 
 	/**
-	 * Sets a shared entry unless the store has it. Only the store is asked.
+	 * Sets a shared entry unless the store has it. Only the store is asked, after it has
+	 * received the earlier changes of this instance.
 	 * @return the value that the store has, or {@code null} if it has taken this one
 	 */
 	CompletableFuture<@Nullable ValueWrapper> putIfAbsent(Object key, EntryId id, @Nullable Object value) {
 		SharedValues store = requireNonNull(this.shared);
 		CacheChange change = new CacheChange(false, this.cache, id);
 		CacheMiss miss = new CacheMiss(key, id, this.feed.epoch(), 0, 0, 0);
-		return settled(id).thenCompose((settled) -> store.read(miss)).<@Nullable ValueWrapper>thenCompose((found) -> {
+		CompletableFuture<?> earlier = settled(id).thenCompose(
+				(settled) -> CompletableFuture.allOf(evictLost(id, this.client), evictLost(EntryId.ALL, this.client)));
+		return earlier.thenCompose((stored) -> store.read(miss)).<@Nullable ValueWrapper>thenCompose((found) -> {
 			if (found.value() != null) {
 				return CompletableFuture.<@Nullable ValueWrapper>completedFuture(found.value());
 			}
@@ -318,27 +324,40 @@ final class CacheWriter {
 	}
 
 	private void repeat() {
-		EntryId id = takeLost();
+		EntryId id = nextLost();
 		if (id == null) {
 			return;
 		}
-		var unused = sendEviction(id, this.client.background(), false).whenComplete((deleted, failure) -> {
-			if (failure != null) {
-				add(id);
+		var unused = evictLost(id, this.client.background())
+			.whenComplete((deleted, failure) -> this.client.timer().schedule(this::repeat, nextDelay(failure != null)));
+	}
+
+	/** Evicts an ID if it is lost, or joins such an eviction that is under way. */
+	private CompletableFuture<?> evictLost(EntryId id, ClientContext sender) {
+		CompletableFuture<Boolean> done = new CompletableFuture<>();
+		synchronized (this) {
+			if (!this.lost.remove(id)) {
+				return this.evicting.getOrDefault(id, CompletableFuture.allOf());
 			}
+			this.evicting.put(id, done);
+		}
+		return sendEviction(id, sender, false).whenComplete((deleted, failure) -> {
+			if (failure != null) {
+				lose(id, true);
+			}
+			this.evicting.remove(id, done);
 			this.copy.unblock(id);
-			this.client.timer().schedule(this::repeat, nextDelay(failure != null));
+			Futures.complete(done, true, (failure != null) ? Futures.unwrap(failure) : null);
 		});
 	}
 
-	/** Takes the next ID to evict, which stays blocked in the local copy. */
-	private synchronized @Nullable EntryId takeLost() {
+	/** Returns the next ID to evict, or ends the retry loop. */
+	private synchronized @Nullable EntryId nextLost() {
 		if (this.feed.isClosed() && !this.lost.isEmpty()) {
 			logger.warn("The cache '" + this.cache + "' is closed before all its evictions were stored");
 			forget();
 		}
 		EntryId id = this.lost.isEmpty() ? null : this.lost.iterator().next();
-		this.lost.remove(id);
 		this.repeating = id != null;
 		return id;
 	}

@@ -1,5 +1,8 @@
 package dev.kvserver.spring.cache;
 
+import java.util.List;
+
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
@@ -35,6 +38,18 @@ class SharedAnswersTests {
 		assertThat(this.other.cache().putIfAbsent("a", "new")).isNull();
 		assertThat(this.other.cache().get("a", String.class)).isEqualTo("new");
 		assertThat(this.one.cache().putIfAbsent("a", "late")).extracting(ValueWrapper::get).isEqualTo("new");
+	}
+
+	@Test
+	void failedEvictionComesBeforeAPut() {
+		for (Runnable eviction : List.<Runnable>of(() -> this.one.cache().evictIfPresent("a"),
+				this.one.cache()::invalidate)) {
+			this.one.cache().put("a", "old");
+			this.one.connection().delayNextTransaction().completeExceptionally(EtcdError.PERMISSION_DENIED.exception());
+			assertThatExceptionOfType(KvException.class).isThrownBy(eviction::run);
+			assertThat(this.one.cache().putIfAbsent("a", "new")).isNull();
+			assertThat(this.one.cache().get("a", String.class)).isEqualTo("new");
+		}
 	}
 
 	private void outdateCopies() {

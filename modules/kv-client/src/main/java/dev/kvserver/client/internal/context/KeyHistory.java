@@ -90,7 +90,7 @@ final class KeyHistory {
 
 	/** A put may change nothing but the lease. */
 	private static boolean isResultOf(PutRequest put, KeyValue version) {
-		return version.getValue().equals(put.getValue())
+		return (put.getIgnoreValue() || version.getValue().equals(put.getValue()))
 				&& (put.getIgnoreLease() || version.getLease() == put.getLease());
 	}
 
