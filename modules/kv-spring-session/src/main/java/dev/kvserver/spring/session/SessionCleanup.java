@@ -49,8 +49,11 @@ final class SessionCleanup {
 	/** Well below the default of {@code max-txn-ops}. */
 	private static final int SESSIONS_PER_TXN = 32;
 
-	/** The part of the limit in which new sessions can wait for their second request. */
-	private static final double NEW_SHARE = 0.1;
+	/**
+	 * The part of the limit that each priority keeps. New sessions wait there for their
+	 * second request, and anonymous ones for their login form.
+	 */
+	private static final double PROTECTED_SHARE = 0.1;
 
 	/** Stands for an access key that is missing or cannot be read. It has ended. */
 	private static final SessionAccess UNREADABLE = new SessionAccess(Instant.EPOCH, Duration.ZERO,
@@ -126,17 +129,18 @@ final class SessionCleanup {
 	 * have more of that one.
 	 */
 	private List<Candidate> victims(List<Candidate> sample, Budget.Shortage shortage, int countMax) {
-		List<Candidate> fresh = withPriority(sample, EvictionPriority.NEW);
 		double sampledPart = Math.min(1, (double) cost(sample, shortage) / shortage.usedBytes());
-		long aboveShare = cost(fresh, shortage) - (long) (NEW_SHARE * shortage.limitBytes() * sampledPart);
-		List<Candidate> segment = fresh;
+		long protectedBytes = (long) (PROTECTED_SHARE * shortage.limitBytes() * sampledPart);
+		List<Candidate> segment = sample;
 		long bytes = shortage.excessBytes();
-		if (aboveShare > 0) {
-			bytes = Math.min(bytes, aboveShare);
-		}
-		else if (fresh.size() < sample.size()) {
-			List<Candidate> returned = withPriority(sample, EvictionPriority.RETURNED);
-			segment = returned.isEmpty() ? withPriority(sample, EvictionPriority.LOGGED_IN) : returned;
+		for (EvictionPriority priority : EvictionPriority.values()) {
+			List<Candidate> sessions = withPriority(sample, priority);
+			segment = sessions.isEmpty() ? segment : sessions;
+			long aboveShare = cost(sessions, shortage) - protectedBytes;
+			if (aboveShare > 0) {
+				bytes = Math.min(bytes, aboveShare);
+				break;
+			}
 		}
 		int count = 0;
 		do {

@@ -141,6 +141,16 @@ class SessionBudgetTests {
 	}
 
 	@Test
+	void visitorWhoWasRedirectedToTheFormOutlastsOldLogins() {
+		String form = request(visit(100));
+
+		flood(SMALL, (bytes) -> logIn(visit(bytes)));
+
+		assertThat(existing(logIn(form))).hasSize(1);
+		assertThat(this.store.cleanup().evictedLogins()).isPositive();
+	}
+
+	@Test
 	void unreadableSessionsGoFirst() {
 		String user = logIn(visit(SMALL));
 		for (int id = 0; id < 16; id++) {

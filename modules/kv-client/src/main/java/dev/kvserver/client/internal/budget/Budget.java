@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * {@link Evictor}, it also evicts one batch. A write is judged by the last measurement,
  * and usually costs no further request. It waits for the next round if it does not fit,
  * or if much was written since, so that a burst cannot outrun the eviction. It is only
- * refused by a round that began after it.
+ * refused by a round that began after it, and has found no room and nothing to evict. If
+ * the rounds merely cannot keep up, it goes ahead after the request timeout.
  * <p>
  * Thread-safe; no method blocks.
  */
@@ -176,12 +177,12 @@ public final class Budget {
 	private CompletableFuture<TxnResponse> attempt(Write write, int fruitlessRounds) {
 		synchronized (this) {
 			SpaceLimit full = this.measured ? this.usage.refusing(write.cost()) : null;
-			if (full != null || isTooFarAhead()) {
-				boolean evicts = full != null && evictsFor(write.cost());
-				if ((full != null && fruitlessRounds >= (evicts ? FRUITLESS_ROUNDS_MAX : 1))
-						|| System.nanoTime() - write.deadlineNanos() > 0) {
-					return CompletableFuture.failedFuture(refusal((full != null) ? full : this.usage.tightest()));
-				}
+			boolean evicts = full != null && evictsFor(write.cost());
+			if (full != null && fruitlessRounds >= (evicts ? FRUITLESS_ROUNDS_MAX : 1)) {
+				return CompletableFuture.failedFuture(refusal(full));
+			}
+			boolean overdue = System.nanoTime() - write.deadlineNanos() > 0;
+			if ((full != null && !evicts) || (!overdue && (full != null || isTooFarAhead()))) {
 				if (evicts) {
 					this.wanted = this.wanted.max(write.cost());
 				}

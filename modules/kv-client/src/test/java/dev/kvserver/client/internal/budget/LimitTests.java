@@ -117,6 +117,23 @@ class LimitTests {
 	}
 
 	@Test
+	void writeGoesAheadIfTheEvictionCannotKeepUp() {
+		this.client.put("sessions/large", "x".repeat(MEGABYTE));
+		try (KvClient impatient = builder().requestTimeout(Duration.ofSeconds(1)).build()) {
+			Budgets own = Budgets.of(KvClient.contextOf(impatient));
+			own.setLimit(BudgetKind.SESSIONS, MEGABYTE);
+			Budget sessions = own.get(BudgetKind.SESSIONS, "sessions/");
+			// As if other instances took all the room that it makes.
+			sessions.setEvictor((shortage) -> CompletableFuture.completedFuture(1L));
+			await("a measurement").until(() -> sessions.figures() != null);
+
+			write(sessions, 1, 100);
+
+			assertThat(this.client.getAll("sessions/")).hasSize(2);
+		}
+	}
+
+	@Test
 	void ownDataEvictsNothing() {
 		Budget sessions = sessions();
 		write(sessions, 0, MEGABYTE);
