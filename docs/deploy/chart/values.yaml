@@ -19,6 +19,7 @@ discardHistory: ""
 # Continuous backups. Their other flags, such as --backup-retention=720h, go into extraArgs.
 backup:
   # s3://bucket/prefix, with ?endpoint=URL&region=NAME if needed. With a volume, file:/var/lib/backups.
+  # If you name a directory below that, create it first.
   location: ""
   # With if-empty, the cluster starts with its newest backup if no pod has data.
   restore: never

@@ -33,7 +33,8 @@ public interface KvBackup {
 	boolean readOnly();
 
 	/**
-	 * Creates the location if it is a directory that does not exist. Blocks.
+	 * Creates the location if it is a directory that does not exist, but never its
+	 * parent. Blocks.
 	 * @throws RuntimeException if that fails
 	 */
 	@KvSpi

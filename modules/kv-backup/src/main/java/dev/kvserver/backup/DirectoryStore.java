@@ -37,16 +37,19 @@ record DirectoryStore(Path root) implements BackupStore {
 	/** Syncs in small steps, so as not to delay a write-ahead log on the same disk. */
 	private static final int SYNC_BYTES = 8 << 20;
 
+	/** Creates no parents, since they may be on a volume that is not mounted. */
 	@Override
 	public void prepare() {
+		Path parent = this.root.getParent();
 		try {
-			if (!Files.isDirectory(this.root)) {
+			if (!Files.isDirectory(this.root) && parent != null && Files.isDirectory(parent)) {
 				Files.createDirectories(this.root);
 			}
 		}
 		catch (IOException ex) {
 			throw failure("created", ex);
 		}
+		requireRoot();
 	}
 
 	@Override

@@ -91,9 +91,8 @@ final class RunningBackups implements KvBackup.Running {
 		if (this.source.history() == null) {
 			if (!last && (retry || isDue(null))) {
 				this.roundNanos = System.nanoTime();
-				Parts waiting = open();
-				waiting.repository().store().prepare();
-				waiting.archiver().poll();
+				// A directory created here would look empty to the check of the start.
+				open().archiver().poll();
 			}
 			return;
 		}

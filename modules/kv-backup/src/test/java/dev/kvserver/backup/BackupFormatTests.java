@@ -191,7 +191,7 @@ class BackupFormatTests extends BackupFixture {
 		try (KvServer server = ServerAtLevel.open(level, server("data", null))) {
 			put(server, "in-snapshot", "1");
 		}
-		FaultyLocation failing = new FaultyLocation(target.resolve("bucket"));
+		FaultyLocation failing = new FaultyLocation(Files.createDirectories(target.resolve("bucket")));
 		BackupOptions backup = BackupOptions.builder(failing)
 			.interval(this.options.interval())
 			.keys(this.options.keys())

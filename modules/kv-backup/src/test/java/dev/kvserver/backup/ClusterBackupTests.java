@@ -277,6 +277,12 @@ class ClusterBackupTests extends BackupFixture {
 		awaitWarning("waits until its backup location can be read");
 		this.locations.values().forEach(FaultyLocation::recover);
 		awaitWarning("The backup has writes that this server lacks");
+		// The restored data is now on the disks.
+		IntStream.range(0, 3).parallel().forEach(this::kill);
+		startMembers(0, 1, 2);
+		awaitWarning("waits until its backup location can be read");
+		this.locations.values().forEach(FaultyLocation::recover);
+		awaitWarning("The backup has writes that this server lacks");
 	}
 
 	@Test

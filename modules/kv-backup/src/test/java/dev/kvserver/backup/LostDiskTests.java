@@ -1,6 +1,7 @@
 package dev.kvserver.backup;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,6 +38,16 @@ class LostDiskTests extends BackupFixture {
 		this.location.recover();
 		assertThatException().isThrownBy(next::join)
 			.withMessageContaining("The backup has writes that this server lacks");
+	}
+
+	@Test
+	void parentOfTheDirectoryIsNeverCreated() throws IOException {
+		Path location = bucket().resolve("orders");
+		BackupOptions backup = BackupOptions.builder(BackupLocation.of("file:" + location)).build();
+		assertThatException().isThrownBy(backup::prepare).withMessageContaining("Mount it, or create it");
+		assertThat(bucket()).doesNotExist();
+		Files.createDirectories(location);
+		put(start(server(null, backup)), "a", "1");
 	}
 
 	@Test

@@ -115,8 +115,12 @@ class OperationTests {
 		BackupOptions backup = BackupOptions.builder(BackupLocation.of("file:" + blocker))
 			.interval(Duration.ofMillis(100))
 			.build();
-		try (ConsoleServer kv = new ConsoleServer(
-				ConsoleServer.withUsers().store(StoreOptions.builder().backup(backup).build()), false);
+		// A server without data would wait for the location.
+		StoreOptions.Builder store = StoreOptions.builder().dataDirectory(directory.resolve("data"));
+		try (ConsoleServer first = new ConsoleServer(ConsoleServer.withUsers().store(store.build()), false)) {
+			first.client.put("a", "1");
+		}
+		try (ConsoleServer kv = new ConsoleServer(ConsoleServer.withUsers().store(store.backup(backup).build()), false);
 				Tab root = new Tab(kv.url());
 				Tab editor = new Tab(kv.url())) {
 			expect(root.logIn("root").find(".notice")).containsText("Changes are not archived");

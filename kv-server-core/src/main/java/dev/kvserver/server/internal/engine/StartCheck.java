@@ -165,7 +165,9 @@ final class StartCheck implements Agent {
 	}
 
 	private StartAdmission decide(EpochPosition position, BackupLocationView view) {
-		if (this.fromFile && view.unreachable()) {
+		// An earlier process may have restored the file, and ended before it served.
+		boolean neverServed = this.fromFile || (position.state().getRecoveryDue() && !this.forced);
+		if (neverServed && view.unreachable()) {
 			return StartAdmission.withoutData(view);
 		}
 		return StartAdmission.of(position.history(), this.times.lastWrite(),

@@ -45,7 +45,9 @@ public final class PlainSessions {
 			this.session = session;
 		}
 
-		/** Saves a value, and returns how often the access key of the session was written. */
+		/**
+		 * Saves a value, and returns how often the access key of the session was written.
+		 */
 		public long save(String value) {
 			this.session.setAttribute("value", value);
 			return save();

@@ -82,7 +82,7 @@ public sealed interface StartAdmission {
 	 */
 	static StartAdmission withoutData(BackupLocationView location) {
 		if (location.unreachable()) {
-			return new Pending("This server has no data, and waits until its backup location can be read. "
+			return new Pending("This server has not served yet, and waits until its backup location can be read. "
 					+ "To start without the backups, remove " + LOCATION);
 		}
 		return location.pending() ? new Pending("Reading the backup location") : new Granted();
