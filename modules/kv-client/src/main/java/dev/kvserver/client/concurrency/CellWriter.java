@@ -206,8 +206,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			TxnRequest.Builder txn = TxnRequest.newBuilder();
 			if (own != null && first != null && before.keepsLease() && Cells.hasDeadline(first)) {
 				// Each new expiry changes the revision of the cell. Without that
-				// condition,
-				// the client stops a lost attempt with a fence.
+				// condition, the client stops a lost attempt with a fence.
 				txn.addCompare(Requests.createdAt(cell, own.createRevision()))
 					.addCompare(Cells.sameLifetime(this.client, first));
 			}
@@ -274,8 +273,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 				this.expiryChanged = true;
 				Known current = toKnown(cells, false);
 				if (current.part() == compared.part()) {
-					// A new expiry changes all cells, so another one would not have
-					// helped.
+					// A new expiry changes all cells, so another would not help.
 					return attempt(current, true);
 				}
 			}

@@ -220,8 +220,7 @@ public final class KvCounter {
 				txn.addCompare(Requests.modifiedAt(cell.key(), cell.modRevision()));
 			}
 		}
-		// If the counter has had this lease during the call, it does not matter from
-		// whom.
+		// It does not matter who has given the counter this lease during the call.
 		return this.client.txnOnce(txn.build(), new WriteEvidence(cells.revision(), true)).getSucceeded();
 	}
 

@@ -176,12 +176,13 @@ final class ClassCheck {
 					&& (holder == null || this.annotations.findPolymorphicTypeInfo(this.config, holder) == null)) {
 				return false;
 			}
-			boolean concrete = !type.isAbstract();
+			boolean concrete = type.isEnumType() || !type.isAbstract();
 			for (NamedType subtype : this.config.getSubtypeResolver()
 				.collectAndResolveSubtypesByClass(this.config, holder, type)) {
-				if (type.isTypeOrSuperTypeOf(subtype.getType())) {
+				// The constants of an enum can have bodies, which count as its subtypes.
+				if (type.isTypeOrSuperTypeOf(subtype.getType()) && !subtype.getType().isAnonymousClass()) {
 					visit(this.writing.constructSpecializedType(type, subtype.getType()), holder);
-					concrete |= !Modifier.isAbstract(subtype.getType().getModifiers());
+					concrete |= subtype.getType().isEnum() || !Modifier.isAbstract(subtype.getType().getModifiers());
 				}
 			}
 			if (!concrete && needsKnownSubtypes(this.reading.findTypeDeserializer(type))) {
@@ -261,7 +262,7 @@ final class ClassCheck {
 			for (BeanPropertyDefinition property : missing) {
 				Class<?> field = property.getField().getRawType();
 				Optional<Class<?>> accessor = withoutField.stream()
-					.filter((each) -> ClassUtils.isAssignable(each, field))
+					.filter((each) -> each != Object.class && ClassUtils.isAssignable(each, field))
 					.findFirst();
 				if (!withoutField.remove(field) && !accessor.map(withoutField::remove).orElse(false)) {
 					report(property,

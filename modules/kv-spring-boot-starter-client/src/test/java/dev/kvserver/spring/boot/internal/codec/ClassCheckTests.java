@@ -90,7 +90,7 @@ class ClassCheckTests {
 				new Snake("a", "b"), new Derived(1), new NonEmpty(), new Lazy(), new Flat(1, new Item("a", 1)),
 				with(new Open(), (it) -> it.set("a", 1)), new Row(1, 2), with(new Fields(), (it) -> it.count = 1),
 				new Login(), new Narrow(new Reading(1)), with(new Names(), (it) -> it.add("a")),
-				with(new MendedCart(), (it) -> it.getItems().add("a")), new Nothing(),
+				with(new MendedCart(), (it) -> it.getItems().add("a")), new Nothing(), new Signed(Sign.MINUS),
 				with(new Boxed(), (it) -> it.setActive(true)));
 	}
 
@@ -205,6 +205,27 @@ class ClassCheckTests {
 	}
 
 	record Unlisted(WithoutSubtypes kind) {
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+	sealed interface Operator permits Sign {
+
+		int apply(int value);
+
+	}
+
+	enum Sign implements Operator {
+
+		MINUS {
+			@Override
+			public int apply(int value) {
+				return -value;
+			}
+		}
+
+	}
+
+	record Signed(Operator operator) {
 	}
 
 	static class Prefixed {
