@@ -136,6 +136,7 @@ class RateLimitTests {
 		}
 	}
 
+	/** Fills a part of the capacity, which on etcd is seven eighths of the quota. */
 	private static void addHistory(KvClient client, int percent) {
 		GrpcKvStore store = requireNonNull(KvClient.contextOf(client).settings().external());
 		// Large values would leave gaps in etcd's file, which count against the quota.
@@ -146,7 +147,7 @@ class RateLimitTests {
 				.setKey(ByteString.copyFromUtf8("history/" + i))
 				.setValue(ByteString.copyFrom(new byte[500]));
 		}
-		while (store.status().join().getDbSizeInUse() < QUOTA_BYTES * percent / 100 + 100_000) {
+		while (store.status().join().getDbSizeInUse() < QUOTA_BYTES / 8 * 7 * percent / 100 + 100_000) {
 			store.txn(puts.build()).join();
 		}
 	}
