@@ -38,33 +38,33 @@
 		<module>tests/kv-test-support</module>
 		<module>tests/kv-lint</module>
 		<module>kv-server-core</module>
-		<module>modules/kv-client</module>
-		<module>modules/kv-server-raft</module>
-		<module>modules/kv-server-jdbc</module>
-		<module>modules/kv-console</module>
-		<module>modules/kv-v2</module>
-		<module>modules/kv-backup</module>
-		<module>modules/kv-backup-s3</module>
-		<module>modules/kv-etcd</module>
-		<module>modules/kv-test</module>
-		<module>modules/kv-spring-boot-starter-client</module>
+		<module>modules/client/kv-client</module>
+		<module>modules/server/kv-server-raft</module>
+		<module>modules/server/kv-server-jdbc</module>
+		<module>modules/server/kv-console</module>
+		<module>modules/server/kv-v2</module>
+		<module>modules/server/kv-backup</module>
+		<module>modules/server/kv-backup-s3</module>
+		<module>modules/server/kv-etcd</module>
+		<module>modules/server/kv-test</module>
+		<module>modules/spring/kv-spring-boot-starter-client</module>
 		<module>kv-spring-boot-starter</module>
-		<module>modules/kv-spring-boot-starter-test</module>
-		<module>modules/kv-spring-cache</module>
-		<module>modules/kv-spring-cloud</module>
-		<module>modules/kv-spring-session</module>
-		<module>modules/kv-spring-boot-starter-jdbc</module>
-		<module>tests/kv-client-only</module>
-		<module>tests/kv-coexistence</module>
-		<module>tests/kv-flood</module>
-		<module>tests/kv-own-jraft</module>
-		<module>tests/kv-rate-limits</module>
-		<module>tests/kv-reactive</module>
-		<module>tests/kv-security</module>
-		<module>tests/kv-guide</module>
-		<module>tests/kv-snippets</module>
-		<module>tests/kv-conformance</module>
-		<module>tests/kv-benchmarks</module>
+		<module>modules/spring/kv-spring-boot-starter-test</module>
+		<module>modules/spring/kv-spring-cache</module>
+		<module>modules/spring/kv-spring-cloud</module>
+		<module>modules/spring/kv-spring-session</module>
+		<module>modules/spring/kv-spring-boot-starter-jdbc</module>
+		<module>tests/applications/kv-client-only</module>
+		<module>tests/applications/kv-coexistence</module>
+		<module>tests/system/kv-flood</module>
+		<module>tests/applications/kv-own-jraft</module>
+		<module>tests/applications/kv-rate-limits</module>
+		<module>tests/applications/kv-reactive</module>
+		<module>tests/applications/kv-security</module>
+		<module>tests/manual/kv-guide</module>
+		<module>tests/manual/kv-snippets</module>
+		<module>tests/system/kv-conformance</module>
+		<module>tests/performance/kv-benchmarks</module>
 		<module>sample-app</module>
 	</modules>
 
@@ -620,14 +620,14 @@
 			<!-- Adds the modules whose tests need other programs, such as Chromium or Redis, or other versions of Spring. -->
 			<id>all-modules</id>
 			<modules>
-				<module>tests/kv-browser</module>
-				<module>tests/kv-comparison</module>
-				<module>tests/kv-drop-in</module>
-				<module>tests/kv-kotlin</module>
-				<module>tests/kv-oldest-boot</module>
-				<module>tests/kv-oldest-client</module>
-				<module>tests/kv-oldest-cloud</module>
-				<module>tests/kv-statefulset</module>
+				<module>tests/system/kv-browser</module>
+				<module>tests/performance/kv-comparison</module>
+				<module>tests/applications/kv-drop-in</module>
+				<module>tests/manual/kv-kotlin</module>
+				<module>tests/consumers/kv-oldest-boot</module>
+				<module>tests/consumers/kv-oldest-client</module>
+				<module>tests/consumers/kv-oldest-cloud</module>
+				<module>tests/system/kv-statefulset</module>
 			</modules>
 		</profile>
 		<profile>

@@ -63,3 +63,4 @@ jobs:
             target/ci/*.log
             */target/*-reports
             */*/target/*-reports
+            */*/*/target/*-reports

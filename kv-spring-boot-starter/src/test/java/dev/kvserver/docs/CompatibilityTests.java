@@ -207,7 +207,7 @@ class CompatibilityTests {
 
 	/** Modules are at the top level, or in a folder there. */
 	private static List<Path> directories(Path root) throws IOException {
-		try (Stream<Path> paths = Files.walk(root, 2)) {
+		try (Stream<Path> paths = Files.walk(root, 3)) {
 			return paths.filter(Files::isDirectory).toList();
 		}
 	}

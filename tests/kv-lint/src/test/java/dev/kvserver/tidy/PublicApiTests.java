@@ -112,7 +112,8 @@ class PublicApiTests {
 	void onlyTheLogsAndTheConsoleUseInternalPackagesOfTheCore() throws IOException {
 		assertThat(published()).filteredOn((file) -> file.text().contains("dev.kvserver.server.internal."))
 			.extracting((file) -> file.path().substring(0, file.path().indexOf(SOURCES)))
-			.containsOnly("kv-server-core", "modules/kv-server-raft", "modules/kv-server-jdbc", "modules/kv-console");
+			.containsOnly("kv-server-core", "modules/server/kv-server-raft", "modules/server/kv-server-jdbc",
+					"modules/server/kv-console");
 	}
 
 	@Test
@@ -127,7 +128,7 @@ class PublicApiTests {
 	private static List<SourceFile> published() throws IOException {
 		return SourceFile.ofRepository()
 			.stream()
-			.filter((file) -> file.isJava() && file.path().matches("(modules/)?kv-[^/]+" + SOURCES + ".*"))
+			.filter((file) -> file.isJava() && file.path().matches("(modules/([a-z]+/)?)?kv-[^/]+" + SOURCES + ".*"))
 			.toList();
 	}
 

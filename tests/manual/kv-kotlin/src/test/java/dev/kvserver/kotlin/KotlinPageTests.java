@@ -1,0 +1,176 @@
+package dev.kvserver.kotlin;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+import org.jetbrains.kotlin.cli.common.ExitCode;
+import org.jetbrains.kotlin.cli.jvm.K2JVMCompiler;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.test.util.ReflectionTestUtils;
+
+import dev.kvserver.client.KvClient;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs the examples of the page about Kotlin as they are written there. */
+class KotlinPageTests {
+
+	private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../../../docs/develop/kotlin.md");
+
+	/** The other block of the page is a build script. */
+	private static final Pattern EXAMPLE = Pattern.compile("(?s)```kotlin\\R(import .*?)```");
+
+	/** What the examples leave to the reader, and what the page only says in words. */
+	private static final String APPLICATION = """
+			import dev.kvserver.client.KvClient
+			import dev.kvserver.spring.boot.data.KvTemplate
+			import kotlinx.coroutines.Dispatchers
+			import kotlinx.coroutines.flow.first
+			import kotlinx.coroutines.runBlocking
+			import kotlinx.coroutines.withContext
+			import org.springframework.boot.autoconfigure.EnableAutoConfiguration
+			import org.springframework.context.annotation.Import
+			import org.springframework.core.ParameterizedTypeReference
+			import java.util.concurrent.ConcurrentHashMap
+
+			data class Extended(val item: String, val count: Int, val wrapping: String = "paper", val note: String?)
+
+			@JvmInline
+			value class Sku(val text: String)
+
+			data class Article(val sku: Sku, val isActive: Boolean, val size: Pair<Int, UInt>) {
+				val label by lazy { sku.text.uppercase() }
+				var isSold = false
+			}
+
+			@EnableAutoConfiguration
+			@Import(Orders::class, Dashboard::class, Indexer::class)
+			class Application(private val kv: KvTemplate, private val client: KvClient) : SearchIndex {
+
+				val indexed = ConcurrentHashMap<String, Order>()
+
+				override suspend fun add(key: String, order: Order) {
+					withContext(Dispatchers.IO) { indexed[key] = order }
+				}
+
+				fun firstFlag(): String = runBlocking { flagChanges(client).first().keyText() }
+
+				fun extended(id: String): Extended? = kv.values("orders/", Extended::class.java).get(id)
+
+				fun keepsArticle(): Boolean {
+					val articles = kv.values("articles/", Article::class.java)
+					val article = Article(Sku("a"), true, 1 to 2u).apply { isSold = true }
+					articles.put("a", article)
+					return articles.get("a")?.takeIf { it.isSold } == article
+				}
+
+				fun firstOfList(): Order? {
+					val lists = kv.values("lists/", object : ParameterizedTypeReference<List<Order>>() {})
+					lists.put("a", listOf(Order("tea", 3)))
+					return lists.get("a")?.first()
+				}
+
+			}
+			""";
+
+	private static URLClassLoader classes;
+
+	private static ConfigurableApplicationContext context;
+
+	@BeforeAll
+	static void start(@TempDir Path sources, @TempDir Path output) throws Exception {
+		compile(sources, output);
+		classes = new URLClassLoader(new URL[] { output.toUri().toURL() }, KotlinPageTests.class.getClassLoader());
+		context = new SpringApplicationBuilder(new DefaultResourceLoader(classes), classes.loadClass("Application"))
+			.run("--kv.server.listen.addresses=127.0.0.1:0");
+	}
+
+	private static void compile(Path sources, Path output) throws IOException {
+		List<String> files = new ArrayList<>(List.of(APPLICATION));
+		EXAMPLE.matcher(Files.readString(PAGE)).results().forEach((example) -> files.add(example.group(1)));
+		for (int i = 0; i < files.size(); i++) {
+			Files.writeString(sources.resolve("Example" + i + ".kt"), files.get(i));
+		}
+		ByteArrayOutputStream messages = new ByteArrayOutputStream();
+		ExitCode result = new K2JVMCompiler().exec(new PrintStream(messages, true, UTF_8), "-Werror", "-no-stdlib",
+				"-no-reflect", "-java-parameters", "-jvm-target", "17", "-classpath",
+				System.getProperty("java.class.path"), "-d", output.toString(), sources.toString());
+		assertThat(result).as(messages.toString(UTF_8)).isEqualTo(ExitCode.OK);
+	}
+
+	@AfterAll
+	static void stop() throws IOException {
+		context.close();
+		classes.close();
+	}
+
+	@Test
+	void dataClassesAreValues() throws Exception {
+		assertThat(call("Orders", "find", "values")).isEqualTo("null");
+		call("Orders", "addTea", "values");
+		assertThat(call("Orders", "addTea", "values")).isEqualTo("Order(item=tea, count=2)");
+		assertThat(call("Orders", "find", "values")).isEqualTo("Order(item=tea, count=2)");
+		assertThat(call("Application", "firstOfList")).isEqualTo("Order(item=tea, count=3)");
+		assertThat(call("Application", "keepsArticle")).isEqualTo("true");
+	}
+
+	@Test
+	void newPropertiesHaveTheirDefaults() throws Exception {
+		call("Orders", "addTea", "old");
+		assertThat(call("Application", "extended", "old"))
+			.isEqualTo("Extended(item=tea, count=1, wrapping=paper, note=null)");
+	}
+
+	@Test
+	void listenerReceivesPutsAndDeletions() throws Exception {
+		call("Orders", "addTea", "shown");
+		await("the order").until(() -> map("Dashboard", "orders").containsKey("orders/shown"));
+		context.getBean(KvClient.class).delete("orders/shown");
+		await("its deletion").until(() -> !map("Dashboard", "orders").containsKey("orders/shown"));
+	}
+
+	@Test
+	void listenerCanSuspend() throws Exception {
+		call("Orders", "addTea", "first");
+		call("Orders", "addTea", "second");
+		await("the second order").until(() -> map("Application", "indexed").containsKey("orders/second"));
+		assertThat(map("Application", "indexed").get("orders/first")).hasToString("Order(item=tea, count=1)");
+	}
+
+	@Test
+	void flowBeginsWithTheExistingKeys() throws Exception {
+		context.getBean(KvClient.class).put("flags/dark", "on");
+		assertThat(call("Application", "firstFlag")).isEqualTo("flags/dark");
+	}
+
+	private static String call(String type, String function, Object... arguments) throws ClassNotFoundException {
+		return String.valueOf(ReflectionTestUtils.<Object>invokeMethod(bean(type), function, arguments));
+	}
+
+	private static Map<?, ?> map(String type, String property) throws ClassNotFoundException {
+		return (Map<?, ?>) requireNonNull(ReflectionTestUtils.getField(bean(type), property));
+	}
+
+	private static Object bean(String type) throws ClassNotFoundException {
+		return context.getBean(classes.loadClass(type));
+	}
+
+}

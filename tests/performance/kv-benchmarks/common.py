@@ -1,0 +1,185 @@
+"""Common functions of the benchmark scripts: building and starting servers, requests, and the load generator h2load."""
+import json
+import os
+import re
+import socket
+import ssl
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.request
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+GO = ROOT / 'tests' / 'system' / 'kv-conformance' / 'etcd'
+ETCD = GO / 'bin' / 'etcd'
+COMMAND = ROOT / 'modules' / 'server' / 'kv-etcd' / 'target' / 'etcd' / 'bin' / 'etcd'
+TARGET = ROOT / 'tests' / 'performance' / 'kv-benchmarks' / 'target'
+
+
+def build_etcd():
+    """Builds etcd, and its benchmark."""
+    subprocess.run(['go', 'build', '-o', 'bin/', './...', 'tool'], cwd=GO, check=True)
+    TARGET.mkdir(exist_ok=True)
+
+
+def build_command():
+    """Builds the command of this server unless it exists."""
+    if not COMMAND.exists():
+        package('modules/server/kv-etcd')
+
+
+def add_servers(options):
+    options.add_argument('--server', action='append', metavar='etcd|ours|PROGRAM', help='what to run (etcd and ours)')
+
+
+def servers(given):
+    """The names and programs that the options ask for."""
+    build_command()
+    known = {'etcd': ('etcd', ETCD), 'ours': ('KV Server', COMMAND)}
+    return [known.get(name, (name, name)) for name in given.server or known]
+
+
+def package(module):
+    subprocess.run(['./mvnw', '-q', '-ntp', '-Dmaven.test.skip=true', '-pl', module, '-am', 'package'], cwd=ROOT,
+                   check=True)
+
+
+def free_port():
+    with socket.socket() as probe:
+        probe.bind(('127.0.0.1', 0))
+        return probe.getsockname()[1]
+
+
+def cpu_seconds(process):
+    fields = Path(f'/proc/{process.pid}/stat').read_text().rpartition(')')[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf('SC_CLK_TCK')
+
+
+def megabytes(process, kind='VmRSS'):
+    return int(Path(f'/proc/{process.pid}/status').read_text().partition(f'{kind}:')[2].split()[0]) // 1024
+
+
+@contextmanager
+def running(command):
+    """Provides a process, which is killed at the end of the block."""
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def pin(process, processors):
+    """Restricts all threads of a process, and those that they start, to some processors."""
+    for thread in os.listdir(f'/proc/{process.pid}/task'):
+        with suppress(ProcessLookupError):
+            os.sched_setaffinity(int(thread), processors)
+
+
+def output(command):
+    done = subprocess.run([str(word) for word in command], capture_output=True, text=True)
+    if done.returncode:
+        sys.exit(f'{command}: {done.stdout}{done.stderr}')
+    return done.stdout
+
+
+@contextmanager
+def timed(row):
+    """Prints the duration of a block as the row of a table."""
+    begin = time.monotonic()
+    yield
+    print(f'| {row} | {time.monotonic() - begin:.1f} s |', flush=True)
+
+
+def medians(rounds):
+    """The median of each figure."""
+    return [statistics.median(figure) for figure in zip(*rounds)]
+
+
+def calls_table(rows):
+    """Yields the lines of a table. A row is a name, and the rate, p99 and CPU time of etcd and of this server."""
+    yield '| Operation | etcd | KV Server | Ratio | p99, etcd | p99, KV Server | CPU, etcd | CPU, KV Server |'
+    yield '|---|' + '---:|' * 7
+    for name, etcd, ours in rows:
+        yield (f'| {name} | {etcd[0]:,.0f}/s | {ours[0]:,.0f}/s | {ours[0] / etcd[0]:,.1f} | {etcd[1]:,.1f} ms '
+               f'| {ours[1]:,.1f} ms | {etcd[2]:,.0f} µs | {ours[2]:,.0f} µs |')
+
+
+def print_lines(lines):
+    for line in lines:
+        print(line, flush=True)
+
+
+def load(member, operation, **flags):
+    """Returns the figures of the program load, and the processor time of the server: in all, and for each call."""
+    before = cpu_seconds(member.process)
+    arguments = [f'-{name}={value}' for name, value in flags.items()]
+    figures = json.loads(output([GO / 'bin' / 'load', *arguments, operation, member.address]))
+    seconds = cpu_seconds(member.process) - before
+    return {**figures, 'cpu': seconds, 'micros': 1e6 * seconds / figures['count']}
+
+
+def post(address, path, body, timeout=30, certificate=None):
+    """Sends a request to the JSON gateway, over TLS if the server has a certificate. Raises an OSError if it fails."""
+    with open_url(address, path, json.dumps(body).encode(), timeout, certificate) as response:
+        return json.load(response)
+
+
+def open_url(address, path, body, timeout, certificate):
+    scheme, context = ('https', ssl.create_default_context(cafile=certificate)) if certificate else ('http', None)
+    return urllib.request.urlopen(f'{scheme}://{address}{path}', body, timeout, context=context)
+
+
+class H2load:
+    """A run of h2load, which repeats one request for some seconds."""
+
+    def __init__(self, path, body, *arguments):
+        self.path, self.body, self.arguments = path, body, arguments
+
+    def run(self, server, scale):
+        """Returns how many requests were sent, requests a second, and their 99th percentile in ms."""
+        with self.command(server, max(1, round(10 * scale))) as command, tempfile.NamedTemporaryFile('r') as log:
+            report = output([*command, f'--log-file={log.name}'])
+            times = sorted(int(line.split()[2]) for line in log)  # in microseconds
+        if int(re.search(r'(\d+) failed', report).group(1)) or not times:
+            sys.exit(f'{server.name}: {report}')
+        rate = float(re.search(r'([\d.]+) req/s', report).group(1))
+        return len(times), rate, times[len(times) * 99 // 100] / 1000
+
+    @contextmanager
+    def running(self, server):
+        """Provides a process that sends requests until the end of the block, but for 10 minutes at most."""
+        with self.command(server, 600) as command, subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+            try:
+                yield process
+            finally:
+                process.kill()
+
+    @contextmanager
+    def command(self, server, seconds):
+        with tempfile.NamedTemporaryFile(buffering=0) as body:
+            body.write(self.body)
+            yield ['h2load', f'--duration={seconds}', f'--data={body.name}', *self.arguments,
+                   *server.h2load_target(self.path)]
+
+
+def grpc(method, message, streams=32, connections=8):
+    return H2load(f'/etcdserverpb.KV/{method}', b'\0' + len(message).to_bytes(4, 'big') + message,
+                  '--no-tls-proto=h2c', f'--max-concurrent-streams={streams}', f'--clients={connections}',
+                  '--header=content-type: application/grpc', '--header=te: trailers')
+
+
+def field(number, content):
+    """A field of a message: bytes, or another message."""
+    length = len(content)
+    size = bytes([length]) if length < 128 else bytes([length & 127 | 128, length >> 7])
+    return bytes([number << 3 | 2]) + size + content
+
+
+KEY = b'\x02' + 63 * b'\0'  # one of those that the benchmark writes
+ONE_KEY = field(1, KEY)
+PUT = ONE_KEY + field(2, 256 * b'v')

@@ -1,0 +1,98 @@
+package dev.kvserver.conformance.process;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The sample application, started from its jar as in the README, but on free ports. */
+public final class SampleAppProcess extends RestartableProcess {
+
+	private static final Pattern PORT = Pattern.compile("KV server started on \\S+?:(\\d+)");
+
+	/**
+	 * The server accepts connections before this line, but unknown paths return 503 until
+	 * then.
+	 */
+	private static final Pattern READY = Pattern.compile("Started \\w+ in ");
+
+	private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+
+	private static final Pattern SPRINGS_PORT = Pattern.compile("gRPC Server started, listening on .*port: (\\d+)");
+
+	private final List<String> arguments;
+
+	/** Finds the port that the clients of a test use. */
+	private final Pattern portLine;
+
+	/**
+	 * Creates the application without starting it.
+	 * @param arguments further arguments
+	 */
+	public SampleAppProcess(String... arguments) {
+		this(PORT, List.of(arguments));
+	}
+
+	private SampleAppProcess(Pattern portLine, List<String> arguments) {
+		super("sample-");
+		this.portLine = portLine;
+		this.arguments = arguments;
+	}
+
+	/** Creates an application whose {@link #port()} is that of Spring's gRPC server. */
+	static SampleAppProcess onSpringsServer(Duration progressInterval) {
+		return new SampleAppProcess(SPRINGS_PORT,
+				List.of("--kv.server.grpc.expose-on-application-server=true", "--spring.grpc.server.address=127.0.0.1",
+						"--spring.grpc.server.port=0",
+						"--kv.server.watch.progress-notify-interval=" + progressInterval.toMillis() + "ms"));
+	}
+
+	@Override
+	public String name() {
+		return "sample application";
+	}
+
+	@Override
+	public void start() {
+		List<String> command = new ArrayList<>(List.of(
+				Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--server.port=0",
+				"--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.http.cors=*", "--kv.server.auth.bcrypt-cost=4",
+				"--sample.coordination.enabled=false", "--kv.server.interceptors.audit=false"));
+		command.addAll(1, classes());
+		command.addAll(this.arguments);
+		run(command, READY, START_TIMEOUT);
+		servesOn(output().stream()
+			.map(this.portLine::matcher)
+			.filter(Matcher::find)
+			.map((port) -> Integer.parseInt(port.group(1)))
+			.findFirst()
+			.orElseThrow());
+	}
+
+	/** The class archive of the profile "aot" halves the time of a start. */
+	private static List<String> classes() {
+		Path jar = jar();
+		Path archive = jar.resolveSibling("app").resolve("classes.jsa");
+		return (archive.toFile().lastModified() < jar.toFile().lastModified()) ? List.of("-jar", jar.toString()) : List
+			.of("-XX:SharedArchiveFile=" + archive, "-jar", archive.resolveSibling(jar.getFileName()).toString());
+	}
+
+	private static Path jar() {
+		Path target = Path.of(System.getProperty("basedir", "."), "..", "..", "..", "sample-app", "target").normalize();
+		try (Stream<Path> files = Files.list(target)) {
+			return files.filter((file) -> file.getFileName().toString().matches("sample-app-.*\\.jar"))
+				.findFirst()
+				.orElseThrow(() -> new AssertionError("No jar in " + target + ": build it as the README says"));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Build the sample application as the README says", ex);
+		}
+	}
+
+}
