@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvEntry;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
@@ -210,7 +210,7 @@ class ClientReplicaTests {
 			.isThrownBy(
 					() -> start("b", READER, "--kv.cluster.start-timeout=100ms", "--kv.client.request-timeout=50ms"))
 			.havingRootCause()
-			.isInstanceOfAny(KvTimeoutException.class, KvNoMajorityException.class);
+			.isInstanceOfAny(KvTimeoutException.class, KvOutageException.class);
 	}
 
 	@Test

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * disk. Dependent stages of their futures never run on a thread of the server, so they
  * may block. Futures can complete in another order than that of the calls. They fail with
  * an {@link EtcdException} for each error that etcd returns, and with a
- * {@link KvNoMajorityException} while the majority of a cluster, or the database of the
+ * {@link KvOutageException} while the majority of a cluster, or the database of the
  * store, is known to be away. The methods with a {@code timeout} block. When it expires,
  * they throw a {@link KvTimeoutException}, and it is unknown whether a write was applied.
  */

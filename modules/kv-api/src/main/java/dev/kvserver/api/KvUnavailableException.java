@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * No server could be reached, or the connection was lost before there was a response. It
  * is unknown whether a write was applied, unless {@link #isOutcomeUnknown()} is false.
  */
-public sealed class KvUnavailableException extends KvException permits KvNoMajorityException {
+public sealed class KvUnavailableException extends KvException permits KvOutageException {
 
 	private static final long serialVersionUID = 1L;
 

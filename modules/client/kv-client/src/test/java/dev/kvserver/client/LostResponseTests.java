@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.DaemonThreads;
@@ -290,8 +290,8 @@ class LostResponseTests {
 		if (start > 0) {
 			counter(this.far).addAndGet(start);
 		}
-		this.store.loseWrite(true, () -> this.store.outage = new KvNoMajorityException("away", false));
-		assertThatExceptionOfType(KvNoMajorityException.class).isThrownBy(counter(this.near)::incrementAndGet)
+		this.store.loseWrite(true, () -> this.store.outage = new KvOutageException("away", false));
+		assertThatExceptionOfType(KvOutageException.class).isThrownBy(counter(this.near)::incrementAndGet)
 			.matches(KvException::isOutcomeUnknown);
 		assertThat(this.store.refused).hasValueBetween(1, 2);
 	}
@@ -353,8 +353,8 @@ class LostResponseTests {
 		this.far.put("a", "x");
 		ClientContext context = KvClient.contextOf(this.near);
 		TxnRequest delete = TxnRequest.newBuilder().addSuccess(Requests.deleteOp(Keys.of("a"))).build();
-		this.store.loseWrite(true, () -> this.store.outage = new KvNoMajorityException("away", false));
-		assertThatExceptionOfType(KvNoMajorityException.class)
+		this.store.loseWrite(true, () -> this.store.outage = new KvOutageException("away", false));
+		assertThatExceptionOfType(KvOutageException.class)
 			.isThrownBy(() -> Futures.await(context.repeat(() -> context.txnAsync(delete))))
 			.matches(KvException::isOutcomeUnknown);
 		assertThat(this.far.get("a")).isNull();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.proto.etcdserverpb.LeaseExpireRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -199,8 +199,8 @@ class SharedLeaseTests extends OnPostgres {
 		advanceUntilGone(this.follower, "key");
 	}
 
-	private static KvNoMajorityException refusalOf(CompletableFuture<?> call) {
-		return assertThatExceptionOfType(KvNoMajorityException.class).isThrownBy(() -> join(call))
+	private static KvOutageException refusalOf(CompletableFuture<?> call) {
+		return assertThatExceptionOfType(KvOutageException.class).isThrownBy(() -> join(call))
 			.withMessageStartingWith("The database jdbc:postgresql:")
 			.actual();
 	}

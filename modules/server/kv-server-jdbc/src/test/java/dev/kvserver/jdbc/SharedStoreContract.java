@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
@@ -145,7 +145,7 @@ abstract class SharedStoreContract {
 			put(writer, "large", i + LARGE);
 		}
 		this.instances.network(reader).thaw();
-		assertThat(await().ignoreExceptionsInstanceOf(KvNoMajorityException.class)
+		assertThat(await().ignoreExceptionsInstanceOf(KvOutageException.class)
 			.until(() -> get(reader, "large").getVersion(), (first) -> true)).isEqualTo(5);
 	}
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
 
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
@@ -76,7 +76,7 @@ public final class MajorityMonitor implements Agent {
 		// Checked again, so that the first call after the return of a member is served.
 		String evidence = this.lost ? this.evidence.get() : "";
 		if (!evidence.isEmpty()) {
-			return CompletableFuture.failedFuture(new KvNoMajorityException(evidence, false));
+			return CompletableFuture.failedFuture(new KvOutageException(evidence, false));
 		}
 		CompletableFuture<T> call = send.apply(store);
 		this.calls.put(call, !(request instanceof RangeRequest || request instanceof LeaseTimeToLiveRequest));
@@ -100,7 +100,7 @@ public final class MajorityMonitor implements Agent {
 		this.missingNanos = evidence.isEmpty() ? 0 : this.missingNanos + observedNanos;
 		this.lost = this.missingNanos >= this.graceNanos + (this.hadLeader ? 0 : START_GRACE.toNanos());
 		if (this.lost) {
-			this.calls.forEach((call, write) -> call.completeExceptionally(new KvNoMajorityException(evidence, write)));
+			this.calls.forEach((call, write) -> call.completeExceptionally(new KvOutageException(evidence, write)));
 		}
 		return 0;
 	}

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.PredecessorWait;
@@ -470,7 +470,7 @@ final class Contender {
 		synchronized (this) {
 			this.failure = cause;
 			permanent = this.expired || this.client.isClosed() || !CallFailures.isTransient(cause)
-					|| (this.timed && cause instanceof KvNoMajorityException);
+					|| (this.timed && cause instanceof KvOutageException);
 		}
 		if (permanent) {
 			this.outcome.completeExceptionally(cause);

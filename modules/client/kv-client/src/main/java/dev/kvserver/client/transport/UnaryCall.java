@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
@@ -168,7 +168,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
 			retry(Duration.ZERO, failure);
 		}
 		else if (lost) {
-			this.future.completeExceptionally(new KvNoMajorityException(
+			this.future.completeExceptionally(new KvOutageException(
 					"No majority or database is available: the servers that respond have no leader", false));
 		}
 		else {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
@@ -51,15 +51,15 @@ class NoMajorityTests {
 			await("a write that has waited").until(() -> {
 				writes.add(client.store().put(PutRequest.newBuilder().setKey(KEY).build()));
 				return writes.stream()
-					.anyMatch((write) -> write.handle(
-							(response, failure) -> failure instanceof KvNoMajorityException ex && ex.isOutcomeUnknown())
+					.anyMatch((write) -> write
+						.handle((response, failure) -> failure instanceof KvOutageException ex && ex.isOutcomeUnknown())
 						.getNow(false));
 			});
 			cluster.stop(1);
 			awaitRefusal(client.store(), cluster.url(1));
 			assertThat(client.store().range(RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build()))
 				.succeedsWithin(TIMEOUT);
-			assertThatExceptionOfType(KvNoMajorityException.class)
+			assertThatExceptionOfType(KvOutageException.class)
 				.isThrownBy(() -> locks.tryAcquire("timed", Duration.ofDays(1)));
 			CompletableFuture<KvOwnership> waiter = locks.acquireAsync("unlimited");
 			cluster.start(1);
@@ -104,7 +104,7 @@ class NoMajorityTests {
 	}
 
 	private static void awaitRefusal(KvStore store, String reason) {
-		await("a refusal").untilAsserted(() -> assertThatExceptionOfType(KvNoMajorityException.class)
+		await("a refusal").untilAsserted(() -> assertThatExceptionOfType(KvOutageException.class)
 			.isThrownBy(() -> store.put("key", KEY, TIMEOUT))
 			.withMessageContaining(reason)
 			.matches((ex) -> !ex.isOutcomeUnknown()));

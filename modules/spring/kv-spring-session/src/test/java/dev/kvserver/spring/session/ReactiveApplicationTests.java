@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
@@ -151,7 +151,7 @@ class ReactiveApplicationTests {
 		@Order(-1)
 		WebExceptionHandler ownHandler() {
 			return (exchange,
-					failure) -> (failure instanceof KvNoMajorityException
+					failure) -> (failure instanceof KvOutageException
 							&& exchange.getRequest().getQueryParams().containsKey("handled"))
 									? exchange.getResponse().setComplete() : Mono.error(failure);
 		}
@@ -164,7 +164,7 @@ class ReactiveApplicationTests {
 
 		@GetMapping("/lost")
 		String lost() {
-			throw new KvNoMajorityException("expected", false);
+			throw new KvOutageException("expected", false);
 		}
 
 	}

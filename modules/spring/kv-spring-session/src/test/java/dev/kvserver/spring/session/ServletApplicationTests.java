@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
@@ -247,7 +247,7 @@ class ServletApplicationTests {
 		assertThat(unavailable("/lost")).contains("Whitelabel");
 		assertThat(unavailable("/lost-later")).contains("Whitelabel");
 		assertThat(get("/handled")).isEqualTo("handled");
-		assertThat(output.getAll()).doesNotContain("KvNoMajorityException");
+		assertThat(output.getAll()).doesNotContain("KvOutageException");
 	}
 
 	/** Only the first save fails, so a second one would store the session. */
@@ -359,7 +359,7 @@ class ServletApplicationTests {
 		String visit(HttpSession session, String name, boolean fails) {
 			session.setAttribute(SessionContract.PRINCIPAL, name);
 			if (fails) {
-				throw new KvNoMajorityException("expected", false);
+				throw new KvOutageException("expected", false);
 			}
 			return "Welcome, guest!";
 		}
@@ -382,7 +382,7 @@ class ServletApplicationTests {
 
 		@GetMapping({ "/lost", "/public" })
 		String lost() {
-			throw new KvNoMajorityException("expected", false);
+			throw new KvOutageException("expected", false);
 		}
 
 		@GetMapping("/lost-later")

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
@@ -68,7 +68,7 @@ public final class Failovers {
 	/** Whether a call has failed because its connection or its server has ended. */
 	public static boolean isLoss(Throwable failure) {
 		RuntimeException cause = Futures.unwrap(failure);
-		return (cause instanceof KvUnavailableException && !(cause instanceof KvNoMajorityException))
+		return (cause instanceof KvUnavailableException && !(cause instanceof KvOutageException))
 				|| Futures.failedWith(cause, EtcdError.STOPPED) || Futures.failedWith(cause, EtcdError.LEADER_CHANGED);
 	}
 
@@ -148,8 +148,8 @@ public final class Failovers {
 			return send(request.get(), (loss) -> repeat(request).exceptionally((failure) -> {
 				// The refusal of a later request says nothing about the first one.
 				RuntimeException cause = Futures.unwrap(failure);
-				throw (cause instanceof KvNoMajorityException)
-						? new KvNoMajorityException(String.valueOf(cause.getMessage()), true) : cause;
+				throw (cause instanceof KvOutageException)
+						? new KvOutageException(String.valueOf(cause.getMessage()), true) : cause;
 			}));
 		}
 

@@ -12,7 +12,7 @@ import io.grpc.Status;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvNoMajorityException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.ReceiptFields;
@@ -145,8 +145,8 @@ final class SingleWrite {
 				return Optional.of(first.join());
 			}
 			// The refusal of a later request says nothing about the first one.
-			throw (Futures.unwrap(failure) instanceof KvNoMajorityException away)
-					? new KvNoMajorityException(String.valueOf(away.getMessage()), true) : loss;
+			throw (Futures.unwrap(failure) instanceof KvOutageException away)
+					? new KvOutageException(String.valueOf(away.getMessage()), true) : loss;
 		}).thenCompose((response) -> response.map(CompletableFuture::completedFuture).orElseGet(() -> sendAnew(loss)));
 	}
 

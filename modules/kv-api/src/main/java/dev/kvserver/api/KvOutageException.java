@@ -6,7 +6,7 @@ package dev.kvserver.api;
  * succeed again when it has returned. A write that was already in progress has an
  * {@linkplain #isOutcomeUnknown() unknown outcome}.
  */
-public final class KvNoMajorityException extends KvUnavailableException {
+public final class KvOutageException extends KvUnavailableException {
 
 	private static final long serialVersionUID = 1L;
 
@@ -17,7 +17,7 @@ public final class KvNoMajorityException extends KvUnavailableException {
 	 * @param message what is missing
 	 * @param outcomeUnknown whether the call is a write that may have been proposed
 	 */
-	public KvNoMajorityException(String message, boolean outcomeUnknown) {
+	public KvOutageException(String message, boolean outcomeUnknown) {
 		super(message, null);
 		this.outcomeUnknown = outcomeUnknown;
 	}
