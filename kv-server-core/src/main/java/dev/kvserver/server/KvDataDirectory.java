@@ -7,8 +7,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.OfflineSnapshot;
@@ -20,6 +18,7 @@ import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.OfflineFiles;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells what kind of server has used a data directory, before a server opens it, and

@@ -4,12 +4,9 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.grpc.ServerInterceptor;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.extension.KvGuard;
-import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.serving.TlsRequirement;
@@ -18,7 +15,9 @@ import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.guard.GuardInterceptor;
 import dev.kvserver.server.internal.service.interceptor.FailedLogins;
 import dev.kvserver.server.internal.service.interceptor.RateLimit;
+import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.ServerInterceptor;
 
 /**
  * The built-in interceptors, for {@link KvServerExtensions#interceptors()}. They are

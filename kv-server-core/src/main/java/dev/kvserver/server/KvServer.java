@@ -16,13 +16,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.access.KvGrpcServices;
+import dev.kvserver.server.internal.access.KvTestControls;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.SnapshotSave;
 import dev.kvserver.server.internal.engine.StatusReader;
@@ -36,6 +35,12 @@ import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.CurrentKvStore;
 import dev.kvserver.server.internal.engine.supervision.TopologyProvider;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
+import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
+import dev.kvserver.server.internal.shared.report.MetricListener;
+import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
@@ -45,19 +50,15 @@ import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
-import dev.kvserver.server.report.KvFormatStatus;
-import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
-import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.MetricListener;
-import dev.kvserver.server.report.SlowWatcher;
 import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An etcd server in this JVM. {@link #open} starts the server, which can then be used
@@ -415,8 +416,8 @@ public final class KvServer implements AutoCloseable {
 	 * another process has its identity. This can only be known when the members have
 	 * connected. A release that does not support the format level of the cluster is
 	 * refused with an exception that names both releases.
-	 * @throws dev.kvserver.server.failure.MembershipException if it had to; the server
-	 * then rejects all calls until it is closed
+	 * @throws dev.kvserver.server.internal.shared.failure.MembershipException if it had
+	 * to; the server then rejects all calls until it is closed
 	 */
 	@KvSpi
 	public void requireMember() {

@@ -38,7 +38,7 @@ class ArchitectureTests {
 	private static final String ROOT = "dev.kvserver.server";
 
 	/** From top to bottom; the empty name is the root package. */
-	private static final List<String> LAYERS = List.of("", "engine.supervision", "engine.serving", "engine",
+	private static final List<String> LAYERS = List.of("", "access", "engine.supervision", "engine.serving", "engine",
 			"engine.embedded", "engine.startup", "engine.membership", "transport.gateway", "transport.port",
 			"transport.http2", "transport.http", "service.guard", "service.coordination", "service.interceptor",
 			"service.cluster", "service.maintenance", "service.lease", "service.kv", "service.watch.grpc",
@@ -221,7 +221,8 @@ class ArchitectureTests {
 	 */
 	private static String layer(JavaClass type) {
 		String name = type.getPackageName();
-		return name.equals(ROOT) ? "" : name.substring(ROOT.length() + 1).replace("internal.", "");
+		return name.equals(ROOT) ? ""
+				: name.substring(ROOT.length() + 1).replace("internal.", "").replace("shared.", "");
 	}
 
 }

@@ -21,7 +21,7 @@ import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.failure.NameInUseException;
+import dev.kvserver.server.internal.shared.failure.NameInUseException;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;

@@ -11,13 +11,6 @@ import java.util.stream.Stream;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -31,6 +24,12 @@ import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;

@@ -3,7 +3,6 @@ package dev.kvserver.server;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
-import dev.kvserver.server.Loopback;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.Channel;

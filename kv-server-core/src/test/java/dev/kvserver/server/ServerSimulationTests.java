@@ -1,9 +1,8 @@
 package dev.kvserver.server;
 
+import dev.kvserver.testing.Share;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-
-import dev.kvserver.testing.Share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -8,7 +8,6 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;

@@ -2,13 +2,12 @@ package dev.kvserver.server;
 
 import java.nio.file.Path;
 
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-
-import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.server.options.KvServerOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

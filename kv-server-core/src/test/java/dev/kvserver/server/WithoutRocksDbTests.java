@@ -14,7 +14,7 @@ import java.util.concurrent.Callable;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.server.failure.MissingLibraryException;
+import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.api.Tag;

@@ -22,8 +22,8 @@ import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvConfigAutoConfiguration;
 import dev.kvserver.spring.boot.server.KvClusterLeaderEvent;
@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.info.Info;

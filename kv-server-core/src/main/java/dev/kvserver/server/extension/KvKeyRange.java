@@ -1,7 +1,6 @@
 package dev.kvserver.server.extension;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.internal.Keys;
 
 /**

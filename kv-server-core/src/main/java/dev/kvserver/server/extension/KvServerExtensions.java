@@ -3,12 +3,13 @@ package dev.kvserver.server.extension;
 import java.util.Arrays;
 import java.util.List;
 
+import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.KvSpi;
+import dev.kvserver.server.internal.shared.extension.KvHttpApi;
+import dev.kvserver.server.internal.shared.extension.KvWebUi;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.KvOptions;
 
 /**
  * Extensions of the application for the client port. Immutable.

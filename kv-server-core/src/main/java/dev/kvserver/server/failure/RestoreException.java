@@ -1,13 +1,11 @@
 package dev.kvserver.server.failure;
 
-import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when data cannot be restored from a file, or into a directory. Nothing was
  * changed unless the message says so.
  */
-@KvSpi
 public final class RestoreException extends StorageException {
 
 	private static final long serialVersionUID = 1L;

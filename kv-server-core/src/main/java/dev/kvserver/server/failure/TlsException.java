@@ -1,12 +1,9 @@
 package dev.kvserver.server.failure;
 
-import dev.kvserver.api.KvSpi;
-
 /**
  * Thrown if keys, certificates or a revocation list cannot be used. The message contains
  * the reason and no secrets.
  */
-@KvSpi
 public final class TlsException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;

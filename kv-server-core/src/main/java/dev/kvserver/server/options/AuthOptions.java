@@ -4,10 +4,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How users are authenticated, and which users and roles the server declares.

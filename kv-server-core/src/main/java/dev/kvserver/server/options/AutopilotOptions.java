@@ -4,10 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a cluster that changes its members by itself. The replicas in

@@ -4,9 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which paths are served over HTTP; others get status 404.

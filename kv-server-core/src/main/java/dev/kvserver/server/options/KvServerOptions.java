@@ -6,13 +6,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress.Serves;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options of a server, with etcd's defaults where etcd has the option. Immutable.

@@ -5,10 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a member of a cluster, as etcd's flags for clustering.

@@ -9,7 +9,7 @@ import java.util.Map;
 
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 
 /**
  * An address on which a port listens.

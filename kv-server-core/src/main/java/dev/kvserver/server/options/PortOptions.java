@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options of the port. Immutable. Defaults are etcd's where etcd has the option

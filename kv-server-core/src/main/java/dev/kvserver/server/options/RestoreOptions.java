@@ -4,10 +4,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot from which the data is created at the first start.

@@ -4,13 +4,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Libraries;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where the data is stored, and how much memory and space it can use.

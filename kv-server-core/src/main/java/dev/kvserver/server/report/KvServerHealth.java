@@ -1,5 +1,6 @@
 package dev.kvserver.server.report;
 
+import dev.kvserver.server.internal.shared.report.Reports;
 import dev.kvserver.server.options.FailurePolicy;
 
 /**

@@ -7,6 +7,7 @@ import java.util.Set;
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.internal.shared.report.WatchStats;
 
 /**
  * The status of a server at one moment. Immutable.

@@ -13,6 +13,7 @@ import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.tls.ServerTrustManager;
 import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.internal.support.crypto.CipherSuites;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.jspecify.annotations.Nullable;

@@ -6,8 +6,8 @@ import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import org.junit.jupiter.api.Test;

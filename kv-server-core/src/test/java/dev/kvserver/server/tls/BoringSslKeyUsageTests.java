@@ -1,11 +1,10 @@
 package dev.kvserver.server.tls;
 
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.tls.TlsContext;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.Test;
-
-import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.tls.TlsContext;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;

@@ -9,9 +9,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.server.internal.support.tls.RejectedConnections;
+import org.slf4j.LoggerFactory;
 
 /**
  * Captures the events of a logger, which are not printed meanwhile.

@@ -9,14 +9,13 @@ import java.util.function.UnaryOperator;
 
 import javax.net.ssl.KeyManagerFactory;
 
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.crypto.CipherSuites;
+import dev.kvserver.server.internal.support.tls.TlsContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.CipherSuites;
-import dev.kvserver.server.internal.support.tls.TlsContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;

@@ -3,12 +3,8 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
@@ -40,6 +36,9 @@ import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.WatchLoop;
 import dev.kvserver.server.internal.service.watch.WatchOptions;
 import dev.kvserver.server.internal.service.watch.grpc.CallWatchAuthorizer;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
@@ -52,8 +51,8 @@ import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.report.KvBackupStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything of a server except its ports. An engine is built from the bottom up, and
@@ -78,7 +77,7 @@ public final class Engine implements AutoCloseable {
 	/** None without backups. */
 	private final @Nullable BackupJournal journal;
 
-	private volatile KvBackup.@Nullable Running backups;
+	private volatile BackupDriver.@Nullable Running backups;
 
 	private final Replication replication;
 
@@ -164,7 +163,7 @@ public final class Engine implements AutoCloseable {
 	}
 
 	private void closeBackups() {
-		KvBackup.Running started = this.backups;
+		BackupDriver.Running started = this.backups;
 		if (started != null) {
 			started.close();
 		}
@@ -234,12 +233,12 @@ public final class Engine implements AutoCloseable {
 	 * Returns the state of the backups, {@code null} if there are none. Does not block.
 	 */
 	public @Nullable KvBackupStatus backupStatus() {
-		KvBackup.Running started = this.backups;
+		BackupDriver.Running started = this.backups;
 		return (started != null) ? started.status() : null;
 	}
 
 	/** Returns the backups, {@code null} if there are none. */
-	public KvBackup.@Nullable Running backups() {
+	public BackupDriver.@Nullable Running backups() {
 		return this.backups;
 	}
 

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import org.jspecify.annotations.Nullable;
 
 /**

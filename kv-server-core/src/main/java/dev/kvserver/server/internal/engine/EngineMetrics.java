@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.ToDoubleFunction;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.replication.apply.ClusterVersion;
@@ -14,6 +12,8 @@ import dev.kvserver.server.internal.replication.consensus.ConsensusMetrics;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
 import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
+import dev.kvserver.server.internal.shared.report.MetricType;
+import dev.kvserver.server.internal.shared.report.WatchStats;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.FormatMetrics;
@@ -26,8 +26,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvBackupStatus;
-import dev.kvserver.server.report.MetricType;
-import dev.kvserver.server.report.WatchStats;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of an engine: the counters of its parts, and values that are read from its

@@ -1,13 +1,13 @@
 package dev.kvserver.server.internal.engine;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.internal.support.loop.Scheduler;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 
 /**
  * What all parts of an engine share: its threads, its memory, its failure, and the list

@@ -3,19 +3,19 @@ package dev.kvserver.server.internal.engine;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.journal.BackupJournal;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.backup.BackupOwner;
+import dev.kvserver.server.internal.shared.backup.BackupSource;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.options.KvBackup;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -33,10 +33,10 @@ record MemberBackup(KvServerOptions options, Engine engine, BackupOwner owner,
 		return BackupJournal.open(data.storage(), store, options);
 	}
 
-	static KvBackup.Running start(KvServerOptions options, Engine engine, BackupJournal journal) {
+	static BackupDriver.Running start(KvServerOptions options, Engine engine, BackupJournal journal) {
 		journal.liveWhile(engine::hasCaughtUp);
 		MemberBackup source = new MemberBackup(options, engine, DataOpener.backupOwner(options), journal);
-		return requireNonNull(options.store().backup()).start(source);
+		return BackupDriver.of(requireNonNull(options.store().backup())).start(source);
 	}
 
 	@Override

@@ -8,9 +8,7 @@ import java.util.List;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DataStart;
@@ -22,6 +20,8 @@ import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.MemberLogReader;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
+import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
@@ -42,7 +42,6 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.UnsyncedDisk;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 
 import static java.util.Objects.requireNonNull;
 

@@ -6,10 +6,10 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.StateHash;
-import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.internal.replication.journal.BackupJournal;
+import dev.kvserver.server.internal.shared.backup.BackupSource;
+import dev.kvserver.server.internal.shared.backup.StateHash;
+import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;

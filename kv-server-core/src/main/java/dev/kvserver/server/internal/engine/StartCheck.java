@@ -9,12 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.BackupLocationView;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
@@ -24,9 +19,13 @@ import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.compact.RevisionTimes;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
 import dev.kvserver.server.internal.store.storage.EpochPosition;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.KvServerOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an engine from serving until its data has passed the {@link StartAdmission}, and

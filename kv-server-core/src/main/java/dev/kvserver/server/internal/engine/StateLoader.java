@@ -5,12 +5,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.lease.Lessor;
@@ -19,8 +18,8 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Loads the replicated state as it was last stored. The log can have later entries. */
 record StateLoader(KvServerOptions options, OpenedData data, EngineResources resources) {

@@ -12,14 +12,14 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.shared.report.KvBuild;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
+import dev.kvserver.server.internal.shared.report.Reports;
+import dev.kvserver.server.internal.shared.report.WatchStats;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.report.KvBuild;
-import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerStatus;
-import dev.kvserver.server.report.Reports;
-import dev.kvserver.server.report.WatchStats;
 
 /** Reads the status of an engine. */
 public final class StatusReader {

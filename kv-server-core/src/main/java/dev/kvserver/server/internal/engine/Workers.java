@@ -5,11 +5,11 @@ import java.util.concurrent.Executor;
 
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
 import dev.kvserver.server.internal.service.maintenance.SnapshotStreams;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 
 /**
  * The thread pools of an engine, for work that must not block an event loop. A pool has

@@ -15,8 +15,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 import dev.kvserver.api.internal.tls.ServerTrustManager;
-import dev.kvserver.server.tls.PemFiles;
-import dev.kvserver.server.tls.SelfSigned;
+import dev.kvserver.server.internal.shared.tls.PemFiles;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsMaterial;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

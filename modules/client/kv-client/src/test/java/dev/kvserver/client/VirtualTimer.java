@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.kvserver.client.internal.call.KvTimer;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.client.spi.KvTimer;
 
 /**
  * A timer with a clock that only {@link #advance} changes, which also runs the tasks that

@@ -2,11 +2,7 @@ package dev.kvserver.backup;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.KvSpi;
-import dev.kvserver.api.internal.format.UnsupportedFormatException;
-
 /** Thrown when backups cannot be read or written. The message is meant for users. */
-@KvSpi
 public final class BackupException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
@@ -25,16 +21,14 @@ public final class BackupException extends RuntimeException {
 		this.kind = kind;
 	}
 
-	static BackupException damaged(String message) {
+	/** Creates an exception of the kind {@link Kind#DAMAGED} without a cause. */
+	public static BackupException damaged(String message) {
 		return new BackupException(Kind.DAMAGED, message, null);
 	}
 
-	static BackupException invalid(String message) {
+	/** Creates an exception of the kind {@link Kind#INVALID} without a cause. */
+	public static BackupException invalid(String message) {
 		return new BackupException(Kind.INVALID, message, null);
-	}
-
-	static BackupException unsupported(UnsupportedFormatException cause) {
-		return new BackupException(Kind.INVALID, String.valueOf(cause.getMessage()).replaceFirst("\\.$", ""), cause);
 	}
 
 	/**
@@ -43,14 +37,6 @@ public final class BackupException extends RuntimeException {
 	 */
 	public Kind kind() {
 		return this.kind;
-	}
-
-	/** Returns this exception if it reports damage, and throws it otherwise. */
-	BackupException requireDamage() {
-		if (this.kind != Kind.DAMAGED) {
-			throw this;
-		}
-		return this;
 	}
 
 	/** The kinds of failure. */

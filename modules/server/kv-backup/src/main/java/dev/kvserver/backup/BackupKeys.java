@@ -1,10 +1,5 @@
 package dev.kvserver.backup;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -12,11 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 import com.google.common.hash.Hashing;
-import com.google.crypto.tink.StreamingAead;
-import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
 import org.jspecify.annotations.Nullable;
-
-import static java.util.Objects.requireNonNull;
 
 /**
  * The keys that encrypt backups. The first one encrypts new objects, and all of them
@@ -27,14 +18,12 @@ import static java.util.Objects.requireNonNull;
 public final class BackupKeys {
 
 	/** The id of objects that are not encrypted. */
-	static final String PLAIN = "none";
+	public static final String PLAIN = "none";
 
 	/** No encryption. */
 	public static final BackupKeys NONE = of(List.of());
 
 	private static final int KEY_BYTES = 32;
-
-	private static final int BLOCK_BYTES = 64 << 10;
 
 	/**
 	 * The ids, by which objects name their keys: the first 12 hexadecimal digits of the
@@ -80,32 +69,27 @@ public final class BackupKeys {
 		return Base64.getDecoder().decode(text);
 	}
 
-	String currentId() {
+	/**
+	 * The id of the key for new objects: the first 12 hexadecimal digits of its SHA-256,
+	 * or {@link #PLAIN}.
+	 */
+	public String currentId() {
 		return this.ids.get(0);
 	}
 
-	/** Checks that an object can be decrypted. */
-	void require(BackupObject object) {
-		if (!this.ids.contains(object.keyId())) {
-			throw BackupException.invalid((object.keyId().equals(PLAIN)
-					? "%s is not encrypted. If you trust it, add '%s' to".formatted(object.name(), PLAIN)
-					: "%s is encrypted with the key %s. Add that key to".formatted(object.name(), object.keyId()))
-					+ " 'kv.backup.encryption-keys' (etcd: --backup-key-file), which has " + this);
-		}
+	/** Whether objects with this id can be read. */
+	public boolean contains(String id) {
+		return this.ids.contains(id);
 	}
 
-	/** The label is authenticated, so that an object cannot take the place of another. */
-	OutputStream encrypting(OutputStream out, String label) throws IOException, GeneralSecurityException {
-		return currentId().equals(PLAIN) ? out
-				: cipher(currentId()).newEncryptingStream(out, label.getBytes(StandardCharsets.UTF_8));
-	}
-
-	InputStream decrypting(InputStream in, String id, String label) throws IOException, GeneralSecurityException {
-		return id.equals(PLAIN) ? in : cipher(id).newDecryptingStream(in, label.getBytes(StandardCharsets.UTF_8));
-	}
-
-	private StreamingAead cipher(String id) throws GeneralSecurityException {
-		return new AesGcmHkdfStreaming(requireNonNull(this.keys.get(id)), "HmacSha256", KEY_BYTES, BLOCK_BYTES, 0);
+	/**
+	 * Returns a key.
+	 * @param id the id of the key
+	 * @return a copy of its 32 bytes; {@code null} for {@link #PLAIN} and unknown ids
+	 */
+	public byte @Nullable [] secret(String id) {
+		byte[] key = this.keys.get(id);
+		return (key != null) ? key.clone() : null;
 	}
 
 	@Override

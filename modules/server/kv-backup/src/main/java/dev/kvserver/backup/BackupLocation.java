@@ -2,7 +2,7 @@ package dev.kvserver.backup;
 
 import java.util.ServiceLoader;
 
-import dev.kvserver.api.KvSpi;
+import dev.kvserver.backup.internal.DirectoryLocation;
 
 /**
  * Where backups are. Implementations are immutable and compare by value.
@@ -36,11 +36,9 @@ public interface BackupLocation {
 	 * @return the store, to be closed
 	 * @throws BackupException if the configuration cannot be used
 	 */
-	@KvSpi
 	BackupStore open();
 
 	/** A further kind of location, which is found by {@link ServiceLoader}. */
-	@KvSpi
 	interface Provider {
 
 		/**

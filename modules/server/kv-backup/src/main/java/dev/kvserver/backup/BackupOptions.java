@@ -1,20 +1,12 @@
 package dev.kvserver.backup;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvOptions;
-import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.backup.TimelineHead;
+import dev.kvserver.server.options.KvBackup;
 
 /**
  * How a server makes backups. Pass it to {@code StoreOptions.Builder.backup}. Durations
@@ -79,55 +71,13 @@ public final class BackupOptions extends KvOptions<BackupOptions.Builder> implem
 	}
 
 	@Override
-	@KvSpi
-	public @Nullable Fetched fetch(BackupOwner owner) {
-		return NewestBackup.fetch(this, owner);
-	}
-
-	@Override
-	@KvSpi
-	public Running start(BackupSource source) {
-		return RunningBackups.start(this, source);
-	}
-
-	@Override
-	@KvSpi
 	public boolean restoresIfEmpty() {
 		return restore() != Restore.NEVER;
 	}
 
 	@Override
-	@KvSpi
 	public boolean readOnly() {
 		return restore() == Restore.READ_ONLY;
-	}
-
-	@Override
-	@KvSpi
-	public List<TimelineHead> heads() {
-		try (Repository repository = new Repository(location(), keys())) {
-			return Catalog.readHeads(repository);
-		}
-	}
-
-	@Override
-	@KvSpi
-	public void prepare() {
-		try (Repository repository = new Repository(location(), keys())) {
-			repository.store().prepare();
-		}
-	}
-
-	@Override
-	@KvSpi
-	public void probe(BackupOwner asking) {
-		try (Repository repository = new Repository(location(), keys());
-				Workspace workspace = new Workspace(asking.workDirectory(), 0)) {
-			repository.writeProbe(workspace);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
 	}
 
 	@Override

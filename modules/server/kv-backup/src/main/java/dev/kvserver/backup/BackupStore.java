@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. All methods block, within a time limit if they use the network, and fail
  * with a {@link BackupException}.
  */
-@KvSpi
 public interface BackupStore extends AutoCloseable {
 
 	/**

@@ -1,8 +1,6 @@
 /**
- * Backups of a server. {@link dev.kvserver.backup.BackupOptions} turns them on, and
- * {@link dev.kvserver.backup.Backups} lists, verifies and restores them.
- * <p>
- * Public: applications may use the types without {@link dev.kvserver.api.KvSpi}.
+ * The options of backups. To keep backups in another kind of storage, implement
+ * {@link dev.kvserver.backup.BackupLocation} and {@link dev.kvserver.backup.BackupStore}.
  */
 @NullMarked
 package dev.kvserver.backup;

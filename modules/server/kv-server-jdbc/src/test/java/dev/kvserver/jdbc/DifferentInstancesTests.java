@@ -15,9 +15,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 import com.google.common.io.Resources;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.internal.format.Build;
@@ -30,12 +27,14 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.OtherRelease;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.FormatFixtures;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.jdbc.Instances.get;
 import static dev.kvserver.jdbc.Instances.grant;

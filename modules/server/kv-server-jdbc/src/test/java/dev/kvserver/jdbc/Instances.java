@@ -22,10 +22,10 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
 

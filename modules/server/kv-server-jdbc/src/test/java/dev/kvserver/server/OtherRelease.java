@@ -1,7 +1,6 @@
 package dev.kvserver.server;
 
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.options.KvServerOptions;
 

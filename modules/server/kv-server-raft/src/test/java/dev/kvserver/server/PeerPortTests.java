@@ -13,14 +13,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.raft.internal.port.PeerPort;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.Loopback;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsSource;

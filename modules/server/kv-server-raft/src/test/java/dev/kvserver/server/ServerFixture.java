@@ -13,7 +13,6 @@ import java.util.Set;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.raft.internal.RaftProvider;

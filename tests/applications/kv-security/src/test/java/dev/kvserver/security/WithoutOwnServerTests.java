@@ -2,6 +2,10 @@ package dev.kvserver.security;
 
 import java.util.Map;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -9,10 +13,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
-import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;

@@ -7,12 +7,13 @@ import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.report.KvServerStatus;
-import dev.kvserver.server.report.MetricFamily;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;

@@ -9,10 +9,22 @@ import java.util.regex.Pattern;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.microsoft.playwright.Locator;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.queue.KvClaim;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.console.internal.KvConsole;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.session.KvSessionRepository;
+import dev.kvserver.testing.Waiting;
 import io.grpc.Metadata;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -34,18 +46,6 @@ import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
-
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.console.KvConsole;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.session.KvSessionRepository;
-import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.browser.Tab.expect;
 import static java.util.Objects.requireNonNull;

@@ -8,11 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.console.KvConsole;
+import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.AuthDeclaration;
@@ -21,6 +19,7 @@ import dev.kvserver.server.options.DeclaredRole;
 import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import org.jspecify.annotations.Nullable;
 
 /** A server in memory with the console, and a client with all permissions. */
 final class ConsoleServer implements AutoCloseable {

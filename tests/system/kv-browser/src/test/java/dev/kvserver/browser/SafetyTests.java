@@ -8,19 +8,18 @@ import com.google.protobuf.ByteString;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
-import dev.kvserver.console.KvConsole;
+import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.KvServerOptions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.browser.Tab.expect;
 import static java.util.Objects.requireNonNull;

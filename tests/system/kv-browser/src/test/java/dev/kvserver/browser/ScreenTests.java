@@ -12,17 +12,16 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.console.internal.KvConsole;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import dev.kvserver.api.KvEntry;
-import dev.kvserver.console.KvConsole;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.browser.Tab.expect;
 import static java.util.Objects.requireNonNull;

@@ -3,6 +3,17 @@ package dev.kvserver.statefulset;
 import java.io.IOException;
 import java.util.List;
 
+import dev.kvserver.client.queue.KvClaim;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.report.KvBuild;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
+import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
+import dev.kvserver.spring.cache.KvCacheAutoConfiguration;
+
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.cache.Cache;
@@ -10,17 +21,6 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-
-import dev.kvserver.client.queue.KvClaim;
-import dev.kvserver.client.queue.KvQueue;
-import dev.kvserver.client.queue.KvQueues;
-import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.report.KvBuild;
-import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
-import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
-import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
-import dev.kvserver.spring.cache.KvCacheAutoConfiguration;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,19 +1,18 @@
 package dev.kvserver.server.internal.engine.serving;
 
 import com.google.common.base.Throwables;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
-
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.inspectpb.BackUpRequest;
 import dev.kvserver.proto.inspectpb.BackupState;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
-import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.report.KvBackupStatus;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 
 /**
  * The method BackUp of the service Inspect, which {@code KvAdmin} also needs without the
@@ -33,7 +32,7 @@ public class BackUpService extends InspectGrpc.InspectImplBase {
 	 */
 	@Override
 	public void backUp(BackUpRequest request, StreamObserver<BackupState> observer) {
-		KvBackup.Running backups = this.engine.backups();
+		BackupDriver.Running backups = this.engine.backups();
 		if (backups == null) {
 			fail(observer, Status.FAILED_PRECONDITION,
 					"there is no location for backups. Set 'kv.backup.location' (etcd: --backup-location)");
@@ -45,7 +44,7 @@ public class BackUpService extends InspectGrpc.InspectImplBase {
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // both results are handled
-	private void backUpAsLeader(KvBackup.Running backups, StreamObserver<BackupState> observer) {
+	private void backUpAsLeader(BackupDriver.Running backups, StreamObserver<BackupState> observer) {
 		Leadership leadership = this.engine.consensus().leadership();
 		if (!leadership.isLeading()) {
 			Member leader = this.engine.membership().member(leadership.leaderId());

@@ -13,16 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.extension.KvWebUi;
-import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
+import dev.kvserver.server.internal.shared.extension.KvHttpApi;
+import dev.kvserver.server.internal.shared.extension.KvWebUi;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
@@ -41,11 +38,13 @@ import dev.kvserver.server.internal.transport.port.InProcessPort;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.internal.transport.port.ReflectionService;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
+import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
 import dev.kvserver.server.internal.transport.port.KvPort;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
-import dev.kvserver.server.report.KvMemoryStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Reads how much of its memory plan a server uses. Any thread; does not block. */

@@ -7,6 +7,17 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLSession;
 
 import com.google.protobuf.MessageLite;
+import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
+import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.tls.CertifiedNames;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -19,18 +30,6 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.internal.service.interceptor.ClosedCallInterceptor;
-import dev.kvserver.server.internal.service.watch.grpc.WatchMessages;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
-import dev.kvserver.server.internal.support.tls.CertifiedNames;
-import dev.kvserver.server.internal.transport.port.KvPort;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
-import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.TlsOptions;
 
 /**
  * Does for the calls on a gRPC server of the application what the client port does for

@@ -2,6 +2,12 @@ package dev.kvserver.server.internal.engine.serving;
 
 import javax.net.ssl.SSLSession;
 
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.server.tls.TlsVersion;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -10,13 +16,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessSocketAddress;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.transport.port.KvPort;
-import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.TlsOptions;
-import dev.kvserver.server.tls.TlsVersion;
 
 /**
  * Refuses a call on another gRPC server if the client port would have refused its

@@ -9,15 +9,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.backup.BackupOwner;
+import dev.kvserver.server.internal.shared.backup.TimelineHead;
+import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
+import dev.kvserver.server.options.KvBackup;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.Clock;
-import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.backup.TimelineHead;
-import dev.kvserver.server.failure.HistoryConflictException;
 
 /**
  * Reads the backup location for a starting server, and finds out whether its owners run.
@@ -34,7 +34,7 @@ public final class BackupLocationReader {
 	/** The timeout for reading the backup location, and the maximum age of a view. */
 	private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-	private final @Nullable KvBackup backup;
+	private final @Nullable BackupDriver backup;
 
 	private final boolean creating;
 
@@ -68,7 +68,7 @@ public final class BackupLocationReader {
 	 */
 	public BackupLocationReader(@Nullable KvBackup backup, boolean creating, BackupOwner self, Clock clock,
 			Executor executor) {
-		this.backup = (backup != null && !backup.readOnly()) ? backup : null;
+		this.backup = (backup != null && !backup.readOnly()) ? BackupDriver.of(backup) : null;
 		this.creating = creating;
 		this.self = self;
 		this.clock = clock;
@@ -96,7 +96,7 @@ public final class BackupLocationReader {
 	 */
 	public synchronized void refresh() {
 		boolean probing = !view().pending();
-		KvBackup location = this.backup;
+		BackupDriver location = this.backup;
 		if (location != null && !this.reading
 				&& (!probing || this.clock.nanoTime() - this.readNanos >= INTERVAL_NANOS)) {
 			this.reading = true;
@@ -135,7 +135,7 @@ public final class BackupLocationReader {
 		return admission;
 	}
 
-	private void read(KvBackup location, boolean probing) {
+	private void read(BackupDriver location, boolean probing) {
 		try {
 			if (this.creating) {
 				location.prepare();
@@ -158,7 +158,8 @@ public final class BackupLocationReader {
 		}
 	}
 
-	private BackupLocationView.Presence presence(KvBackup location, TimelineHead head, boolean probing, long nowNanos) {
+	private BackupLocationView.Presence presence(BackupDriver location, TimelineHead head, boolean probing,
+			long nowNanos) {
 		if (head.responseTime().isZero()) {
 			return BackupLocationView.Presence.GONE;
 		}
@@ -180,7 +181,7 @@ public final class BackupLocationReader {
 	}
 
 	/** At a location that is read-only, an owner only shows itself if it has changes. */
-	private boolean probe(KvBackup location) {
+	private boolean probe(BackupDriver location) {
 		try {
 			location.probe(this.self);
 			return true;

@@ -2,7 +2,7 @@ package dev.kvserver.server.internal.engine.startup;
 
 import java.util.List;
 
-import dev.kvserver.server.backup.TimelineHead;
+import dev.kvserver.server.internal.shared.backup.TimelineHead;
 
 /**
  * What a starting server knows of its backup location.

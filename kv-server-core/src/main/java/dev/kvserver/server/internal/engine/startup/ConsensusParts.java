@@ -7,10 +7,10 @@ import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.log.EntryLevels;
 import dev.kvserver.server.internal.replication.log.LogLimits;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.support.loop.Scheduler;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 
 /**
  * The parts from which a {@link LogSource} opens the consensus of an engine.

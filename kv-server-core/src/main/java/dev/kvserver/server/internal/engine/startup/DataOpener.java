@@ -3,14 +3,12 @@ package dev.kvserver.server.internal.engine.startup;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.MemberLogReader;
+import dev.kvserver.server.internal.shared.backup.BackupOwner;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataFile;
@@ -23,6 +21,7 @@ import dev.kvserver.server.internal.store.storage.RocksLibrary;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the data for the successive engines of a server. Data in memory is kept here, so

@@ -1,10 +1,9 @@
 package dev.kvserver.server.internal.engine.startup;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How an engine starts from its data.
@@ -23,7 +22,7 @@ public record DataStart(@Nullable RestoreOptions restore, boolean forced, boolea
 	}
 
 	/** Returns the start of a server without data; {@code null} if it has no backup. */
-	public static DataStart restoring(KvBackup.@Nullable Fetched backup) {
+	public static DataStart restoring(BackupDriver.@Nullable Fetched backup) {
 		return new DataStart(
 				(backup != null) ? RestoreOptions.builder(backup.file()).backup(backup.name()).build() : null, false,
 				false);

@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.TimelineHead;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.TimelineHead;
 
 /**
  * The result of checking local data against the backup location, which happens at every

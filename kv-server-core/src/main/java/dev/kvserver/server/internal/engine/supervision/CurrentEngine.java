@@ -9,12 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.internal.engine.DiskAlarm;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.EngineFailure;
@@ -24,6 +20,9 @@ import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
@@ -32,8 +31,8 @@ import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.SyncPolicy;
-import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerHealth;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -140,8 +139,8 @@ public final class CurrentEngine implements AutoCloseable {
 			// Before any file is written, or the next start would be one with data.
 			this.opener.location(first).await(StartAdmission::withoutData);
 		}
-		try (KvBackup.Fetched backup = restoring
-				? requireNonNull(first.store().backup()).fetch(DataOpener.backupOwner(first)) : null) {
+		try (BackupDriver.Fetched backup = restoring
+				? BackupDriver.of(requireNonNull(first.store().backup())).fetch(DataOpener.backupOwner(first)) : null) {
 			this.opener.setStart(restoring ? DataStart.restoring(backup) : DataStart.of(first));
 			openEngine();
 		}

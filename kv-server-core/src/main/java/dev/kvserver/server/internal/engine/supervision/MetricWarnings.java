@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import dev.kvserver.server.internal.shared.report.MetricFamily;
+import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.MetricSample;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

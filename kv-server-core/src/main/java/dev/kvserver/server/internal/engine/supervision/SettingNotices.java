@@ -5,19 +5,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.proto.replicapb.Epochs;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares the settings with what the server has done, and logs once which of them have

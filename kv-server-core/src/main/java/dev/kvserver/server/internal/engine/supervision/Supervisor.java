@@ -4,11 +4,11 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.DiskAlarm;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.EngineFailure;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.FailurePolicy;
 import org.slf4j.Logger;

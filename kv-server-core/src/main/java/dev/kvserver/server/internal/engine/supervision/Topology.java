@@ -8,14 +8,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.AdminCalls;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
@@ -23,12 +19,15 @@ import dev.kvserver.server.internal.engine.serving.EngineBackend;
 import dev.kvserver.server.internal.engine.serving.PortBackend;
 import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.LogSource;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.report.KvClusterStatus;
-import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerHealth;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

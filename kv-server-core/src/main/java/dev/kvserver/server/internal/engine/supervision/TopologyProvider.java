@@ -3,11 +3,10 @@ package dev.kvserver.server.internal.engine.supervision;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.failure.MissingLibraryException;
+import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
 import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the {@link Topology} of a server that shares its data with others. It is found

@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.CommitSink;
 import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 
 /**
  * The replicated state of a member, which is changed by committed entries.

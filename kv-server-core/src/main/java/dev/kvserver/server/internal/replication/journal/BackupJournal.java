@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.StorePosition;
-import dev.kvserver.server.backup.StoredChange;
-import dev.kvserver.server.backup.TimedPosition;
 import dev.kvserver.server.internal.replication.apply.CommitListener;
+import dev.kvserver.server.internal.shared.backup.BackupSource;
+import dev.kvserver.server.internal.shared.backup.StorePosition;
+import dev.kvserver.server.internal.shared.backup.StoredChange;
+import dev.kvserver.server.internal.shared.backup.TimedPosition;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.StoredTables;
@@ -18,8 +18,7 @@ import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the changes of a member until they are archived.

@@ -4,12 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.backup.StorePosition;
-import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.internal.shared.backup.StorePosition;
+import dev.kvserver.server.internal.shared.backup.StoredChange;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.StorePosition;
-import dev.kvserver.server.backup.TimedPosition;
+import dev.kvserver.server.internal.shared.backup.BackupSource;
+import dev.kvserver.server.internal.shared.backup.StorePosition;
+import dev.kvserver.server.internal.shared.backup.TimedPosition;
 
 /**
  * When this member has made its changes since its start, and their size. A row covers a

@@ -4,8 +4,8 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 
 /**
  * Limits for requests that wait to be logged or applied.

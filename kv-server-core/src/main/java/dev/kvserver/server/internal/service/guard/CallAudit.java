@@ -10,6 +10,22 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.v3electionpb.CampaignResponse;
+import dev.kvserver.proto.v3lockpb.LockResponse;
+import dev.kvserver.server.extension.KvEffect;
+import dev.kvserver.server.extension.KvEffect.Operation;
+import dev.kvserver.server.extension.KvKeyRange;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.service.interceptor.RequestText;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
@@ -20,23 +36,6 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.KvException;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
-import dev.kvserver.proto.etcdserverpb.ResponseHeader;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import dev.kvserver.proto.v3electionpb.CampaignResponse;
-import dev.kvserver.proto.v3lockpb.LockResponse;
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
-import dev.kvserver.server.extension.KvEffect;
-import dev.kvserver.server.extension.KvEffect.Operation;
-import dev.kvserver.server.extension.KvKeyRange;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.service.interceptor.RequestText;
-import dev.kvserver.server.internal.service.rpc.Statuses;
 
 /**
  * Logs each call that may change something, with the category {@value #CATEGORY}: the

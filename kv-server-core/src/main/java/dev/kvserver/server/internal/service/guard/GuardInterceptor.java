@@ -4,19 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvGuard;
@@ -24,6 +16,13 @@ import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.WatchRequests;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import org.jspecify.annotations.Nullable;
 
 /** Refuses requests by their effect, with etcd's "permission denied". Thread-safe. */
 public final class GuardInterceptor implements KvServerInterceptor, KvBuiltInInterceptor {

@@ -1,5 +1,10 @@
 package dev.kvserver.server.internal.service.interceptor;
 
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.service.auth.CallerIdentity;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -7,12 +12,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
-import dev.kvserver.server.extension.KvLoginLimit;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.service.auth.CallerIdentity;
-import dev.kvserver.server.internal.service.rpc.Statuses;
 
 /** Counts the calls whose credentials have not been accepted. Thread-safe. */
 public final class FailedLogins implements KvLoginLimit {

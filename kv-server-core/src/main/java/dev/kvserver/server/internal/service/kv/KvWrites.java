@@ -4,7 +4,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 import com.google.protobuf.UnknownFieldSet;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.ReceiptFields;
 import dev.kvserver.api.internal.SpaceFields;
@@ -22,13 +21,13 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.auth.Authorizer;
 import dev.kvserver.server.internal.service.rpc.LargeResponses;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 
 import static java.util.Objects.requireNonNull;
 

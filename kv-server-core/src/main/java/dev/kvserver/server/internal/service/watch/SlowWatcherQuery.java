@@ -9,12 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.proto.inspectpb.WatcherState;
+import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
-import dev.kvserver.server.report.SlowWatcher;
 
 /**
  * A query for the watchers that are furthest behind.

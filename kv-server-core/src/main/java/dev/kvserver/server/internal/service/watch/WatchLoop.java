@@ -15,14 +15,14 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.replication.apply.EventSink;
+import dev.kvserver.server.internal.shared.report.SlowWatcher;
+import dev.kvserver.server.internal.shared.report.WatchStats;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.EventBatch;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.WatchMetrics;
-import dev.kvserver.server.report.SlowWatcher;
-import dev.kvserver.server.report.WatchStats;
 
 /**
  * Delivers the changes of the store to all watchers. One thread owns all streams and

@@ -2,8 +2,8 @@ package dev.kvserver.server.internal.service.watch;
 
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 
 /**
  * Limits of the watch loop.

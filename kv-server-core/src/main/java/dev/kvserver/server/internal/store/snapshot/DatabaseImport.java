@@ -18,17 +18,13 @@ import com.google.common.hash.HashingInputStream;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.bolt.BoltFormatException;
 import dev.kvserver.server.internal.store.bolt.BoltReader;
 import dev.kvserver.server.internal.store.mvcc.Revision;
@@ -39,6 +35,9 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.StoredEpochs;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.proto.UnknownFields;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Imports etcd's database into an empty store. The file is either a snapshot that was

@@ -18,11 +18,9 @@ import java.util.function.LongConsumer;
 
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.StoredChange;
 import dev.kvserver.server.internal.store.bolt.BoltLayout;
 import dev.kvserver.server.internal.store.bolt.BoltWriter;
 import dev.kvserver.server.internal.store.bolt.PageSink;
@@ -34,6 +32,7 @@ import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

@@ -5,9 +5,8 @@ import java.util.concurrent.CancellationException;
 
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
-
-import dev.kvserver.server.backup.StateHash;
-import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.internal.shared.backup.StateHash;
+import dev.kvserver.server.internal.shared.backup.StoredChange;
 import dev.kvserver.server.internal.store.bolt.BoltWriter;
 import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.mvcc.StoreView;

@@ -7,15 +7,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import dev.kvserver.server.backup.StoredChange;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.shared.backup.StoredChange;
 import dev.kvserver.server.internal.store.bolt.BoltFormatException;
 import dev.kvserver.server.internal.store.bolt.BoltReader;
 import dev.kvserver.server.internal.store.storage.Bucket;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

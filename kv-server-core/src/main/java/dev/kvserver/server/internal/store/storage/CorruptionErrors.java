@@ -3,8 +3,8 @@ package dev.kvserver.server.internal.store.storage;
 import java.nio.file.Path;
 import java.util.List;
 
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import org.jspecify.annotations.Nullable;
 
 /** The errors for files that are damaged or missing, with the remedy. */

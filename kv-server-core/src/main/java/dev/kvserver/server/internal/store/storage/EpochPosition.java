@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.store.storage;
 
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 
 /**
  * An {@link EpochHistory} in the form that is cheap to update with each write.

@@ -8,8 +8,8 @@ import java.util.List;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.server.failure.MissingLibraryException;
-import dev.kvserver.server.failure.NativeLibraryException;
+import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
+import dev.kvserver.server.internal.shared.failure.NativeLibraryException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;

@@ -4,10 +4,9 @@ import java.nio.charset.StandardCharsets;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.InvalidProtocolBufferException;
-
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 
 /** The {@link EpochHistory} in {@link Bucket#META}. Writes of keys do not change it. */
 public final class StoredEpochs {

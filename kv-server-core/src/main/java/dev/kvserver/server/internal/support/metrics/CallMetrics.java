@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 
 import com.google.common.collect.ObjectArrays;
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.MetricType;
 import org.jspecify.annotations.Nullable;
 
 /**

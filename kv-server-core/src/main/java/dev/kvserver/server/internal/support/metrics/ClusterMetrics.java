@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.MetricType;
 
-import static dev.kvserver.server.report.MetricType.COUNTER;
-import static dev.kvserver.server.report.MetricType.GAUGE;
-import static dev.kvserver.server.report.MetricType.HISTOGRAM;
+import static dev.kvserver.server.internal.shared.report.MetricType.COUNTER;
+import static dev.kvserver.server.internal.shared.report.MetricType.GAUGE;
+import static dev.kvserver.server.internal.shared.report.MetricType.HISTOGRAM;
 
 /**
  * Metrics of the messages and snapshots between members. Without other members, they have

@@ -2,9 +2,9 @@ package dev.kvserver.server.internal.support.metrics;
 
 import java.util.function.Supplier;
 
-import dev.kvserver.server.report.KvBuild;
-import dev.kvserver.server.report.KvFormatStatus;
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.KvBuild;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
+import dev.kvserver.server.internal.shared.report.MetricType;
 
 /** The metrics of upgrades, which members and forwarding replicas have alike. */
 public final class FormatMetrics {

@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.MetricType;
 
 /**
  * Metrics of health checks. Thread-safe.

@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
 import javax.management.JMException;
 
 import com.sun.management.GcInfo;
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.MetricType;
 
 /**
  * Metrics of the runtime: those of Go that have an equivalent in a JVM, and the usual

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
-import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.MetricListener;
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
+import dev.kvserver.server.internal.shared.report.MetricListener;
+import dev.kvserver.server.internal.shared.report.MetricType;
 import org.jspecify.annotations.Nullable;
 
 /**

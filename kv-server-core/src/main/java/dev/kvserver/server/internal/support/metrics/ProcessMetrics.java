@@ -4,7 +4,7 @@ import java.lang.management.ManagementFactory;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.MetricType;
 
 /**
  * Metrics of the process, which includes the application.

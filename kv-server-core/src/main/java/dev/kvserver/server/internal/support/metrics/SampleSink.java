@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.report.MetricSample;
+import dev.kvserver.server.internal.shared.report.MetricSample;
 
 /** Collects the samples of one family. Used by one thread. */
 public final class SampleSink {

@@ -2,9 +2,9 @@ package dev.kvserver.server.internal.support.metrics;
 
 import java.util.List;
 
-import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.MetricSample;
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
+import dev.kvserver.server.internal.shared.report.MetricSample;
+import dev.kvserver.server.internal.shared.report.MetricType;
 
 /**
  * Formats metrics as text: in Prometheus' text format 0.0.4, as etcd does, or in

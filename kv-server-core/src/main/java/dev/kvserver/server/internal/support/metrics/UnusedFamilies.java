@@ -1,9 +1,9 @@
 package dev.kvserver.server.internal.support.metrics;
 
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.MetricType;
 
-import static dev.kvserver.server.report.MetricType.COUNTER;
-import static dev.kvserver.server.report.MetricType.GAUGE;
+import static dev.kvserver.server.internal.shared.report.MetricType.COUNTER;
+import static dev.kvserver.server.internal.shared.report.MetricType.GAUGE;
 
 /**
  * Metrics of etcd for features that a server without bbolt or without version 2 of the

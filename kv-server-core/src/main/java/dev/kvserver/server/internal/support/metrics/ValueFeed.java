@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 
-import dev.kvserver.server.report.MetricListener;
+import dev.kvserver.server.internal.shared.report.MetricListener;
 
 /**
  * Connects the sources of values with the listeners, whichever exists first. Each source

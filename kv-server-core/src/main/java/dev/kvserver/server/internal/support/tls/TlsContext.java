@@ -16,6 +16,16 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.shared.tls.PemFiles;
+import dev.kvserver.server.internal.support.crypto.CertificateNames;
+import dev.kvserver.server.internal.support.crypto.CipherSuites;
+import dev.kvserver.server.internal.support.crypto.KeyChecks;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsMaterial;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.server.tls.TlsProvider;
+import dev.kvserver.server.tls.TlsVersion;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -27,17 +37,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.internal.support.crypto.CertificateNames;
-import dev.kvserver.server.internal.support.crypto.CipherSuites;
-import dev.kvserver.server.internal.support.crypto.KeyChecks;
-import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.PemFiles;
-import dev.kvserver.server.tls.TlsMaterial;
-import dev.kvserver.server.tls.TlsOptions;
-import dev.kvserver.server.tls.TlsProvider;
-import dev.kvserver.server.tls.TlsVersion;
 
 /**
  * The TLS configuration that the connections of a port share. It is replaced as a whole

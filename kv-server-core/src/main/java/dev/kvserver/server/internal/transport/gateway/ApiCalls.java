@@ -16,10 +16,6 @@ import com.google.common.collect.Iterators;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
@@ -29,12 +25,15 @@ import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
-import dev.kvserver.server.extension.ServiceCalls;
-import dev.kvserver.server.extension.ServiceCalls.Part;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
+import dev.kvserver.server.internal.shared.extension.ServiceCalls;
+import dev.kvserver.server.internal.shared.extension.ServiceCalls.Part;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.AccountedBody;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

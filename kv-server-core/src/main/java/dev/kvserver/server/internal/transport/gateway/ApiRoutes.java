@@ -8,17 +8,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
 import com.google.common.primitives.Longs;
-import io.grpc.ServerServiceDefinition;
-
-import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.KvHttpApi;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.Exchange;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 import dev.kvserver.server.internal.transport.http.PendingReply;
+import io.grpc.ServerServiceDefinition;
 
 import static java.util.Objects.requireNonNull;
 

@@ -2,9 +2,9 @@ package dev.kvserver.server.internal.transport.http2;
 
 import java.util.stream.Stream;
 
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 
 /**
  * The memory that the HTTP/2 connections of a port share. Requests have budgets of their

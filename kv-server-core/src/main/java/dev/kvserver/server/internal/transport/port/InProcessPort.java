@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.Empty;
-import dev.kvserver.server.failure.NameInUseException;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.shared.failure.NameInUseException;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;

@@ -7,25 +7,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.http2.Http2Limits;
+import dev.kvserver.server.internal.transport.http2.Http2Memory;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.Attributes;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.failure.PortException;
-import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
-import dev.kvserver.server.internal.support.metrics.CallMetrics;
-import dev.kvserver.server.internal.transport.http.HttpRoutes;
-import dev.kvserver.server.internal.transport.http2.Http2Limits;
-import dev.kvserver.server.internal.transport.http2.Http2Memory;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
-import dev.kvserver.server.options.PortAddress;
-import dev.kvserver.server.options.PortAddress.Serves;
-import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.TlsOptions;
 
 /**
  * A listening port for gRPC and HTTP/1, on one or more addresses.

@@ -5,18 +5,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.backup.BackupOwner;
+import dev.kvserver.server.internal.shared.backup.BackupSource;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.TimelineHead;
+import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
+import dev.kvserver.server.tls.CapturedLog;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-
-import dev.kvserver.api.Clock;
-import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.backup.TimelineHead;
-import dev.kvserver.server.failure.HistoryConflictException;
-import dev.kvserver.server.failure.RestoreException;
-import dev.kvserver.server.tls.CapturedLog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -150,7 +149,7 @@ class BackupLocationReaderTests {
 	}
 
 	/** A location with one idle owner. */
-	private static final class Owned implements KvBackup {
+	private static final class Owned implements BackupDriver {
 
 		private boolean writable = true;
 

@@ -4,12 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-import org.junit.jupiter.api.Test;
-
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.internal.engine.startup.BackupLocationView.Owner;
 import dev.kvserver.server.internal.engine.startup.BackupLocationView.Presence;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.TimelineHead;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
+import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.MetricSample;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,8 +3,8 @@ package dev.kvserver.server.internal.support.metrics;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.MetricSample;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
+import dev.kvserver.server.internal.shared.report.MetricSample;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import dev.kvserver.server.report.MetricSample;
+import dev.kvserver.server.internal.shared.report.MetricSample;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -4,7 +4,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 
-import dev.kvserver.server.report.MetricSample;
+import dev.kvserver.server.internal.shared.report.MetricSample;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

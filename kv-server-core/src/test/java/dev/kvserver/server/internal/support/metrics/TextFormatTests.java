@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.support.metrics;
 
-import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.internal.shared.report.MetricType;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

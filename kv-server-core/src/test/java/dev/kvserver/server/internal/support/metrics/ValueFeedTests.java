@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
 import org.junit.jupiter.api.Test;
 
 import static java.util.Objects.requireNonNull;

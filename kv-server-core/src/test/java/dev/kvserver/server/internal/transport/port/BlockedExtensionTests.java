@@ -10,6 +10,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.service.rpc.CallMemory;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortOptions;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -24,16 +33,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.internal.service.rpc.CallMemory;
-import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.PortOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 
 import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.shared.tls.PemFiles;
 import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.PemFiles;
 import dev.kvserver.server.tls.TestCertificates;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;

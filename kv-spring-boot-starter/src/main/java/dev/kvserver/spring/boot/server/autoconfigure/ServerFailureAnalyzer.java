@@ -2,19 +2,19 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.util.Optional;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.server.failure.HistoryConflictException;
-import dev.kvserver.server.failure.MembershipException;
-import dev.kvserver.server.failure.MissingLibraryException;
-import dev.kvserver.server.failure.NameInUseException;
-import dev.kvserver.server.failure.NativeLibraryException;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
+import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
+import dev.kvserver.server.internal.shared.failure.NameInUseException;
+import dev.kvserver.server.internal.shared.failure.NativeLibraryException;
 import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 

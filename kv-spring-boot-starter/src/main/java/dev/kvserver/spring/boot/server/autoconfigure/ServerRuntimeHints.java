@@ -1,11 +1,12 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
-import dev.kvserver.server.report.Reports;
+import dev.kvserver.server.internal.shared.report.Reports;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ConsoleSetup;
 import dev.kvserver.spring.boot.server.internal.lifecycle.V2Setup;
 import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;

@@ -8,9 +8,10 @@ import java.util.Map;
 
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
-import dev.kvserver.spring.boot.properties.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.convert.DurationUnit;

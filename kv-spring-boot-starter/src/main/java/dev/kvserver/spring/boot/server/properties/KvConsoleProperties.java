@@ -1,9 +1,9 @@
 package dev.kvserver.spring.boot.server.properties;
 
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.ConfigurationProperties;
 
-import dev.kvserver.spring.boot.properties.KvPropertyGroup;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
  * Configuration properties of the console in the browser.

@@ -3,13 +3,13 @@ package dev.kvserver.spring.boot.server.properties;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
-import dev.kvserver.spring.boot.properties.KvPropertyGroup;
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;

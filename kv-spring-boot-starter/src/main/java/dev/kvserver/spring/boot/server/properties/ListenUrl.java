@@ -3,8 +3,8 @@ package dev.kvserver.spring.boot.server.properties;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;

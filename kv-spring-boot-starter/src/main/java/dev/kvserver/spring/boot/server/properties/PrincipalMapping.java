@@ -1,13 +1,11 @@
 package dev.kvserver.spring.boot.server.properties;
 
-import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of {@code kv.server.auth.principals}: callers whom Spring Security has
  * authenticated, and the user of the server as whom they act.
  */
-@KvSpi
 public class PrincipalMapping {
 
 	/**

@@ -8,7 +8,7 @@ import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.proto.v3lockpb.LockRequest;
-import dev.kvserver.server.report.Reports;
+import dev.kvserver.server.internal.shared.report.Reports;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.aot.hint.MemberCategory;

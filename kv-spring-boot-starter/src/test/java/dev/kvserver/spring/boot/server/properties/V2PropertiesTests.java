@@ -10,8 +10,9 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
-import dev.kvserver.v2.KvV2Api;
+import dev.kvserver.v2.internal.KvV2Api;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;

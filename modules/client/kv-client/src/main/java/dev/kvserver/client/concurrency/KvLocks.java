@@ -16,20 +16,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ProcessIdentity;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.spi.KvTimer;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

@@ -7,13 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.lease.KvOwnership;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.spi.KvTimer;
 
 /**
  * The locks that threads hold through a {@link ThreadBoundLock}. Those of a thread that

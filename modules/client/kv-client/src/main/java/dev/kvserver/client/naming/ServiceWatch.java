@@ -10,14 +10,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ListenerExecutor;
-import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the instances of a service, for all its users in this process.

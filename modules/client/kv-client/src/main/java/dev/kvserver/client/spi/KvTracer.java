@@ -4,12 +4,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
+import dev.kvserver.client.watch.KvEvent;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.KvSpi;
-import dev.kvserver.client.watch.KvEvent;
 
 /**
  * Connects a {@code KvClient} with a library for tracing. The Spring Boot starter
@@ -24,7 +22,6 @@ public interface KvTracer {
 	 * The context of the calling thread.
 	 * @return the context, or {@code null} if the thread is not in a trace
 	 */
-	@KvSpi
 	@Nullable Context current();
 
 	/**
@@ -34,7 +31,6 @@ public interface KvTracer {
 	 * @param headers receives the headers that continue the trace on an external server
 	 * @return the span
 	 */
-	@KvSpi
 	Span call(MethodDescriptor<?, ?> method, Message request, Metadata headers);
 
 	/**
@@ -45,7 +41,6 @@ public interface KvTracer {
 	 * @param leadership whether it is an election
 	 * @return the span
 	 */
-	@KvSpi
 	Span lock(String name, boolean leadership);
 
 	/**
@@ -54,13 +49,11 @@ public interface KvTracer {
 	 * @param events the events of the call, at least one
 	 * @return the span
 	 */
-	@KvSpi
 	Span listener(String name, List<KvEvent> events);
 
 	/**
 	 * A position in a trace. Can be used by any thread, also after its work has ended.
 	 */
-	@KvSpi
 	interface Context {
 
 		/**
@@ -80,7 +73,6 @@ public interface KvTracer {
 	}
 
 	/** Work that has started. */
-	@KvSpi
 	interface Span extends Context {
 
 		/**

@@ -20,7 +20,7 @@ import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
-import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvValues;

@@ -8,11 +8,9 @@ import java.util.regex.Pattern;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.KvSpi;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupStore;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A prefix in a bucket. What is {@code null} here is taken from the environment, as by
@@ -108,7 +106,6 @@ public final class S3Location implements BackupLocation {
 	}
 
 	@Override
-	@KvSpi
 	public BackupStore open() {
 		return new S3Store(this);
 	}

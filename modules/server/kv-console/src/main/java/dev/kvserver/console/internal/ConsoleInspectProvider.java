@@ -3,13 +3,12 @@ package dev.kvserver.console.internal;
 import java.util.List;
 import java.util.function.Supplier;
 
-import io.grpc.BindableService;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.InspectProvider;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
+import io.grpc.BindableService;
+import org.jspecify.annotations.Nullable;
 
 /** Provides the service Inspect, by which the console reads a server. */
 public final class ConsoleInspectProvider implements InspectProvider {

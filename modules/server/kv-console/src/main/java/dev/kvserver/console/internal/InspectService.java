@@ -4,10 +4,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.inspectpb.ChildrenRequest;
 import dev.kvserver.proto.inspectpb.ChildrenResponse;
 import dev.kvserver.proto.inspectpb.DifferenceRequest;
@@ -34,6 +30,9 @@ import dev.kvserver.server.internal.store.mvcc.KeySearch;
 import dev.kvserver.server.internal.store.mvcc.UndoReader;
 import dev.kvserver.server.internal.store.mvcc.VisibleKeys;
 import dev.kvserver.server.report.KvBackupStatus;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code inspectpb.Inspect}. It checks a request on the calling thread, and reads the

@@ -10,8 +10,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.inspectpb.Activity;
 import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.LoadRequest;
@@ -26,6 +24,7 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.StatusReader;
 import dev.kvserver.server.internal.service.auth.CallerRanges;
 import dev.kvserver.server.internal.service.kv.TrafficReport;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.store.auth.DeclarationMetadata;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
@@ -35,9 +34,9 @@ import dev.kvserver.server.internal.support.metrics.SlowRequests;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The responses of the service Inspect that concern a member instead of keys. The service

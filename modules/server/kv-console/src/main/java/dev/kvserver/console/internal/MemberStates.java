@@ -2,16 +2,15 @@ package dev.kvserver.console.internal;
 
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.inspectpb.MemberState;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
-import dev.kvserver.server.report.KvBuild;
+import dev.kvserver.server.internal.shared.report.KvBuild;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
-import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a member knows about its cluster. An autopilot asks all members. Without it, only

@@ -6,19 +6,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.inspectpb.MemberState;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
-import dev.kvserver.server.report.KvBuild;
+import dev.kvserver.server.internal.shared.report.KvBuild;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
+import dev.kvserver.server.internal.shared.report.Reports;
+import dev.kvserver.server.internal.shared.report.WatchStats;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
-import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerStatus;
-import dev.kvserver.server.report.Reports;
-import dev.kvserver.server.report.WatchStats;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

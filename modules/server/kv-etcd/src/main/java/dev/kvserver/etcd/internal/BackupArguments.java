@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import dev.kvserver.backup.RestorePoint;
+import dev.kvserver.backup.internal.RestorePoint;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,16 +10,15 @@ import java.util.Map;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.backup.BackupLocation;
-import dev.kvserver.backup.Backups;
-import dev.kvserver.backup.PrefixOption;
-import dev.kvserver.backup.RestorePoint;
+import dev.kvserver.backup.internal.Backups;
+import dev.kvserver.backup.internal.PrefixOption;
+import dev.kvserver.backup.internal.RestorePoint;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /**
  * A call of {@code etcd backup}. The result goes to the standard output, the progress and

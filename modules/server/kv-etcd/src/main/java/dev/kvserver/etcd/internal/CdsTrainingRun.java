@@ -17,8 +17,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvMirror;
@@ -29,7 +27,8 @@ import dev.kvserver.etcd.internal.log.ProcessLog;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts a single server and a cluster, sends some requests, changes the leader and ends,

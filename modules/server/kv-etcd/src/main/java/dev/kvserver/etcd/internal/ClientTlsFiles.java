@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 import dev.kvserver.client.transport.GrpcKvStoreBuilder;
-import dev.kvserver.server.tls.PemFiles;
+import dev.kvserver.server.internal.shared.tls.PemFiles;
 import io.grpc.TlsChannelCredentials;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 

@@ -8,7 +8,7 @@ import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagKind;
 import dev.kvserver.etcd.internal.flags.FlagValues;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import org.jspecify.annotations.Nullable;
 
 /**

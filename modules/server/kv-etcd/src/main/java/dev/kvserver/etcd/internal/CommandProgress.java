@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.kvserver.backup.BackupProgress;
+import dev.kvserver.backup.internal.BackupProgress;
 
 /**
  * Prints the progress of a command as lines, which also suit the log of a job. After a

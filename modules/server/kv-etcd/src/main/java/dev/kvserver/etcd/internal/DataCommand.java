@@ -16,7 +16,7 @@ import dev.kvserver.etcd.internal.log.GoFiles;
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvDataDirectory.SetAside;
 import dev.kvserver.server.KvSnapshot;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 
 import static dev.kvserver.etcd.internal.BackupOutput.row;
 

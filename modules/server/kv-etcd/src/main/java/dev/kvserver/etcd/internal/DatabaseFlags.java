@@ -6,15 +6,14 @@ import java.util.List;
 
 import com.google.common.base.Strings;
 import com.zaxxer.hikari.HikariConfig;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.pool.JdbcUrls;
 import dev.kvserver.jdbc.internal.pool.StorePool;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
 
 /** The flags of an instance whose data is in a database, which it shares with others. */
 final class DatabaseFlags {

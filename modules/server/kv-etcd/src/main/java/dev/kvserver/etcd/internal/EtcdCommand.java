@@ -14,7 +14,7 @@ import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.etcd.internal.log.ProcessLog;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

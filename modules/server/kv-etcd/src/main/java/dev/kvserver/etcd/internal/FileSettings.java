@@ -10,7 +10,7 @@ import dev.kvserver.etcd.internal.flags.ConfigFile;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.GoFiles;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;

@@ -10,10 +10,10 @@ import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagGroup;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
-import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 
 /** Reads the flags of the command for the single server in memory of {@code kv-test}. */
 public final class InMemoryFlags {

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.GoFiles;
-import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.tls.ClusterSecret;
+import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.tls.ClusterSecret;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
 

@@ -7,10 +7,6 @@ import java.util.List;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Comparators;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.GoDuration;
 import dev.kvserver.api.internal.GoText;
 import dev.kvserver.backup.BackupOptions;
@@ -18,9 +14,10 @@ import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FeatureGates;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvDataDirectory;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionPolicy;
@@ -29,7 +26,6 @@ import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
@@ -39,6 +35,9 @@ import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.tls.TlsOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Converts etcd's flags to the options of the server, and lists those that set none. */
 record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {

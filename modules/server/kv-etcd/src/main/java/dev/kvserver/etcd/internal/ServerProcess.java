@@ -12,31 +12,30 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import com.google.common.base.Throwables;
-import io.netty.util.NetUtil;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.console.KvConsole;
+import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.GoFiles;
 import dev.kvserver.etcd.internal.systemd.SystemdNotifier;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.failure.HistoryConflictException;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.RestoreException;
-import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.extension.KvHttpApi;
+import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
-import dev.kvserver.v2.KvV2Api;
+import dev.kvserver.v2.internal.KvV2Api;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 import static java.util.Objects.requireNonNull;
 

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /** The arguments after a word such as {@code backup}: a command, and its flags. */
 class SubcommandArguments {

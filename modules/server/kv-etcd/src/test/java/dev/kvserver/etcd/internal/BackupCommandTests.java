@@ -10,16 +10,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
-import dev.kvserver.backup.BackupProgress;
-import dev.kvserver.backup.Backups;
+import dev.kvserver.backup.internal.BackupProgress;
+import dev.kvserver.backup.internal.Backups;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
@@ -27,6 +21,11 @@ import dev.kvserver.server.NextRelease;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;

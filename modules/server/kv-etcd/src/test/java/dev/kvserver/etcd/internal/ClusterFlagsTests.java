@@ -5,7 +5,7 @@ import java.util.List;
 
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

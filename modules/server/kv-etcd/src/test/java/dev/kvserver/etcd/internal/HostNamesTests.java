@@ -13,8 +13,8 @@ import java.util.List;
 
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
-import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.HostNames;
+import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.HostNames;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /** The flags of members that run in this JVM. */
 final class MemberFlags {

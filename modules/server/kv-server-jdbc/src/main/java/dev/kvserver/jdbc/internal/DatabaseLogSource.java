@@ -4,18 +4,12 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.Snapshot;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.log.DatabaseConsensus;
 import dev.kvserver.jdbc.internal.log.DatabaseLog;
 import dev.kvserver.jdbc.internal.log.LossCheck;
 import dev.kvserver.jdbc.internal.sql.SnapshotTable;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.engine.startup.DataStart;
@@ -23,11 +17,16 @@ import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Snapshot;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 

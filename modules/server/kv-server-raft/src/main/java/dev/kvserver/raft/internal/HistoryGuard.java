@@ -20,16 +20,15 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.google.protobuf.Message;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.raft.internal.files.MemberProgress.LogIdentity;
 import dev.kvserver.raft.internal.log.RaftLog;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks the requests of Raft against what this member has promised. Raft relies on disks

@@ -2,10 +2,10 @@ package dev.kvserver.raft.internal;
 
 import java.util.Set;
 
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 
 /** What a {@link Consensus} with Raft offers beyond other replicated logs. */
 public interface RaftConsensus extends Consensus {

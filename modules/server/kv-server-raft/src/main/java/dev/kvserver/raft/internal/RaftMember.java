@@ -14,9 +14,6 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
@@ -30,8 +27,6 @@ import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerRequests;
 import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.raft.internal.snapshot.SnapshotStore;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.ConsensusMetrics;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -41,6 +36,8 @@ import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
@@ -49,6 +46,8 @@ import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.PeerOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member of a cluster. It connects SOFAJRaft with the transport and the state machine

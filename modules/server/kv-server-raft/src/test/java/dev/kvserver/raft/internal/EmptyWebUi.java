@@ -18,7 +18,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvHttpHandler;
 import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
-import dev.kvserver.server.extension.KvWebUi;
+import dev.kvserver.server.internal.shared.extension.KvWebUi;
 
 /** A read-only web UI without files. */
 final class EmptyWebUi implements KvHttpHandler {

@@ -7,19 +7,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.Release;
+import dev.kvserver.server.internal.shared.report.KvBuild;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.report.KvBuild;
 import dev.kvserver.server.report.KvClusterStatus;
+import io.grpc.ManagedChannel;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;

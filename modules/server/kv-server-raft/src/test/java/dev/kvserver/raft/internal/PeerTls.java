@@ -2,8 +2,8 @@ package dev.kvserver.raft.internal;
 
 import java.util.List;
 
+import dev.kvserver.server.internal.shared.tls.PemFiles;
 import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.PemFiles;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsSource;
 import io.netty.pkitesting.CertificateBuilder;

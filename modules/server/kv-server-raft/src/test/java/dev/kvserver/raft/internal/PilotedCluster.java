@@ -14,11 +14,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.shared.tls.ClusterSecret;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
@@ -29,8 +28,8 @@ import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
-import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.TlsOptions;
+import org.jspecify.annotations.Nullable;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;

@@ -6,6 +6,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
+import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.internal.shared.tls.ClusterSecret;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
@@ -15,13 +21,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
-import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
-import dev.kvserver.server.KvDataDirectory;
-import dev.kvserver.server.report.KvClusterStatus;
-import dev.kvserver.server.tls.ClusterSecret;
-import dev.kvserver.server.tls.TlsOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;

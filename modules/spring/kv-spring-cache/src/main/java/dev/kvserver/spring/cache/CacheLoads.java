@@ -11,12 +11,13 @@ import java.util.function.BiFunction;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.lease.KvOwnership;
-import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.cache.Cache.ValueWrapper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;

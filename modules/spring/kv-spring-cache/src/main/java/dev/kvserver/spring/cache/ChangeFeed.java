@@ -18,9 +18,9 @@ import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.UnusedValues;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.Recoverable;
-import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -29,6 +29,7 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.core.NestedExceptionUtils;
 
 /**

@@ -9,11 +9,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.spring.cache.CacheLoads.Load;
 import dev.kvserver.spring.cache.CacheLoads.Loaded;
 import dev.kvserver.spring.cache.SharedValues.LookupResult;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueRetrievalException;
 import org.springframework.cache.Cache.ValueWrapper;

@@ -15,13 +15,14 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.FeatureRegistry;
-import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvLocalState;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;

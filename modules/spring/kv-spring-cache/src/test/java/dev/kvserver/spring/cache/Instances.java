@@ -15,13 +15,14 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.cache.CoherentCache.Caller;
+
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;

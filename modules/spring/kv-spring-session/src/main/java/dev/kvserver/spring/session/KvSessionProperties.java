@@ -1,7 +1,8 @@
 package dev.kvserver.spring.session;
 
-import dev.kvserver.spring.boot.properties.KvPropertyGroup;
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;

@@ -5,17 +5,17 @@ import java.time.Instant;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.Test;
-import org.springframework.session.FlushMode;
-import org.springframework.session.SaveMode;
-
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.testing.FormatFixtures;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.session.FlushMode;
+import org.springframework.session.SaveMode;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

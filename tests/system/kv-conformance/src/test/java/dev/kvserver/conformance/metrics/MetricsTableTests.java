@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 
 import dev.kvserver.conformance.process.LocalServer;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MetricsLevel;
-import dev.kvserver.server.report.MetricFamily;
 import org.hawkular.agent.prometheus.types.Histogram;
 import org.hawkular.agent.prometheus.types.Metric;
 import org.junit.jupiter.api.AfterAll;

@@ -11,6 +11,22 @@ import java.util.Set;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import com.google.protobuf.Message;
+import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.tls.ClusterSecret;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.AutopilotOptions;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.HttpAccess;
+import dev.kvserver.server.options.HttpEndpoints;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Waiting;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -18,23 +34,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.server.KvInterceptors;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.options.AuthOptions;
-import dev.kvserver.server.options.AutopilotOptions;
-import dev.kvserver.server.options.ClusterOptions;
-import dev.kvserver.server.options.HttpAccess;
-import dev.kvserver.server.options.HttpEndpoints;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.ClusterSecret;
-import dev.kvserver.server.tls.SelfSigned;
-import dev.kvserver.server.tls.TlsOptions;
-import dev.kvserver.testing.Waiting;
 
 /**
  * This server as a process. Arguments: the data directory, or {@code memory}; the

@@ -7,9 +7,9 @@ import java.util.Set;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
 
 /** Starts a server in memory that also has the test service. */

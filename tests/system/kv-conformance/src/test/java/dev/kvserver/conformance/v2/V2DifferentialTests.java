@@ -9,14 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
@@ -24,7 +16,14 @@ import dev.kvserver.conformance.process.LocalServer;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.v2.KvV2Api;
+import dev.kvserver.v2.internal.KvV2Api;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

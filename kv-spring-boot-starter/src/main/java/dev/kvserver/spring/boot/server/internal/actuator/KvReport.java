@@ -6,26 +6,25 @@ import java.util.List;
 import java.util.Locale;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.report.KvBuild;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
+import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
+import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
-import dev.kvserver.server.report.KvBuild;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
-import dev.kvserver.server.report.KvFormatStatus;
-import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
-import dev.kvserver.server.report.SlowWatcher;
 import dev.kvserver.spring.boot.internal.actuator.CoordinationReport;
 import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response of the endpoint {@code kv}. IDs are hexadecimal, as in etcd's tools. It

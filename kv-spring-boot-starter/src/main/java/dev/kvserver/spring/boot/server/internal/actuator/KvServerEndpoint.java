@@ -6,16 +6,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
-import dev.kvserver.server.report.SlowWatcher;
 import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
 import dev.kvserver.spring.boot.server.internal.actuator.KvReport.Application;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;

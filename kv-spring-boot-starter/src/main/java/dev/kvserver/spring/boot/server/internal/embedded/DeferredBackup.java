@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.backup.BackupOwner;
+import dev.kvserver.server.internal.shared.backup.BackupSource;
+import dev.kvserver.server.internal.shared.backup.TimelineHead;
+import dev.kvserver.server.internal.shared.report.Reports;
+import dev.kvserver.server.options.KvBackup;
+import dev.kvserver.server.report.KvBackupStatus;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.backup.TimelineHead;
-import dev.kvserver.server.report.KvBackupStatus;
-import dev.kvserver.server.report.Reports;
 
 import org.springframework.context.aot.AbstractAotProcessor;
 
@@ -25,14 +25,14 @@ import org.springframework.context.aot.AbstractAotProcessor;
  * <p>
  * Thread-safe. Belongs to one server, so it compares by identity.
  */
-final class DeferredBackup implements KvBackup, KvBackup.Running {
+final class DeferredBackup implements BackupDriver, BackupDriver.Running {
 
 	private static final Log logger = LogFactory.getLog(DeferredBackup.class);
 
 	private static final KvBackupStatus WAITING = new Reports.KvBackupStatus("", false, "", 0, Duration.ZERO, null,
 			null, 0, List.of());
 
-	private final KvBackup backup;
+	private final BackupDriver backup;
 
 	/** Guarded by this. */
 	private boolean confirmed;
@@ -45,7 +45,7 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 	private volatile String restored = "";
 
 	DeferredBackup(KvBackup backup) {
-		this.backup = backup;
+		this.backup = BackupDriver.of(backup);
 	}
 
 	@Override

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
 
-import dev.kvserver.server.KvGrpcServices;
+import dev.kvserver.server.internal.access.KvGrpcServices;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

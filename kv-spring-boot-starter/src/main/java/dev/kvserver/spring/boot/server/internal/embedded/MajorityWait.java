@@ -11,9 +11,10 @@ import java.util.concurrent.TimeoutException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;
+
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;

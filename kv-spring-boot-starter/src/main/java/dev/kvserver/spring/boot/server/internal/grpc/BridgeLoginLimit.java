@@ -3,13 +3,13 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.extension.KvLoginLimit;
 import org.springframework.core.Ordered;
 
 /**

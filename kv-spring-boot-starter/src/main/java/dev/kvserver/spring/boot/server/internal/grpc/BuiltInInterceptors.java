@@ -6,11 +6,12 @@ import java.util.Map;
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
-import dev.kvserver.server.extension.KvLoginLimit;
+import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;

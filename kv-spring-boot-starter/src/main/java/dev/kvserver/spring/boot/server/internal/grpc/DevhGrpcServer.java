@@ -8,6 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
+import dev.kvserver.server.internal.access.KvGrpcServices;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.spring.boot.server.internal.options.Authorities;
+import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
 import io.grpc.ServerInterceptor;
 import net.devh.boot.grpc.common.security.KeyStoreUtils;
 import net.devh.boot.grpc.server.config.ClientAuth;
@@ -21,10 +25,6 @@ import net.devh.boot.grpc.server.serverfactory.GrpcServerConfigurer;
 import net.devh.boot.grpc.server.serverfactory.GrpcServerFactory;
 import net.devh.boot.grpc.server.serverfactory.InProcessGrpcServerFactory;
 
-import dev.kvserver.server.KvGrpcServices;
-import dev.kvserver.server.options.KeepaliveOptions;
-import dev.kvserver.spring.boot.server.internal.options.Authorities;
-import dev.kvserver.spring.boot.server.internal.ports.PortProtection;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.ssl.pem.PemContent;
 import org.springframework.context.ApplicationContext;

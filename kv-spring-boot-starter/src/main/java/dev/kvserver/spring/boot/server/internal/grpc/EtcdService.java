@@ -2,9 +2,8 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.function.Supplier;
 
+import dev.kvserver.server.internal.access.KvGrpcServices;
 import io.grpc.BindableService;
-
-import dev.kvserver.server.KvGrpcServices;
 
 /**
  * One of etcd's services, which is only created when a gRPC server binds it. Aspects of

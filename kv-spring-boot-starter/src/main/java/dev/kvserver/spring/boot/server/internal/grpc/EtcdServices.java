@@ -7,8 +7,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.grpc.ServerInterceptor;
-
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -17,9 +15,11 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
-import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.KvGrpcServices;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
+import io.grpc.ServerInterceptor;
+
 import org.springframework.util.function.SingletonSupplier;
 
 /**

@@ -4,17 +4,17 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.function.Supplier;
 
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.KvGrpcServices;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
+import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessSocketAddress;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
-import dev.kvserver.server.KvGrpcServices;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
-import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
-import dev.kvserver.spring.boot.server.internal.ports.ServedAddresses;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
+import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
+import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.extension.KvAuthenticator;
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
-import dev.kvserver.server.extension.KvLoginLimit;
-import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
-import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;

@@ -2,10 +2,9 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 
 import java.util.function.Supplier;
 
-import io.grpc.ServerServiceDefinition;
-
-import dev.kvserver.server.KvGrpcServices;
+import dev.kvserver.server.internal.access.KvGrpcServices;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import io.grpc.ServerServiceDefinition;
 
 /** Finds a service by its name. Not final, so that it can have a proxy. */
 class NamedEtcdService implements EtcdService {

@@ -3,12 +3,18 @@ package dev.kvserver.spring.boot.server.internal.grpc;
 import java.util.List;
 import java.util.Objects;
 
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
+import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.access.AccessDeniedException;
@@ -16,12 +22,6 @@ import org.springframework.security.core.Authentication;
 import org.springframework.security.core.AuthenticationException;
 import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.context.SecurityContextHolder;
-
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.inspectpb.InspectGrpc;
-import dev.kvserver.server.KvInterceptors;
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
-import dev.kvserver.server.extension.KvGuard;
 
 /** Connects guards with Spring Security, which has to be on the class path. */
 final class SecurityGuards {

@@ -4,12 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-import dev.kvserver.console.KvConsole;
+import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvWebUi;
+import dev.kvserver.server.internal.shared.extension.KvWebUi;
 import dev.kvserver.spring.boot.server.properties.KvConsoleProperties;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
@@ -23,7 +24,7 @@ import org.springframework.util.ClassUtils;
  */
 public record ConsoleSetup(KvWebUi webUi, Supplier<String> announcement) {
 
-	public static final String CONSOLE_CLASS = "dev.kvserver.console.KvConsole";
+	public static final String CONSOLE_CLASS = "dev.kvserver.console.internal.KvConsole";
 
 	private static final String ENABLED = "kv.console.enabled";
 

@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
+
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;

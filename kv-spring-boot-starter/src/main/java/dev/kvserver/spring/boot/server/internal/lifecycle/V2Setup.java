@@ -3,10 +3,11 @@ package dev.kvserver.spring.boot.server.internal.lifecycle;
 import java.util.List;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvHttpApi;
+import dev.kvserver.server.internal.shared.extension.KvHttpApi;
 import dev.kvserver.spring.boot.server.properties.V2Properties;
-import dev.kvserver.v2.KvV2Api;
+import dev.kvserver.v2.internal.KvV2Api;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.ClassUtils;
 
@@ -19,7 +20,7 @@ import org.springframework.util.ClassUtils;
  */
 public record V2Setup(List<KvHttpApi> apis, Runnable onClose) implements AutoCloseable {
 
-	public static final String API_CLASS = "dev.kvserver.v2.KvV2Api";
+	public static final String API_CLASS = "dev.kvserver.v2.internal.KvV2Api";
 
 	private static final String ENABLED = "kv.server.v2.enabled";
 

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.MetricSample;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
+import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;

@@ -10,16 +10,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.report.MetricFamily;
+import dev.kvserver.server.internal.shared.report.MetricSample;
+import dev.kvserver.server.internal.shared.report.MetricType;
+import dev.kvserver.server.report.KvClusterStatus;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.internal.DaemonThreads;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.report.KvClusterStatus;
-import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.MetricSample;
-import dev.kvserver.server.report.MetricType;
 
 /**
  * Publishes the server's metrics as Micrometer meters. Gauges and counters are read from

@@ -5,8 +5,8 @@ import java.util.Set;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.spring.boot.server.observation.DefaultKvServerObservationConvention;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationConvention;
@@ -17,6 +17,7 @@ import io.grpc.Status;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 

@@ -3,21 +3,21 @@ package dev.kvserver.spring.boot.server.internal.options;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.StringUtils;
-
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.backup.s3.S3Location;
-import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.options.KvBackup;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Adds backups to the options of the server. Their modules are optional, so only the

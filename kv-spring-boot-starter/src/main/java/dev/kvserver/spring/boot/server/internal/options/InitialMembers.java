@@ -10,10 +10,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.options.DnsMembers;
 import dev.kvserver.server.options.AutopilotOptions;
-import dev.kvserver.server.options.DnsMembers;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import org.jspecify.annotations.Nullable;
 

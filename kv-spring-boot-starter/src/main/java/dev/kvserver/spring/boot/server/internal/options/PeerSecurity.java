@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.tls.ClusterSecret;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Encryption;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import io.netty.util.NetUtil;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortAddress;
-import dev.kvserver.server.options.PortAddress.Encryption;
-import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.ClusterSecret;
-import dev.kvserver.server.tls.TlsOptions;
-import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
-import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import org.springframework.boot.ssl.SslBundles;
 
 /**

@@ -5,13 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Encryption;
@@ -24,6 +21,9 @@ import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;

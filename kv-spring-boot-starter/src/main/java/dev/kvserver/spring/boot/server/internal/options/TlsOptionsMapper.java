@@ -11,15 +11,16 @@ import java.util.function.Supplier;
 import dev.kvserver.api.internal.DefaultHost;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
-import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsSource;
 import dev.kvserver.spring.boot.server.properties.PeerTlsProperties;
 import dev.kvserver.spring.boot.server.properties.TlsProperties;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.MutuallyExclusiveConfigurationPropertiesException;
 import org.springframework.boot.ssl.NoSuchSslBundleException;

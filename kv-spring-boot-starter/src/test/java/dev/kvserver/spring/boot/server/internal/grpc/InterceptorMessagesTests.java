@@ -5,8 +5,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.google.protobuf.Message;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.server.autoconfigure.KvGrpcBridgeAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;

@@ -6,8 +6,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvStore;
@@ -18,6 +16,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the calls of a client outlast the loss of the server that had them.

@@ -1,10 +1,9 @@
 package dev.kvserver.client.internal.call;
 
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How much of the store a client has in memory at once. Others decide how large a range

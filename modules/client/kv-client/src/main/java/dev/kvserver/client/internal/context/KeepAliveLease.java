@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.lease.KvLease;
-import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import org.slf4j.Logger;

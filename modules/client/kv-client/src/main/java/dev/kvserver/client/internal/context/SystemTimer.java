@@ -5,11 +5,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.client.internal.call.KvTimer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.internal.DaemonThreads;
-import dev.kvserver.client.spi.KvTimer;
 
 /** The time of the system, and one thread, which is started when it is first needed. */
 public final class SystemTimer implements KvTimer, AutoCloseable {

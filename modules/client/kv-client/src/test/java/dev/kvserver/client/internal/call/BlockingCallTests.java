@@ -7,12 +7,11 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
+import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;

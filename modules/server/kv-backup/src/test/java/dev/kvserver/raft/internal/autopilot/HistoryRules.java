@@ -12,10 +12,8 @@ import java.util.stream.Stream;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-
-import dev.kvserver.backup.SteppedBackups;
-import dev.kvserver.raft.internal.autopilot.StartAction;
-import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.backup.internal.SteppedBackups;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 
 import static java.util.Objects.requireNonNull;
 

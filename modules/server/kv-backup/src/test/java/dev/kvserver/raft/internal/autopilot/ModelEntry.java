@@ -7,14 +7,13 @@ import java.util.Objects;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.store.storage.EpochPosition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A committed entry of the simulated log, with the state after it.

@@ -5,15 +5,14 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
+import dev.kvserver.server.internal.shared.backup.BackupOwner;
+import dev.kvserver.server.internal.shared.backup.BackupSource;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.StateHash;
+import dev.kvserver.server.internal.shared.backup.StorePosition;
+import dev.kvserver.server.internal.shared.backup.StoredChange;
+import dev.kvserver.server.internal.shared.backup.TimedPosition;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.StateHash;
-import dev.kvserver.server.backup.StorePosition;
-import dev.kvserver.server.backup.StoredChange;
-import dev.kvserver.server.backup.TimedPosition;
 
 /** A {@link ModelMember} as its backups see it: with positions, but without data. */
 record ModelJournal(ModelMember member, BackupOwner owner, @Nullable String restoredFrom) implements BackupSource {

@@ -6,28 +6,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
-
 import dev.kvserver.backup.BackupOptions;
-import dev.kvserver.backup.SteppedBackups;
+import dev.kvserver.backup.internal.SteppedBackups;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.MemberLists;
-import dev.kvserver.raft.internal.autopilot.ClusterView;
-import dev.kvserver.raft.internal.autopilot.ClusterWarning;
-import dev.kvserver.raft.internal.autopilot.MembershipPlanner;
 import dev.kvserver.raft.internal.files.HistoryFile;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.SimulatedMemberFiles;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 import static java.util.Objects.requireNonNull;
 

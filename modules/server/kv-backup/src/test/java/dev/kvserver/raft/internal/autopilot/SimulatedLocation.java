@@ -9,16 +9,15 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupOptions;
-import dev.kvserver.backup.MemoryLocation;
-import dev.kvserver.backup.SteppedBackups;
-import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.backup.internal.MemoryLocation;
+import dev.kvserver.backup.internal.SteppedBackups;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.backup.BackupOwner;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -126,8 +125,8 @@ final class SimulatedLocation {
 				(name, content) -> this.world.random.nextBoolean() ? null : new byte[] { 1 });
 	}
 
-	/** Does what {@link KvBackup#fetch} does. */
-	KvBackup.@Nullable Fetched fetch(BackupOptions options, BackupOwner owner) {
+	/** Does what {@link BackupDriver#fetch} does. */
+	BackupDriver.@Nullable Fetched fetch(BackupOptions options, BackupOwner owner) {
 		try {
 			SteppedBackups.Choice choice = SteppedBackups.newest(options, owner);
 			return (choice != null) ? new Download(save(choice), choice.timeline(), "state") : null;
@@ -182,7 +181,7 @@ final class SimulatedLocation {
 
 	}
 
-	private record Download(Path file, String name, String state) implements KvBackup.Fetched {
+	private record Download(Path file, String name, String state) implements BackupDriver.Fetched {
 
 		@Override
 		public void close() {

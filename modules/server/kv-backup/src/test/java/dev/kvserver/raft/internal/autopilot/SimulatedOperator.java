@@ -10,13 +10,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

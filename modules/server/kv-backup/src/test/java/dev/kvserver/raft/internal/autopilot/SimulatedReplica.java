@@ -12,24 +12,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
-import dev.kvserver.raft.internal.autopilot.BackupFetch;
-import dev.kvserver.raft.internal.autopilot.ClusterReport;
-import dev.kvserver.raft.internal.autopilot.ClusterView;
-import dev.kvserver.raft.internal.autopilot.ClusterWarning;
-import dev.kvserver.raft.internal.autopilot.MemberLifecycle;
-import dev.kvserver.raft.internal.autopilot.ReplicaStateService;
-import dev.kvserver.raft.internal.autopilot.StartAction;
 import dev.kvserver.raft.internal.files.MemberDirectory;
-import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.DataStart;
+import dev.kvserver.server.internal.shared.backup.BackupOwner;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.SimulatedCrash;
@@ -41,6 +32,7 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvClusterStatus;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

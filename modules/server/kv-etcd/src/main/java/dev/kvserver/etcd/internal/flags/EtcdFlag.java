@@ -6,11 +6,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.GoText;
-import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.v2.KvV2Api;
+import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.v2.internal.KvV2Api;
+import org.jspecify.annotations.Nullable;
 
 import static dev.kvserver.etcd.internal.flags.FlagGroup.AUTH;
 import static dev.kvserver.etcd.internal.flags.FlagGroup.CLUSTERING;

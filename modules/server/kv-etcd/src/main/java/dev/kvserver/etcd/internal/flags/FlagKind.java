@@ -6,8 +6,8 @@ import java.util.TreeSet;
 
 import dev.kvserver.api.internal.GoDuration;
 import dev.kvserver.api.internal.GoText;
-import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /**
  * The types of flags: the syntax of the value, which is that of Go, and the Java type.

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import dev.kvserver.etcd.internal.systemd.UnixDatagrams;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /**
  * Writes to the journal of systemd, in its native format: lines of {@code NAME=value}, or

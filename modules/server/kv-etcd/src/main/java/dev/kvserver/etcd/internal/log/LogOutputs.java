@@ -14,7 +14,7 @@ import java.util.Map;
 import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import org.jspecify.annotations.Nullable;
 
 /** Configures the log with etcd's flags. */

@@ -3,7 +3,7 @@ package dev.kvserver.etcd.internal.log;
 import java.util.Map;
 import java.util.Objects;
 
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
-import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.FlagException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

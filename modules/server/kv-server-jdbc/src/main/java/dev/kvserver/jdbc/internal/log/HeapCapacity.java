@@ -5,9 +5,9 @@ import java.util.function.LongUnaryOperator;
 import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 
 /** The memory that this instance has for the data. Immutable. */
 public final class HeapCapacity {

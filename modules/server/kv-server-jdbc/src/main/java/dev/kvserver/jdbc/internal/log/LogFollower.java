@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.jdbc.internal.sql.LogPosition;
 import dev.kvserver.jdbc.internal.sql.LogTable;
@@ -16,15 +14,16 @@ import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.replication.consensus.PendingProposals;
 import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.LeaseCheckpoints;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.Storage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies rows of the log to the state of this instance, and completes its own proposals

@@ -2,15 +2,14 @@ package dev.kvserver.jdbc.internal.log;
 
 import java.sql.SQLException;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.jdbc.internal.sql.LogPosition;
 import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.jdbc.internal.sql.SharedLog;
-import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.support.metrics.Counter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether the database has lost what an earlier engine of this server had

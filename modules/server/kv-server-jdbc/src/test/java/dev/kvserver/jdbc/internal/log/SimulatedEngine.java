@@ -5,11 +5,9 @@ import java.time.Duration;
 import java.util.List;
 
 import com.google.common.base.Throwables;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.jdbc.internal.sql.SnapshotTable;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.membership.LeaderAgent;
 import dev.kvserver.server.internal.engine.membership.LeaderTerm;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
@@ -20,6 +18,7 @@ import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.lease.Lessor;

@@ -12,21 +12,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.event.Level;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.RaftProvider;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
@@ -35,12 +33,14 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
-import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 import static java.util.Objects.requireNonNull;
 
@@ -115,8 +115,8 @@ public final class Autopilot implements AutoCloseable {
 		KvServerOptions options = server.options();
 		this.responses = new MemoryBudget(MemoryPlan.of(options).bytes(MemoryShare.RESPONSES));
 		BackupFetch backup = new BackupFetch(
-				() -> requireNonNull(options.store().backup()).fetch(DataOpener.backupOwner(options)), Clock.system(),
-				DataOpener.FETCHING);
+				() -> BackupDriver.of(requireNonNull(options.store().backup())).fetch(DataOpener.backupOwner(options)),
+				Clock.system(), DataOpener.FETCHING);
 		MemberData files = opener.files(options);
 		this.lifecycle = new MemberLifecycle(server, (files != null) ? RaftProvider.directory(files) : null,
 				opener.location(options), backup, Clock.system());

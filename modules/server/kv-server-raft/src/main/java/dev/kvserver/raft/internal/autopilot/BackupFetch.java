@@ -5,12 +5,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
-import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches the newest backup in the background. So the replica can be stopped meanwhile,
@@ -20,7 +19,7 @@ final class BackupFetch {
 
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	private final Supplier<KvBackup.@Nullable Fetched> source;
+	private final Supplier<BackupDriver.@Nullable Fetched> source;
 
 	private final Clock clock;
 
@@ -34,13 +33,13 @@ final class BackupFetch {
 
 	private boolean done;
 
-	private KvBackup.@Nullable Fetched fetched;
+	private BackupDriver.@Nullable Fetched fetched;
 
 	private String failure = "";
 
 	private long retryNanos;
 
-	BackupFetch(Supplier<KvBackup.@Nullable Fetched> source, Clock clock, Executor executor) {
+	BackupFetch(Supplier<BackupDriver.@Nullable Fetched> source, Clock clock, Executor executor) {
 		this.source = source;
 		this.clock = clock;
 		this.executor = executor;
@@ -67,7 +66,7 @@ final class BackupFetch {
 		}
 	}
 
-	private synchronized void end(int number, KvBackup.@Nullable Fetched result, String reason) {
+	private synchronized void end(int number, BackupDriver.@Nullable Fetched result, String reason) {
 		if (number != this.ended) {
 			if (result != null) {
 				result.close();
@@ -91,8 +90,8 @@ final class BackupFetch {
 	/**
 	 * Returns the result, which the caller closes; {@code null} if there is no backup.
 	 */
-	synchronized KvBackup.@Nullable Fetched take() {
-		KvBackup.Fetched result = this.fetched;
+	synchronized BackupDriver.@Nullable Fetched take() {
+		BackupDriver.Fetched result = this.fetched;
 		this.fetched = null;
 		this.attempt = null;
 		this.done = false;
@@ -105,7 +104,7 @@ final class BackupFetch {
 		if (this.attempt != null) {
 			this.attempt.cancel(true);
 		}
-		KvBackup.Fetched unused = take();
+		BackupDriver.Fetched unused = take();
 		if (unused != null) {
 			unused.close();
 		}

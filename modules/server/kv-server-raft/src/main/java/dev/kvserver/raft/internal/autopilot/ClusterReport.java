@@ -9,9 +9,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.Member;
@@ -21,12 +18,14 @@ import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
 import dev.kvserver.server.internal.engine.StatusReader;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
-import dev.kvserver.server.report.KvBuild;
+import dev.kvserver.server.internal.shared.report.KvBuild;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
+import dev.kvserver.server.internal.shared.report.Reports;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
-import dev.kvserver.server.report.KvFormatStatus;
-import dev.kvserver.server.report.Reports;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,8 +1,7 @@
 package dev.kvserver.raft.internal.autopilot;
 
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import org.slf4j.event.Level;
-
-import dev.kvserver.server.backup.EpochHistory;
 
 /**
  * Something that the operator should know.

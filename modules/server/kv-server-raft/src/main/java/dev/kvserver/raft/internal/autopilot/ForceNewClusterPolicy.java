@@ -4,10 +4,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.replicapb.ReplicaState;
-import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a {@link StartPolicy} that says whether a member without a leader continues

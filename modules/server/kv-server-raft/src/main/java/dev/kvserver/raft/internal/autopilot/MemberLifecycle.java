@@ -7,26 +7,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.event.Level;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.files.DirectoryState;
 import dev.kvserver.raft.internal.files.MemberDirectory;
 import dev.kvserver.raft.internal.files.MemberProgress;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.DataStart;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 import static java.util.Objects.requireNonNull;
 
@@ -245,7 +244,7 @@ final class MemberLifecycle {
 			open(DataStart.of(this.host.options()), null, false);
 		}
 		else if (action instanceof StartAction.Restore) {
-			try (KvBackup.Fetched fetched = this.backup.take()) {
+			try (BackupDriver.Fetched fetched = this.backup.take()) {
 				open(DataStart.restoring(fetched), null, fetched != null);
 			}
 		}

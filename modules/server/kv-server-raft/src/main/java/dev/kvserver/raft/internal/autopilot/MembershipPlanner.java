@@ -15,8 +15,8 @@ import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 
 import static java.util.Objects.requireNonNull;
 

@@ -18,6 +18,13 @@ import java.util.function.BiFunction;
 import javax.net.ssl.SSLSession;
 
 import com.google.common.base.Throwables;
+import dev.kvserver.proto.replicapb.DescribeRequest;
+import dev.kvserver.proto.replicapb.ReplicaGrpc;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
+import dev.kvserver.server.internal.support.tls.ClientCertificates;
+import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
@@ -25,14 +32,6 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.proto.replicapb.DescribeRequest;
-import dev.kvserver.proto.replicapb.ReplicaGrpc;
-import dev.kvserver.proto.replicapb.ReplicaState;
-import dev.kvserver.raft.internal.autopilot.ClusterView.PollFailure;
-import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.internal.support.tls.ClientCertificates;
-import dev.kvserver.server.tls.TlsOptions;
 
 /**
  * Asks the replica at one URL for its state, and keeps the link to it. A link that fails

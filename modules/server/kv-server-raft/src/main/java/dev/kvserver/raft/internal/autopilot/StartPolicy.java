@@ -4,16 +4,15 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.MemberLists;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

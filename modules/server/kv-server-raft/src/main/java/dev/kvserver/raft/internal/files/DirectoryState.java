@@ -2,11 +2,10 @@ package dev.kvserver.raft.internal.files;
 
 import java.time.Instant;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a data directory contains, as far as that can be seen without opening it.

@@ -5,15 +5,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.storage.Checksums;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
 import dev.kvserver.server.internal.store.storage.EpochPosition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the furthest {@link EpochHistory} that a member has applied. Its store lacks the

@@ -9,12 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-import io.grpc.Metadata;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
-import org.slf4j.Logger;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
@@ -30,6 +24,7 @@ import dev.kvserver.server.internal.engine.serving.EngineHealth;
 import dev.kvserver.server.internal.engine.serving.MemberCall;
 import dev.kvserver.server.internal.engine.serving.PortBackend;
 import dev.kvserver.server.internal.engine.serving.Services;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.FormatMetrics;
@@ -47,10 +42,14 @@ import dev.kvserver.server.internal.transport.http.ProfileRoutes;
 import dev.kvserver.server.internal.transport.http.VersionRoute.Versions;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
+import io.grpc.Metadata;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import org.slf4j.Logger;
 
 /**
  * A replica that has no engine behind the client port, for now or for good. It forwards

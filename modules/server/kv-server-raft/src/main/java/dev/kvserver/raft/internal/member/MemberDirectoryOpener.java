@@ -2,9 +2,6 @@ package dev.kvserver.raft.internal.member;
 
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.RaftProvider;
@@ -14,11 +11,11 @@ import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.raft.internal.files.ProgressFiles;
 import dev.kvserver.raft.internal.snapshot.ReceivedSnapshot;
 import dev.kvserver.raft.internal.snapshot.SavedState;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
 import dev.kvserver.server.internal.replication.apply.EpochStore;
 import dev.kvserver.server.internal.replication.log.Log;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
@@ -30,6 +27,8 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import static java.util.Objects.requireNonNull;
 

@@ -7,13 +7,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
@@ -23,6 +20,8 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Agent;
 

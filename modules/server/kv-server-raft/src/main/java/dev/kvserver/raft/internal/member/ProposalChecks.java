@@ -1,13 +1,12 @@
 package dev.kvserver.raft.internal.member;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
 import dev.kvserver.server.internal.replication.log.RequestKind;
 import dev.kvserver.server.internal.service.kv.RequestChecks;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.support.proto.NestingLimit;
 import dev.kvserver.server.internal.support.proto.UnknownFields;
 

@@ -2,9 +2,6 @@ package dev.kvserver.raft.internal.member;
 
 import java.util.Set;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
 import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.raft.internal.RaftProvider;
@@ -20,14 +17,16 @@ import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.Log;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PeerOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import static java.util.Objects.requireNonNull;
 

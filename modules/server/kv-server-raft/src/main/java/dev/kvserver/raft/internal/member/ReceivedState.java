@@ -3,10 +3,8 @@ package dev.kvserver.raft.internal.member;
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
 
-import org.slf4j.Logger;
-
-import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.EpochPosition;
@@ -15,6 +13,7 @@ import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.StoredEpochs;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import org.slf4j.Logger;
 
 /**
  * The files of another member's store, which must not replace the own store unless they

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 import dev.kvserver.server.failure.TlsException;
-import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.support.tls.ClientCertificates;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLException;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.MessageLite;
 import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.Metadata;
 import io.grpc.Status;

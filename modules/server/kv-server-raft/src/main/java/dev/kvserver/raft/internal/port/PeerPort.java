@@ -7,11 +7,11 @@ import java.util.function.Supplier;
 
 import com.google.common.primitives.Longs;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;

@@ -9,9 +9,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import com.google.protobuf.Message;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.RaftConsensus;
@@ -25,12 +22,14 @@ import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.MajorityMonitor;
 import dev.kvserver.server.internal.engine.supervision.Topology;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
-import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PeerOptions;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all ways to run with a peer port have in common. The port stays open while the

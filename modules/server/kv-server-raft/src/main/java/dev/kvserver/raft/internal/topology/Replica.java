@@ -6,10 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.RaftProvider;
@@ -22,7 +18,6 @@ import dev.kvserver.raft.internal.forwarding.ReplicaServices;
 import dev.kvserver.raft.internal.member.RaftLogSource;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.AdminCalls;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
@@ -31,12 +26,16 @@ import dev.kvserver.server.internal.engine.serving.PortBackend;
 import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
+import dev.kvserver.server.internal.shared.failure.MembershipException;
+import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
-import dev.kvserver.server.report.KvFormatStatus;
 import dev.kvserver.server.report.KvServerHealth;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

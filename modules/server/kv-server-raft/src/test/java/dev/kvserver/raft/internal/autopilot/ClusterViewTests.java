@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
-import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -8,27 +8,23 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.raft.internal.files.DirectoryState;
-import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.internal.engine.startup.BackupLocationView;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvBackup;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -389,26 +385,6 @@ class StartPolicyTests {
 		@Override
 		public boolean readOnly() {
 			return false;
-		}
-
-		@Override
-		public List<TimelineHead> heads() {
-			throw new UnsupportedOperationException();
-		}
-
-		@Override
-		public void probe(BackupOwner asking) {
-			throw new UnsupportedOperationException();
-		}
-
-		@Override
-		public @Nullable Fetched fetch(BackupOwner owner) {
-			throw new UnsupportedOperationException();
-		}
-
-		@Override
-		public Running start(BackupSource source) {
-			throw new UnsupportedOperationException();
 		}
 
 	}

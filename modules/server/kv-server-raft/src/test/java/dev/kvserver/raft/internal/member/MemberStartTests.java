@@ -2,12 +2,11 @@ package dev.kvserver.raft.internal.member;
 
 import java.time.Instant;
 
+import dev.kvserver.raft.internal.files.DirectoryState;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.store.storage.MemberData;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import dev.kvserver.raft.internal.files.DirectoryState;
-import dev.kvserver.server.backup.EpochHistory;
-import dev.kvserver.server.internal.store.storage.MemberData;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -2,9 +2,9 @@ package dev.kvserver.raft.internal.port;
 
 import java.time.Duration;
 
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

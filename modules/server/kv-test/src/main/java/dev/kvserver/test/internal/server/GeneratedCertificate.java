@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import dev.kvserver.server.tls.SelfSigned;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 
 /**
  * A self-signed certificate for the loopback interface, and its key.

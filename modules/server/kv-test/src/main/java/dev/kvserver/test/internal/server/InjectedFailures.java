@@ -8,11 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.Status;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
@@ -22,8 +17,12 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
-import dev.kvserver.server.extension.KvBuiltInInterceptor;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
 
 /** Fails the calls that a test has chosen. Thread-safe. */
 final class InjectedFailures implements KvServerInterceptor, KvBuiltInInterceptor {

@@ -8,9 +8,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import io.netty.util.NetUtil;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
@@ -18,14 +15,16 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvTestControls;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.access.KvTestControls;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.test.internal.ServerControls;
 import dev.kvserver.test.internal.TestServerSettings;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
 
 /** The server of a test. Thread-safe: its controls run one at a time. */
 public final class IsolatedServer implements ServerControls {

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.properties;
 
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**

@@ -2,7 +2,9 @@ package dev.kvserver.spring.boot.properties;
 
 import java.util.List;
 
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**

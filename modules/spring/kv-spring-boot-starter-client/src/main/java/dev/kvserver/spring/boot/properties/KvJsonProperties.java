@@ -3,6 +3,8 @@ package dev.kvserver.spring.boot.properties;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**

@@ -3,7 +3,9 @@ package dev.kvserver.spring.boot.properties;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import dev.kvserver.spring.boot.internal.support.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 

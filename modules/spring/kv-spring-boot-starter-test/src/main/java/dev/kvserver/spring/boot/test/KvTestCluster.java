@@ -23,16 +23,17 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.util.FileSystemUtils;
 
 /**

@@ -3,17 +3,18 @@ package dev.kvserver.spring.boot.test;
 import java.util.Set;
 import java.util.UUID;
 
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.data.KvLocalState;
 import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import dev.kvserver.spring.boot.server.internal.testing.IsolationDefaults;
 import dev.kvserver.spring.boot.server.properties.AuthProperties;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DaemonThreads;
-import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.internal.call.KvTimer;
 
 /**
  * The timer of clients: the time of the system plus the time by which the test has

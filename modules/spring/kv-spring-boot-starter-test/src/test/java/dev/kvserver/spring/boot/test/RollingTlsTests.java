@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Set;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.tls.SelfSigned;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

@@ -3,9 +3,9 @@ package dev.kvserver.spring.boot.internal.support;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.KvOptions;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.KvOptions;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**

@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.internal.support;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 

@@ -16,10 +16,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.internal.shared.tls.ClusterSecret;
 import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.bind.Binder;

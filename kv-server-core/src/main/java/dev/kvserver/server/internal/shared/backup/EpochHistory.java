@@ -1,0 +1,304 @@
+package dev.kvserver.server.internal.shared.backup;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
+import dev.kvserver.proto.replicapb.Epoch;
+import dev.kvserver.proto.replicapb.Epochs;
+
+/**
+ * Says which writes a copy of the data has. Members and backups are compared by it.
+ * <p>
+ * Revisions and terms cannot do that, since two copies that continue separately use the
+ * same numbers for different writes. So the writes of each term form an epoch with a
+ * random id, and a history lists where its epochs end, like Kafka's leader epochs:
+ *
+ * <pre>
+ *   a:10 b:27          an old volume
+ *   a:10 b:37          contains it
+ *   a:10 b:27 c:40     contains it, too, but has diverged from the second
+ * </pre>
+ *
+ * A recovery also lists the epochs that it replaces: their loss was accepted. Changes of
+ * keys, leases, users and roles count as writes, and so does a recovery itself. Only the
+ * last 500 epochs are kept. An older copy of the same history counts as a part of it,
+ * since nothing shows that it has other writes. Immutable.
+ *
+ * @param epochs the content
+ */
+public record EpochHistory(Epochs epochs) {
+
+	/** The history of data without any write. Every history contains it. */
+	public static final EpochHistory BLANK = new EpochHistory(Epochs.getDefaultInstance());
+
+	/** The form of a {@linkplain #branch name of a branch}. */
+	public static final Pattern BRANCH = Pattern.compile("([0-9a-f]{16})-(\\d{1,18})");
+
+	/** More revisions than the lost members of a cluster can be ahead. */
+	public static final long REVISION_MARGIN = 1_000_000_000;
+
+	private static final Pattern DESCRIPTION = Pattern.compile("\\(revision [^)]*\\)");
+
+	private static final int EPOCHS_MAX = 500;
+
+	private static final Epoch BEGINNING = Epoch.newBuilder().setRevision(1).build();
+
+	private static final Instant REVISION_ZERO = Instant.parse("2026-01-01T00:00:00Z");
+
+	/**
+	 * Reads the result of {@link #encode()}.
+	 * @throws IllegalArgumentException if the text is something else
+	 */
+	public static EpochHistory decode(String text) {
+		try {
+			return new EpochHistory(Epochs.parseFrom(Base64.getUrlDecoder().decode(text)));
+		}
+		catch (InvalidProtocolBufferException ex) {
+			throw new IllegalArgumentException("not a history: " + text, ex);
+		}
+	}
+
+	/**
+	 * Returns a revision above all that a client can have seen. It counts microseconds,
+	 * so it is also above those of recoveries of which nothing is known.
+	 * @param known the highest revision that is known
+	 * @param now the time of day
+	 */
+	public static long safeRevision(long known, Instant now) {
+		long micros = Duration.between(REVISION_ZERO, now).toMillis() * 1_000;
+		return (micros > known) ? micros : known + REVISION_MARGIN;
+	}
+
+	/** Returns a text of letters, digits, hyphens and underscores. */
+	public String encode() {
+		return Base64.getUrlEncoder().withoutPadding().encodeToString(this.epochs.toByteArray());
+	}
+
+	/**
+	 * Returns a random number that changes with each recovery; 0 before a first start.
+	 */
+	public long id() {
+		return this.epochs.getId();
+	}
+
+	/** Whether nothing was written. */
+	public boolean isBlank() {
+		return this.epochs.getOwnCount() == 0;
+	}
+
+	/** Returns the revision after the last write, at least 1. */
+	public long revision() {
+		return last().getRevision();
+	}
+
+	private Epoch last() {
+		return isBlank() ? BEGINNING : this.epochs.getOwn(this.epochs.getOwnCount() - 1);
+	}
+
+	/** Whether this is the same history as another one, or a later state of it. */
+	public boolean continues(EpochHistory other) {
+		return other.isBlank() || (reaches(this.epochs.getOwnList(), other.last()) && hasEarlierEpochsOf(other))
+				|| continuesUnrecorded(other) || hasForgotten(other);
+	}
+
+	/** Whether another copy of this history is older than all epochs that are kept. */
+	public boolean hasForgotten(EpochHistory other) {
+		if (this.epochs.getOwnCount() < EPOCHS_MAX || other.isBlank() || other.id() != id()) {
+			return false;
+		}
+		Epoch oldest = this.epochs.getOwn(0);
+		return other.revision() <= oldest.getRevision() && end(other.epochs.getOwnList(), oldest.getId()) < 0;
+	}
+
+	/** Compares the earlier epochs, which can differ even if a later one is shared. */
+	private boolean hasEarlierEpochsOf(EpochHistory other) {
+		int mine = this.epochs.getOwnCount() - 1;
+		while (this.epochs.getOwn(mine).getId() != other.last().getId()) {
+			mine--;
+		}
+		for (int theirs = other.epochs.getOwnCount() - 1; mine > 0 && theirs > 0; mine--, theirs--) {
+			Epoch own = this.epochs.getOwn(mine - 1);
+			Epoch another = other.epochs.getOwn(theirs - 1);
+			if (own.getId() != 0 && another.getId() != 0
+					&& (own.getId() != another.getId() || end(own) != end(another))) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	/** Compares by revision the data written before epochs were recorded. */
+	private boolean continuesUnrecorded(EpochHistory other) {
+		return !isBlank() && this.epochs.getOwn(0).getId() == 0 && other.epochs.getOwn(0).getId() == 0
+				&& ((other.last().getId() == 0) ? last() : this.epochs.getOwn(0)).getRevision() >= other.revision();
+	}
+
+	/** Whether this history has each write of another one, or has accepted its loss. */
+	public boolean contains(EpochHistory other) {
+		return continues(other) || reaches(this.epochs.getReplacedList(), other.last());
+	}
+
+	/**
+	 * Whether another history has writes of clients that this one does not contain. That
+	 * is the only reason to keep a server with data from serving.
+	 */
+	public boolean lacksClientWritesOf(EpochHistory other) {
+		Epoch written = other.epochs.getLastClientWrite();
+		return !contains(other) && !(other.isUnused() && (written.equals(BEGINNING)
+				|| reaches(this.epochs.getOwnList(), written) || reaches(this.epochs.getReplacedList(), written)));
+	}
+
+	/** Whether no client has written since a recovery or a restore. */
+	public boolean isUnused() {
+		return this.epochs.hasLastClientWrite();
+	}
+
+	/** Returns a copy that {@linkplain #isUnused is unused} and follows another one. */
+	public EpochHistory unusedAfter(EpochHistory earlier) {
+		return new EpochHistory(this.epochs.toBuilder()
+			.setLastClientWrite(earlier.isUnused() ? earlier.epochs.getLastClientWrite() : earlier.last())
+			.build());
+	}
+
+	/**
+	 * Describes one side of a choice for the operator.
+	 * @param lastWrite the time of the last write; {@link Instant#EPOCH} if it is unknown
+	 * @param activity whether that side serves, such as "not serving"
+	 */
+	public String describe(Instant lastWrite, String activity) {
+		String written = isUnused() ? "no client has written since its recovery"
+				: (isBlank() || lastWrite.equals(Instant.EPOCH)) ? "no known write"
+						: "last write at about " + lastWrite.truncatedTo(ChronoUnit.SECONDS);
+		return "(revision %d, %s, %s)".formatted(revision(), written, activity);
+	}
+
+	/**
+	 * Returns the part of a message that stays the same while a {@linkplain #describe
+	 * described} side is written to, so that the message need not be logged again.
+	 */
+	public static String withoutDescriptions(String message) {
+		return DESCRIPTION.matcher(message).replaceAll("");
+	}
+
+	/** Whether each of two histories has writes that the other one lacks. */
+	public boolean divergesFrom(EpochHistory other) {
+		return !contains(other) && !other.contains(this);
+	}
+
+	/** Whether neither continues the other, even if the loss of one was accepted. */
+	public boolean hasForkedFrom(EpochHistory other) {
+		return !continues(other) && !other.continues(this);
+	}
+
+	private static boolean reaches(List<Epoch> epochs, Epoch goal) {
+		return end(epochs, goal.getId()) >= end(goal);
+	}
+
+	/** Returns -1 if there is no such epoch. */
+	private static long end(List<Epoch> epochs, long id) {
+		for (int i = epochs.size() - 1; i >= 0; i--) {
+			if (epochs.get(i).getId() == id) {
+				return end(epochs.get(i));
+			}
+		}
+		return -1;
+	}
+
+	/** Each write increases one of the two numbers. */
+	private static long end(Epoch epoch) {
+		return epoch.getRevision() + epoch.getOtherWrites();
+	}
+
+	/**
+	 * Names the writes that another history lacks, by the first of them. The name stays
+	 * the same while both histories grow.
+	 * @param other a history that does not contain this one
+	 */
+	public String branch(EpochHistory other) {
+		int first = firstNotIn(other);
+		long id = (first < this.epochs.getOwnCount()) ? this.epochs.getOwn(first).getId()
+				: Lists.reverse(this.epochs.getOwnList())
+					.stream()
+					.filter((each) -> !reaches(other.epochs.getOwnList(), each))
+					.findFirst()
+					.orElse(last())
+					.getId();
+		return HexFormat.of().toHexDigits(id) + "-" + (end(other.epochs.getOwnList(), id) + 1);
+	}
+
+	private int firstNotIn(EpochHistory other) {
+		int first = this.epochs.getOwnCount();
+		while (first > 0 && !reaches(other.epochs.getOwnList(), this.epochs.getOwn(first - 1))) {
+			first--;
+		}
+		return first;
+	}
+
+	/** Whether this history has the first write of a {@linkplain #branch branch}. */
+	public boolean hasBranch(String name) {
+		Matcher parts = BRANCH.matcher(name);
+		return parts.matches() && end(this.epochs.getOwnList(), HexFormat.fromHexDigitsToLong(parts.group(1))) >= Long
+			.parseLong(parts.group(2));
+	}
+
+	/** Returns a copy with another {@link #id()}. */
+	public EpochHistory withId(long id) {
+		return new EpochHistory(this.epochs.toBuilder().setId(id).build());
+	}
+
+	/** Appends an epoch. Returns this history if the epoch has no writes. */
+	public EpochHistory then(long epochId, long revision, long otherWrites) {
+		if (revision == revision() && otherWrites == 0) {
+			return this;
+		}
+		Epoch epoch = Epoch.newBuilder().setId(epochId).setRevision(revision).setOtherWrites(otherWrites).build();
+		Epochs.Builder next = this.epochs.toBuilder();
+		if (!isBlank() && last().getId() == epoch.getId()) {
+			next.setOwn(next.getOwnCount() - 1, epoch);
+		}
+		else if (next.addOwn(epoch).getOwnCount() > EPOCHS_MAX) {
+			next.removeOwn(0);
+		}
+		return new EpochHistory(next.build());
+	}
+
+	/** Returns the history that has accepted the loss of the writes of another one. */
+	public EpochHistory replacing(EpochHistory other) {
+		List<Epoch> replaced = new ArrayList<>(this.epochs.getReplacedList());
+		for (Epoch epoch : Iterables.concat(other.epochs.getReplacedList(), other.epochs.getOwnList())) {
+			if ((epoch.equals(other.last()) || !reaches(this.epochs.getOwnList(), epoch))
+					&& !reaches(replaced, epoch)) {
+				replaced.add(epoch);
+			}
+		}
+		return new EpochHistory(this.epochs.toBuilder()
+			.clearReplaced()
+			.addAllReplaced(replaced.subList(Math.max(0, replaced.size() - EPOCHS_MAX), replaced.size()))
+			.build());
+	}
+
+	/** Applies a recovery. Returns this history if the request is outdated. */
+	public EpochHistory after(RecoveryRequest recovery) {
+		if (recovery.getPreviousId() != id() || recovery.getRevision() <= revision()) {
+			return this;
+		}
+		EpochHistory next = withId(recovery.getId()).unusedAfter(this)
+			.then(recovery.getId(), recovery.getRevision(), 0);
+		for (String replaced : recovery.getReplacedList()) {
+			next = next.replacing(decode(replaced));
+		}
+		return next;
+	}
+
+}

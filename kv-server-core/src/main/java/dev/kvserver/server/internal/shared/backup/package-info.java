@@ -1,0 +1,8 @@
+/**
+ * The contract between a server and the module that makes its backups. Start with
+ * {@code BackupSource}.
+ */
+@NullMarked
+package dev.kvserver.server.internal.shared.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,58 @@
+package dev.kvserver.server.internal.shared.failure;
+
+import dev.kvserver.server.failure.StorageException;
+
+/**
+ * Thrown when an option needs a library that is not on the class path.
+ */
+public final class MissingLibraryException extends StorageException {
+
+	private static final long serialVersionUID = 1L;
+
+	private final String library;
+
+	private MissingLibraryException(String need, String library) {
+		super(need + ", and " + library + " is not on the class path", null);
+		this.library = library;
+	}
+
+	/**
+	 * Checks that RocksDB is on the class path, without loading its native library.
+	 * Applications that keep their data in memory can exclude it.
+	 * @throws MissingLibraryException if it is missing
+	 */
+	public static void requireRocksDb() {
+		try {
+			Class.forName("org.rocksdb.RocksDB", false, MissingLibraryException.class.getClassLoader());
+		}
+		catch (ClassNotFoundException ex) {
+			throw new MissingLibraryException("a data directory needs RocksDB", "org.rocksdb:rocksdbjni");
+		}
+	}
+
+	/**
+	 * Creates the exception for a server that others can reach without a Raft library.
+	 * @return the exception
+	 */
+	public static MissingLibraryException ofCluster() {
+		return new MissingLibraryException("a cluster or a peer port needs a Raft library",
+				"dev.kvserver:kv-server-raft");
+	}
+
+	/**
+	 * Creates the exception for a database that no module on the class path supports.
+	 * @return the exception
+	 */
+	public static MissingLibraryException ofDatabase() {
+		return new MissingLibraryException("a database needs its module", "dev.kvserver:kv-server-jdbc");
+	}
+
+	/**
+	 * Returns the library to add.
+	 * @return the group and artifact, separated by a colon
+	 */
+	public String library() {
+		return this.library;
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * Failures of a start that the starter and the command explain in their own terms.
+ */
+@NullMarked
+package dev.kvserver.server.internal.shared.failure;
+
+import org.jspecify.annotations.NullMarked;

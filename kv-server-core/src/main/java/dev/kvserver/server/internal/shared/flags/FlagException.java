@@ -1,0 +1,18 @@
+package dev.kvserver.server.internal.shared.flags;
+
+/**
+ * Thrown if etcd rejects a value. The message is that of etcd.
+ */
+public final class FlagException extends Exception {
+
+	private static final long serialVersionUID = 1L;
+
+	/**
+	 * Creates an exception without a stack trace.
+	 * @param message etcd's message
+	 */
+	public FlagException(String message) {
+		super(message, null, false, false);
+	}
+
+}

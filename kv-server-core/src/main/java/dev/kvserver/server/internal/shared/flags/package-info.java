@@ -1,0 +1,8 @@
+/**
+ * The syntax of values that etcd's flags and the properties of the starter share: URLs,
+ * lists of members and host names.
+ */
+@NullMarked
+package dev.kvserver.server.internal.shared.flags;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+/**
+ * What is derived from the options: the plan of the memory, and the members in DNS.
+ */
+@NullMarked
+package dev.kvserver.server.internal.shared.options;
+
+import org.jspecify.annotations.NullMarked;

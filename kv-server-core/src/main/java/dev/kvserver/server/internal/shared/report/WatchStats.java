@@ -1,0 +1,22 @@
+package dev.kvserver.server.internal.shared.report;
+
+/**
+ * Statistics about watches.
+ *
+ * @param streams the number of open streams
+ * @param watchers the number of watchers
+ * @param slowWatchers the number of watchers that are behind
+ * @param eventsSent the number of events sent since the start, counted for each watcher
+ * @param responsesSent the number of responses sent since the start, with or without
+ * events
+ * @param gapRevisions the number of revisions since the start that were read from the
+ * store because the watch thread was too far behind
+ * @param position the last revision that was processed by the watch thread
+ */
+public record WatchStats(int streams, int watchers, int slowWatchers, long eventsSent, long responsesSent,
+		long gapRevisions, long position) {
+
+	/** The statistics at the start. */
+	public static final WatchStats NONE = new WatchStats(0, 0, 0, 0, 0, 0, 0);
+
+}

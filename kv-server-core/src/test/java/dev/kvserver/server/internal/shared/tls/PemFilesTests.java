@@ -1,0 +1,110 @@
+package dev.kvserver.server.internal.shared.tls;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.interfaces.ECPrivateKey;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import javax.net.ssl.X509ExtendedKeyManager;
+
+import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.support.tls.TlsContext;
+import dev.kvserver.server.tls.TestCertificates;
+import dev.kvserver.server.tls.TlsMaterial;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.RsaKeys;
+import io.netty.pkitesting.X509Bundle;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+class PemFilesTests {
+
+	private static final TestCertificates CERTIFICATES = new TestCertificates();
+
+	@TempDir
+	private Path directory;
+
+	private PemFiles files(X509Bundle bundle, String key) throws IOException {
+		return new PemFiles(write("cert.pem", bundle.getCertificatePathPEM()), write("key.pem", key),
+				write("ca.pem", CERTIFICATES.authority().getCertificatePEM()));
+	}
+
+	private Path write(String name, String text) throws IOException {
+		return Files.writeString(this.directory.resolve(name), text);
+	}
+
+	private static String pem(String kind, byte[] content) {
+		return "-----BEGIN " + kind + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + kind
+				+ "-----\n";
+	}
+
+	private static PrivateKey loaded(PemFiles files) {
+		TlsMaterial material = files.load();
+		assertThat(material.trust()).isNotNull();
+		X509ExtendedKeyManager keys = (X509ExtendedKeyManager) material.keys().getKeyManagers()[0];
+		return Stream.of("EC", "RSA", "EdDSA")
+			.map((type) -> keys.getServerAliases(type, null))
+			.filter(Objects::nonNull)
+			.map((aliases) -> keys.getPrivateKey(aliases[0]))
+			.findFirst()
+			.orElseThrow();
+	}
+
+	@Test
+	void keysAreReadInAllFormatsOfOpenSsl() throws IOException {
+		X509Bundle ec = CERTIFICATES.server();
+		PrivateKey ecKey = ec.getKeyPair().getPrivate();
+		assertThat(loaded(files(ec, ec.getPrivateKeyPEM()))).isEqualTo(ecKey);
+		PrivateKeyInfo info = PrivateKeyInfo.getInstance(ecKey.getEncoded());
+		byte[] withCurve = new org.bouncycastle.asn1.sec.ECPrivateKey(256, ((ECPrivateKey) ecKey).getS(),
+				info.getPrivateKeyAlgorithm().getParameters())
+			.getEncoded();
+		String parameters = pem("EC PARAMETERS",
+				info.getPrivateKeyAlgorithm().getParameters().toASN1Primitive().getEncoded());
+		PrivateKey read = loaded(files(ec, parameters + pem("EC PRIVATE KEY", withCurve)));
+		assertThat(((ECPrivateKey) read).getS()).isEqualTo(((ECPrivateKey) ecKey).getS());
+		X509Bundle rsa = CERTIFICATES.issue("CN=rsa", (builder) -> builder.rsa2048().keyPair(RsaKeys.FIRST));
+		PrivateKey rsaKey = rsa.getKeyPair().getPrivate();
+		byte[] withoutAlgorithm = PrivateKeyInfo.getInstance(rsaKey.getEncoded())
+			.parsePrivateKey()
+			.toASN1Primitive()
+			.getEncoded();
+		assertThat(loaded(files(rsa, pem("RSA PRIVATE KEY", withoutAlgorithm)))).isEqualTo(rsaKey);
+	}
+
+	@Test
+	void aKeyOfAnotherCertificateIsRejected() throws IOException {
+		for (boolean rsa : List.of(false, true)) {
+			X509Bundle server = CERTIFICATES.issue("CN=server",
+					(builder) -> rsa ? builder.rsa2048().keyPair(RsaKeys.FIRST) : builder);
+			X509Bundle other = CERTIFICATES.issue("CN=other",
+					(builder) -> rsa ? builder.rsa2048().keyPair(RsaKeys.SECOND) : builder);
+			assertThatCode(() -> TlsContext.open(TlsOptions.builder(files(server, server.getPrivateKeyPEM())).build()))
+				.doesNotThrowAnyException();
+			assertThatExceptionOfType(TlsException.class).isThrownBy(files(server, other.getPrivateKeyPEM())::load)
+				.withMessage("The private key does not match the certificate of CN=server");
+		}
+	}
+
+	@Test
+	void messagesContainTheInvalidFile() throws IOException {
+		X509Bundle server = CERTIFICATES.server();
+		PemFiles withoutKey = files(server, server.getCertificatePEM());
+		assertThatExceptionOfType(TlsException.class).isThrownBy(withoutKey::load)
+			.withMessageContaining("There is no private key in")
+			.withMessageContaining("key.pem");
+		PemFiles absent = new PemFiles(this.directory.resolve("none"), this.directory.resolve("none"), null);
+		assertThatExceptionOfType(TlsException.class).isThrownBy(absent::load).withMessageContaining("none");
+	}
+
+}

@@ -1,0 +1,250 @@
+package dev.kvserver.backup.internal;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.backup.BackupException;
+import dev.kvserver.backup.BackupKeys;
+import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.server.internal.shared.backup.StorePosition;
+import dev.kvserver.server.internal.shared.backup.TimedPosition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists, verifies and restores backups. Needs no server, and never writes to the
+ * location.
+ * <p>
+ * Thread-safe. All methods block. They fail with a {@link BackupException}, which says
+ * what can be restored instead, and with a
+ * {@link java.util.concurrent.CancellationException} if the thread is interrupted.
+ * Temporary files need up to three times the size of the database.
+ */
+public final class Backups implements AutoCloseable {
+
+	private final Repository repository;
+
+	private final BackupProgress progress;
+
+	/**
+	 * Opens a location. Does not block.
+	 * @param location where the backups are
+	 * @param keys the keys of the objects that are read
+	 * @param progress follows each verification and restore
+	 */
+	public Backups(BackupLocation location, BackupKeys keys, BackupProgress progress) {
+		this.repository = new Repository(location, keys);
+		this.progress = progress;
+	}
+
+	/**
+	 * Lists the timelines. Needs no key.
+	 * @return the timelines, oldest first; empty if there are no backups
+	 */
+	public List<TimelineSummary> list() {
+		return catalog().timelines().stream().map(Timeline::summary).toList();
+	}
+
+	/**
+	 * Checks that no object of a timeline is missing or damaged, and restores its newest
+	 * state into a temporary file.
+	 * @param timeline its name, {@code null} for the newest one
+	 * @return the state
+	 */
+	public RestoredState verify(@Nullable String timeline) {
+		Timeline found = catalog().find(new RestorePoint(timeline, 0, null));
+		return inWorkspace(null, (workspace) -> {
+			List<String> faults = faults(found, workspace);
+			if (!faults.isEmpty()) {
+				throw BackupException.damaged(String.join(". ", faults) + ". " + describeNewest(found, workspace));
+			}
+			return restore(found, RestorePoint.LATEST, null, workspace.newFile(), workspace);
+		});
+	}
+
+	private List<String> faults(Timeline timeline, Workspace workspace) throws IOException {
+		List<String> faults = new ArrayList<>();
+		if (timeline.manifest() == null) {
+			faults.add(Manifest.FOLDER + timeline.name() + " is missing or damaged");
+		}
+		List<BackupObject> objects = new ArrayList<>(timeline.snapshots());
+		if (!objects.isEmpty()) {
+			StorePosition reached = objects.get(0).end().position();
+			for (BackupObject segment : timeline.segments()) {
+				if (segment.index() > reached.index()) {
+					if (segment.afterIndex() > reached.index()) {
+						faults.add("The changes after revision %d are missing".formatted(reached.revision()));
+					}
+					objects.add(segment);
+					reached = segment.end().position();
+				}
+			}
+			if (timeline.manifest() != null && reached.index() < timeline.manifest().head().position().index()) {
+				faults.add("The changes after revision %d are missing".formatted(reached.revision()));
+			}
+		}
+		faults.addAll(damage(timeline, objects, workspace));
+		return faults;
+	}
+
+	private List<String> damage(Timeline timeline, List<BackupObject> objects, Workspace workspace) throws IOException {
+		List<String> damage = new ArrayList<>();
+		long totalBytes = objects.stream().mapToLong(timeline::sizeBytes).sum();
+		long doneBytes = 0;
+		for (BackupObject object : objects) {
+			long before = doneBytes;
+			try {
+				Files.delete(this.repository
+					.download(object, workspace,
+							(bytes) -> this.progress.update("Checking all objects", before + bytes, totalBytes))
+					.file());
+			}
+			catch (BackupException ex) {
+				Repository.requireDamage(ex);
+				damage.add(ex.getMessage());
+			}
+			doneBytes += timeline.sizeBytes(object);
+		}
+		return damage;
+	}
+
+	private String describeNewest(Timeline timeline, Workspace workspace) throws IOException {
+		try {
+			TimedPosition state = BackupChain
+				.download(this.repository, timeline, RestorePoint.LATEST, workspace, this.progress)
+				.reached();
+			return "The newest state can still be restored: revision %d (%s)".formatted(state.position().revision(),
+					state.time());
+		}
+		catch (BackupException ex) {
+			return "The newest state cannot be restored: " + ex.getMessage();
+		}
+	}
+
+	/**
+	 * Writes a state as a snapshot file in etcd's format, without its history. A server
+	 * starts with it by {@code restore-from}, and an etcd by
+	 * {@code etcdutl snapshot restore}.
+	 * @param point the state
+	 * @param target the file, which must not exist. It only appears when it is complete,
+	 * and only its owner can read it. The temporary files are beside it
+	 * @param keepRevision {@code false} to continue above every revision that a client
+	 * can have seen, which makes all watchers read again; {@code true} for the revision
+	 * of the state, which is only safe if no client knows the store
+	 * @return the state
+	 */
+	public RestoredState restore(RestorePoint point, Path target, boolean keepRevision) {
+		Path parent = target.toAbsolutePath().getParent();
+		if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) || parent == null || !Files.isDirectory(parent)) {
+			throw BackupException.invalid(target + " cannot be created: expected a new file in an existing directory");
+		}
+		Catalog catalog = catalogFor(point);
+		Timeline timeline = catalog.find(point);
+		return inWorkspace(parent, (workspace) -> {
+			Path file = workspace.newFile();
+			RestoredState state = restore(timeline, point, keepRevision ? null : catalog, file, workspace);
+			try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+				channel.force(true);
+			}
+			Files.move(file, target);
+			return state;
+		});
+	}
+
+	/**
+	 * Gives the keys with a prefix in a running store the values that they had in a
+	 * state, and deletes those that did not exist, except for the keys that
+	 * {@link dev.kvserver.api.internal.RestoreRule} leaves alone. These are ordinary
+	 * writes, one for each key that differs, so watchers receive them. They begin when
+	 * the whole state was read and checked. If they fail half-way, the call can be
+	 * repeated.
+	 * @param point the state
+	 * @param prefix the prefix, not empty
+	 * @param store the store
+	 * @param options the choices, empty for none
+	 * @return what was done
+	 * @throws dev.kvserver.api.KvException if the store fails a call
+	 */
+	public RestoredPrefix restore(RestorePoint point, ByteString prefix, KvStore store, Set<PrefixOption> options) {
+		if (prefix.isEmpty()) {
+			throw BackupException.invalid("The prefix is empty. To replace all data, restore the whole cluster");
+		}
+		Timeline timeline = catalogFor(point).find(point);
+		PrefixRestore writer = new PrefixRestore(store, prefix, options, this.progress);
+		writer.requireAccess();
+		return inWorkspace(null, (workspace) -> {
+			Path file = workspace.newFile();
+			return writer.restore(file, restore(timeline, point, null, file, workspace));
+		});
+	}
+
+	private Catalog catalog() {
+		try {
+			return new Catalog(this.repository);
+		}
+		catch (UnsupportedFormatException ex) {
+			throw unsupported(ex);
+		}
+	}
+
+	private Catalog catalogFor(RestorePoint point) {
+		Catalog catalog = catalog();
+		if (point.time() != null && point.time().isAfter(Instant.now())) {
+			throw catalog.refusal(point.time() + " is in the future");
+		}
+		return catalog;
+	}
+
+	/**
+	 * Restores a state into a file. If it replaces the timelines of a catalog, its
+	 * revision is bumped above theirs.
+	 */
+	private RestoredState restore(Timeline timeline, RestorePoint point, @Nullable Catalog replaced, Path file,
+			Workspace workspace) throws IOException {
+		BackupChain chain = BackupChain.download(this.repository, timeline, point, workspace, this.progress);
+		StorePosition position = chain.reached().position();
+		long revision = (replaced != null) ? replaced.safeRevision(Instant.now()) : position.revision();
+		return new RestoredState(timeline.name(), position.revision(), chain.reached().time(), revision,
+				chain.restore(position, revision, (replaced != null) ? replaced.successor() : null, file));
+	}
+
+	private static <T> T inWorkspace(@Nullable Path parent, Work<T> work) {
+		try (Workspace workspace = new Workspace(parent, 0)) {
+			return work.run(workspace);
+		}
+		catch (UnsupportedFormatException ex) {
+			throw unsupported(ex);
+		}
+		catch (IOException ex) {
+			throw new BackupException(BackupException.Kind.INVALID, "A local file cannot be written: " + ex, ex);
+		}
+	}
+
+	private static BackupException unsupported(UnsupportedFormatException cause) {
+		return new BackupException(BackupException.Kind.INVALID,
+				String.valueOf(cause.getMessage()).replaceFirst("\\.$", ""), cause);
+	}
+
+	@Override
+	public void close() {
+		this.repository.close();
+	}
+
+	@FunctionalInterface
+	private interface Work<T> {
+
+		T run(Workspace workspace) throws IOException;
+
+	}
+
+}

@@ -1,0 +1,216 @@
+package dev.kvserver.backup.internal;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import dev.kvserver.backup.BackupException;
+import dev.kvserver.backup.BackupStore;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Objects as files. An upload is written beside its place, and then renamed.
+ *
+ * @param root the directory with all objects
+ */
+record DirectoryStore(Path root) implements BackupStore {
+
+	private static final String UNFINISHED = ".part";
+
+	/** Syncs in small steps, so as not to delay a write-ahead log on the same disk. */
+	private static final int SYNC_BYTES = 8 << 20;
+
+	/** Creates no parents, since they may be on a volume that is not mounted. */
+	@Override
+	public void prepare() {
+		Path parent = this.root.getParent();
+		try {
+			if (!Files.isDirectory(this.root) && parent != null && Files.isDirectory(parent)) {
+				Files.createDirectories(this.root);
+			}
+		}
+		catch (IOException ex) {
+			throw failure("created", ex);
+		}
+		requireRoot();
+	}
+
+	@Override
+	public void put(String name, Path content) {
+		Path target = this.root.resolve(name);
+		try {
+			createFolder(requireNonNull(target.getParent()));
+			Path part = Files.createTempFile(target.getParent(), ".", UNFINISHED);
+			try {
+				try (FileChannel source = FileChannel.open(content);
+						FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
+					for (long done = 0; done < source.size();) {
+						done += source.transferTo(done, SYNC_BYTES, file);
+						file.force(false);
+					}
+					file.force(true);
+				}
+				Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+			}
+			finally {
+				Files.deleteIfExists(part);
+			}
+			sync(target.getParent());
+		}
+		catch (IOException ex) {
+			throw failure("written", ex);
+		}
+	}
+
+	private void createFolder(Path folder) throws IOException {
+		if (!folder.equals(this.root) && !Files.isDirectory(folder)) {
+			requireRoot();
+			createFolder(requireNonNull(folder.getParent()));
+			Files.createDirectories(folder);
+			sync(folder.getParent());
+		}
+	}
+
+	/** Syncs a directory, except on Windows, which cannot open directories. */
+	private static void sync(Path folder) throws IOException {
+		if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+			try (FileChannel channel = FileChannel.open(folder)) {
+				channel.force(true);
+			}
+		}
+	}
+
+	@Override
+	public @Nullable InputStream get(String name) {
+		try {
+			return Files.newInputStream(this.root.resolve(name));
+		}
+		catch (NoSuchFileException ex) {
+			requireRoot();
+			return null;
+		}
+		catch (IOException ex) {
+			throw failure("read", ex);
+		}
+	}
+
+	@Override
+	public List<String> folders() {
+		try (Stream<Path> entries = Files.list(this.root)) {
+			return entries.filter(Files::isDirectory).map((each) -> each.getFileName().toString()).toList();
+		}
+		catch (IOException ex) {
+			throw failure("read", ex);
+		}
+	}
+
+	@Override
+	public Map<String, Long> list(String folder) {
+		Map<String, Long> sizes = new HashMap<>();
+		files(folder).forEach((file, attributes) -> {
+			if (!file.toString().endsWith(UNFINISHED)) {
+				sizes.put(this.root.relativize(file).toString().replace(File.separatorChar, '/'), attributes.size());
+			}
+		});
+		return sizes;
+	}
+
+	private Map<Path, BasicFileAttributes> files(String folder) {
+		requireRoot();
+		Map<Path, BasicFileAttributes> files = new HashMap<>();
+		try {
+			Files.walkFileTree(this.root.resolve(folder), Set.of(FileVisitOption.FOLLOW_LINKS), 3,
+					new SimpleFileVisitor<>() {
+
+						@Override
+						public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+							if (attributes.isRegularFile()) {
+								files.put(file, attributes);
+							}
+							return FileVisitResult.CONTINUE;
+						}
+
+						@Override
+						public FileVisitResult visitFileFailed(Path file, IOException ex) throws IOException {
+							if (ex instanceof NoSuchFileException || file.endsWith("lost+found")) {
+								return FileVisitResult.CONTINUE;
+							}
+							throw ex;
+						}
+
+					});
+			return files;
+		}
+		catch (IOException ex) {
+			throw failure("read", ex);
+		}
+	}
+
+	/** A volume that is not mounted must not look like one without backups. */
+	private void requireRoot() {
+		if (!Files.isDirectory(this.root)) {
+			throw new BackupException(BackupException.Kind.INVALID,
+					"The directory %s does not exist. Mount it, or create it if there are no backups yet"
+						.formatted(this.root),
+					null);
+		}
+	}
+
+	@Override
+	public void delete(String name) {
+		try {
+			Path file = this.root.resolve(name);
+			Files.deleteIfExists(file);
+			for (Path folder = file.getParent(); folder != null
+					&& !folder.equals(this.root); folder = folder.getParent()) {
+				Files.deleteIfExists(folder);
+			}
+		}
+		catch (DirectoryNotEmptyException ex) {
+			// The folder is still in use.
+		}
+		catch (IOException ex) {
+			throw failure("changed", ex);
+		}
+	}
+
+	@Override
+	public void deleteUnfinished(Instant before) {
+		files("").forEach((file, attributes) -> {
+			if (String.valueOf(file.getFileName()).matches("\\.\\d+\\" + UNFINISHED)
+					&& attributes.lastModifiedTime().toInstant().isBefore(before)) {
+				delete(this.root.relativize(file).toString());
+			}
+		});
+	}
+
+	private BackupException failure(String action, IOException cause) {
+		return new BackupException(BackupException.Kind.UNAVAILABLE,
+				"The directory %s cannot be %s: %s".formatted(this.root, action, cause), cause);
+	}
+
+	@Override
+	public void close() {
+		// Nothing stays open.
+	}
+
+}

@@ -1,0 +1,133 @@
+package dev.kvserver.backup.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import dev.kvserver.backup.BackupException;
+import dev.kvserver.backup.BackupOptions;
+import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.backup.BackupOwner;
+import dev.kvserver.server.internal.shared.backup.TimedPosition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The newest backup of a server without data, as a snapshot file.
+ *
+ * @param file the file
+ * @param name the name of the timeline
+ * @param state its revision and time
+ * @param workspace contains the file
+ */
+record NewestBackup(Path file, String name, String state, Workspace workspace) implements BackupDriver.Fetched {
+
+	private static final Logger logger = LoggerFactory.getLogger(NewestBackup.class);
+
+	/** How long the start of a single server waits. A cluster tries again by itself. */
+	private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+	private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	/** See {@link BackupDriver#fetch}. */
+	static @Nullable NewestBackup fetch(BackupOptions options, BackupOwner owner) {
+		Workspace.clean(owner);
+		long begin = owner.clock().nanoTime();
+		String logged = "";
+		while (true) {
+			try (Repository repository = new Repository(options.location(), options.keys())) {
+				return fetch(repository, owner, options.readOnly());
+			}
+			catch (BackupException ex) {
+				if (ex.kind() != BackupException.Kind.UNAVAILABLE || !owner.single()
+						|| Thread.currentThread().isInterrupted()
+						|| owner.clock().nanoTime() - begin > TIMEOUT.toNanos()) {
+					throw failure(options, String.valueOf(ex.getMessage()), ex);
+				}
+				if (!logged.equals(ex.getMessage())) {
+					logged = String.valueOf(ex.getMessage());
+					logger.warn("This server has no data, and waits for its backups: {}", logged);
+				}
+			}
+			catch (IOException ex) {
+				throw failure(options, "The temporary files cannot be written: " + ex, ex);
+			}
+			LockSupport.parkNanos(PAUSE_NANOS);
+		}
+	}
+
+	private static RestoreException failure(BackupOptions options, String reason, Exception cause) {
+		return new RestoreException(
+				("The backup at %s cannot be restored, as 'kv.backup.restore' (etcd: --backup-restore) "
+						+ "asks for. %s. Nothing was changed")
+					.formatted(options.location(), reason),
+				cause);
+	}
+
+	private static @Nullable NewestBackup fetch(Repository repository, BackupOwner owner, boolean readOnly)
+			throws IOException {
+		Catalog catalog = new Catalog(repository);
+		Timeline timeline = catalog.findFor(readOnly ? null : owner);
+		if (timeline == null) {
+			logger.info("There is no backup at {}, so the store starts empty", repository.location());
+			return null;
+		}
+		logger.warn("There is no data. Restoring the timeline {} from {}", timeline.name(), repository.location());
+		// No server uses the disk yet.
+		Workspace workspace = new Workspace(owner.workDirectory(), 0);
+		NewestBackup result = null;
+		try {
+			BackupChain chain = BackupChain.download(repository, timeline, RestorePoint.LATEST, workspace,
+					new LoggedProgress());
+			Path file = workspace.newFile();
+			long revision = catalog.safeRevision(owner.clock().now());
+			TimedPosition state = chain.reached();
+			// The server checks the whole file before it imports it.
+			chain.write(state.position(), revision, catalog.successor(), file);
+			Manifest manifest = requireNonNull(timeline.manifest());
+			// After a graceful shutdown, the owner has archived all changes.
+			boolean complete = manifest.writer().responseTime().isZero()
+					&& manifest.history().revision() == state.position().revision();
+			logger.atLevel((complete || readOnly) ? Level.WARN : Level.ERROR)
+				.log("The backup has revision {} of {}. Later writes are lost. The store continues at revision {}",
+						state.position().revision(), state.time(), revision);
+			result = new NewestBackup(file, timeline.name(),
+					"revision %d of %s".formatted(state.position().revision(), state.time()), workspace);
+			return result;
+		}
+		finally {
+			if (result == null) {
+				workspace.close();
+			}
+		}
+	}
+
+	@Override
+	public void close() {
+		this.workspace.close();
+	}
+
+	/** Logs a line every five seconds. */
+	private static final class LoggedProgress implements BackupProgress {
+
+		private long loggedNanos = System.nanoTime();
+
+		@Override
+		public void update(String step, long doneBytes, long totalBytes) {
+			if (System.nanoTime() - this.loggedNanos > TimeUnit.SECONDS.toNanos(5)) {
+				this.loggedNanos = System.nanoTime();
+				logger.info("{}: {}", step,
+						(totalBytes > 0) ? 100 * doneBytes / totalBytes + " %" : (doneBytes >> 20) + " MB");
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,29 @@
+package dev.kvserver.backup.internal;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.SkipReason;
+
+/**
+ * The result of the restore of a prefix.
+ *
+ * @param state the state from which the keys were taken
+ * @param written the number of keys that have got their earlier value
+ * @param deleted the number of keys that were deleted, since the state does not have them
+ * @param unchanged the number of keys that were equal
+ * @param skipped the keys that were left alone, in ascending order, each with its reason
+ */
+public record RestoredPrefix(RestoredState state, long written, long deleted, long unchanged,
+		Map<ByteString, SkipReason> skipped) {
+
+	/** Copies and sorts the keys. */
+	public RestoredPrefix {
+		Map<ByteString, SkipReason> sorted = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+		sorted.putAll(skipped);
+		skipped = Collections.unmodifiableMap(sorted);
+	}
+
+}

@@ -1,0 +1,81 @@
+package dev.kvserver.backup.internal;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+import com.google.common.collect.Comparators;
+import dev.kvserver.backup.BackupException;
+import dev.kvserver.backup.BackupOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes what a {@link RetentionPlan} gives up. Of other timelines, it only considers
+ * those whose data the own one continues.
+ *
+ * @param repository the location
+ * @param archiver the writer of the manifest
+ * @param now the present time
+ * @param options the retention, and the interval of snapshots
+ */
+record Retention(Repository repository, Archiver archiver, Instant now, BackupOptions options) {
+
+	private static final Logger logger = LoggerFactory.getLogger(Retention.class);
+
+	/** Blocks. A location that forbids deletion only gets a warning. */
+	void apply(Manifest own) throws IOException {
+		List<Manifest> ancestors = new ArrayList<>();
+		for (Manifest parent = parent(own); parent != null; parent = parent(parent)) {
+			ancestors.add(0, parent);
+		}
+		Duration window = this.options.retention();
+		RetentionPlan plan = RetentionPlan.of(ancestors, own, this.now, window,
+				Comparators.max(window, this.options.snapshotInterval()).multipliedBy(2));
+		// The manifest comes first, so that it never names a deleted object.
+		Manifest manifest = this.archiver.update(own.name(), (each) -> each
+			.with(each.snapshots().stream().filter((snapshot) -> !plan.snapshots().contains(snapshot)).toList()));
+		BackupObject first = manifest.snapshots().get(0);
+		try {
+			for (Manifest ended : plan.timelines()) {
+				delete(ended, (object) -> true);
+				this.repository.store().delete(Manifest.FOLDER + ended.name());
+				logger.info("Deleted the timeline {}, which has ended before the retention", ended.name());
+			}
+			int count = delete(manifest, (object) -> RetentionPlan.isObsolete(object, manifest.snapshots()));
+			if (count > 0) {
+				logger.info("Deleted {} old objects of the timeline {}, which can be restored from revision {} ({}) on",
+						count, manifest.name(), first.revision(), first.end().time());
+			}
+			this.repository.store().deleteUnfinished(first.end().time().minus(RetentionPlan.DAY));
+		}
+		catch (BackupException ex) {
+			logger.warn("Old backups were not deleted: {}", ex.getMessage());
+		}
+	}
+
+	/** Segments are of no use without a snapshot, so they go last. */
+	private int delete(Manifest manifest, Predicate<BackupObject> filter) {
+		List<BackupObject> objects = Timeline.read(this.repository, manifest)
+			.objects()
+			.stream()
+			.filter(filter)
+			.sorted(Comparator.comparing((object) -> !object.snapshot()))
+			.toList();
+		objects.forEach((object) -> this.repository.store().delete(object.name()));
+		return objects.size();
+	}
+
+	/** Returns {@code null} also for a parent that another cluster may still use. */
+	private @Nullable Manifest parent(Manifest child) {
+		String name = child.origin().parent();
+		Manifest parent = (!name.isEmpty() && name.compareTo(child.name()) < 0) ? this.repository.read(name) : null;
+		return (parent != null && child.succeeds(parent)) ? parent : null;
+	}
+
+}

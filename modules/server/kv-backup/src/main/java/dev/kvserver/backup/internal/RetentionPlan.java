@@ -1,0 +1,114 @@
+package dev.kvserver.backup.internal;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+import com.google.common.collect.Comparators;
+
+/**
+ * What one pass of the retention deletes. A restore within the retention needs nothing
+ * before the last snapshot that is older than that. After a day, one snapshot a day is
+ * enough, since the segments lead to every moment between them. The verified snapshot and
+ * the segments after it always stay.
+ * <p>
+ * A clock that is set ahead would make everything old at once. So the times of the
+ * snapshots and the present count as a series of readings, and the age of a snapshot
+ * leaves out the longest step after it. A jump then adds nothing, however long the clock
+ * stays wrong, and whichever process or member reads it:
+ *
+ * <pre>
+ *   day of the reading   1   2   3   33   34 (now)
+ *   age in days          3   2   1    0
+ * </pre>
+ *
+ * Further steps do not count either if they are too long for a server that runs. Against
+ * many small jumps, a pass only deletes twice as much as is added between two passes.
+ *
+ * @param timelines the ancestors to delete, oldest first, so that an interruption leaves
+ * no orphan
+ * @param snapshots the snapshots to delete from the own timeline
+ */
+record RetentionPlan(List<Manifest> timelines, List<BackupObject> snapshots) {
+
+	static final Duration DAY = Duration.ofDays(1);
+
+	/** The limit for the timelines and snapshots of a pass together. */
+	private static final int DELETED_MAX = 2;
+
+	/**
+	 * Decides about a timeline and its ancestors, which are given oldest first.
+	 * @param window how far back a restore must be possible
+	 * @param stepMax more than the time between two snapshots of a server that runs
+	 */
+	static RetentionPlan of(List<Manifest> ancestors, Manifest own, Instant now, Duration window, Duration stepMax) {
+		Manifest.Verified verified = own.verified();
+		if (verified == null) {
+			return new RetentionPlan(List.of(), List.of());
+		}
+		List<BackupObject> all = new ArrayList<>();
+		ancestors.forEach((each) -> all.addAll(each.snapshots()));
+		all.addAll(own.snapshots());
+		List<BackupObject> expired = olderThan(window, all, now, stepMax);
+		// A timeline is needed for the time up to the first snapshot of a later one.
+		List<Manifest> ended = ancestors.stream()
+			.takeWhile((each) -> expired.stream().anyMatch((later) -> later.timeline().compareTo(each.name()) > 0))
+			.limit(DELETED_MAX)
+			.toList();
+		List<BackupObject> daily = olderThan(DAY, own.snapshots(), now, stepMax);
+		return new RetentionPlan(ended,
+				unneeded(own.snapshots(), verified, expired, daily, now).stream()
+					.limit(DELETED_MAX - ended.size())
+					.toList());
+	}
+
+	private static List<BackupObject> unneeded(List<BackupObject> all, Manifest.Verified verified,
+			List<BackupObject> expired, List<BackupObject> daily, Instant now) {
+		List<BackupObject> kept = new ArrayList<>();
+		for (BackupObject snapshot : all) {
+			if (snapshot.index() <= verified.snapshotIndex() && expired.contains(snapshot)) {
+				kept.clear();
+			}
+			// Segments before a repair may be damaged, so they cannot replace snapshots.
+			if (kept.isEmpty() || !daily.contains(snapshot) || snapshot.index() == verified.snapshotIndex()
+					|| snapshot.index() <= verified.repairIndex() || isNextDay(kept, snapshot.end().time(), now)) {
+				kept.add(snapshot);
+			}
+		}
+		return all.stream().filter((snapshot) -> !kept.contains(snapshot)).toList();
+	}
+
+	private static boolean isNextDay(List<BackupObject> kept, Instant time, Instant now) {
+		Instant last = kept.get(kept.size() - 1).end().time();
+		return !time.isAfter(now) && Duration.between(last, time).abs().compareTo(DAY) >= 0;
+	}
+
+	/**
+	 * Returns the snapshots up to the last one of that age, which is never the newest.
+	 */
+	private static List<BackupObject> olderThan(Duration age, List<BackupObject> snapshots, Instant now,
+			Duration stepMax) {
+		Duration longestStep = Duration.ZERO;
+		Duration jumps = Duration.ZERO;
+		Instant next = now;
+		for (int i = snapshots.size() - 1; i >= 0; i--) {
+			Instant time = snapshots.get(i).end().time();
+			Duration step = Duration.between(time, next);
+			longestStep = Comparators.max(longestStep, step);
+			jumps = (step.compareTo(stepMax) > 0) ? jumps.plus(step) : jumps;
+			if (Duration.between(time, now).minus(Comparators.max(longestStep, jumps)).compareTo(age) >= 0) {
+				return snapshots.subList(0, i + 1);
+			}
+			next = time;
+		}
+		return List.of();
+	}
+
+	/** Whether an object is of no use beside the snapshots that a manifest names. */
+	static boolean isObsolete(BackupObject object, List<BackupObject> kept) {
+		return object.snapshot() ? object.index() <= kept.get(kept.size() - 1).index() && !kept.contains(object)
+				: object.index() <= kept.get(0).index();
+	}
+
+}

@@ -1,0 +1,280 @@
+package dev.kvserver.backup.internal;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import com.google.common.collect.Comparators;
+import dev.kvserver.backup.BackupException;
+import dev.kvserver.backup.BackupOptions;
+import dev.kvserver.server.internal.shared.backup.BackupDriver;
+import dev.kvserver.server.internal.shared.backup.BackupSource;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.shared.report.Reports;
+import dev.kvserver.server.report.KvBackupStatus;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The backups of a member: their two threads, when these work, and their status. */
+final class RunningBackups implements BackupDriver.Running {
+
+	private static final Logger logger = LoggerFactory.getLogger(RunningBackups.class);
+
+	/** A backlog of this size is archived at once, before compaction can remove it. */
+	private static final long URGENT_BYTES = 8 << 20;
+
+	private static final Duration TICK_MAX = Duration.ofMillis(250);
+
+	private static final Duration LAST_UPLOAD = Duration.ofSeconds(3);
+
+	private static final String STOPPING = "The member is stopping";
+
+	private static final Duration PROBE_INTERVAL_MAX = Duration.ofSeconds(5);
+
+	private final BackupOptions options;
+
+	private final BackupSource source;
+
+	private final Instant started;
+
+	private final AtomicBoolean delayLogged = new AtomicBoolean();
+
+	private final BackupLoop archiving;
+
+	private final BackupLoop maintenanceLoop;
+
+	/** None until the thread has opened the location, which can take a while. */
+	private volatile @Nullable Parts parts;
+
+	/** The term in which this member has led at its last round, 0 for none. */
+	private volatile long roundTerm = -1;
+
+	private long roundNanos = System.nanoTime();
+
+	private long probeNanos = System.nanoTime();
+
+	/** Whether the last round has left nothing to upload. */
+	private volatile boolean finished;
+
+	/** The last call of {@link #backUp}. Guarded by this. */
+	private @Nullable CompletableFuture<KvBackupStatus> requested;
+
+	/** Guarded by this. */
+	private boolean closed;
+
+	private RunningBackups(BackupOptions options, BackupSource source) {
+		Duration interval = options.interval();
+		Duration tick = Comparators.min(TICK_MAX, interval.dividedBy(4));
+		this.options = options;
+		this.source = source;
+		this.started = source.owner().clock().now();
+		this.archiving = new BackupLoop("kv-backup", "Changes are not archived. ", tick, interval.dividedBy(2),
+				this::archive);
+		this.maintenanceLoop = new BackupLoop("kv-backup-maintenance", "Snapshots are not made or verified. ",
+				Comparators.min(Duration.ofSeconds(1), interval.dividedBy(4)),
+				Comparators.min(Duration.ofMinutes(10), options.snapshotInterval()), this::keep);
+	}
+
+	static RunningBackups start(BackupOptions options, BackupSource source) {
+		RunningBackups running = new RunningBackups(options, source);
+		running.archiving.start();
+		running.maintenanceLoop.start();
+		return running;
+	}
+
+	private void archive(boolean last, boolean retry) throws IOException {
+		if (this.source.history() == null) {
+			if (!last && (retry || isDue(null))) {
+				this.roundNanos = System.nanoTime();
+				// A directory created here would look empty to the check of the start.
+				open().archiver().poll();
+			}
+			return;
+		}
+		long term = this.source.leadingTerm();
+		Parts open = open();
+		// A directory that vanishes later has probably been unmounted.
+		if (this.roundTerm < 0) {
+			open.repository().store().prepare();
+		}
+		if (last) {
+			finish(open);
+			return;
+		}
+		if (retry || term != this.roundTerm || isDue(backlog(open.archiver().current()))) {
+			this.roundNanos = System.nanoTime();
+			open.archiver().run(term != 0);
+			this.roundTerm = term;
+		}
+		if (term != 0 && System.nanoTime() - this.probeNanos >= probeInterval().toNanos()) {
+			this.probeNanos = System.nanoTime();
+			open.archiver().answerProbe();
+		}
+	}
+
+	private void finish(Parts open) throws IOException {
+		Manifest covering = isArchived() ? open.archiver().current() : open.archiver().finish();
+		Manifest own = open.archiver().current();
+		if (covering != null && covering.newestSnapshot() == null && own != null) {
+			open.maintenance().uploadSnapshot(own.name());
+		}
+		this.finished = covering != null;
+		if (this.source.owner().single() && this.source.leadingTerm() != 0) {
+			open.archiver().resign();
+		}
+	}
+
+	/** Whether the last round has shown that all changes can be restored. */
+	private boolean isArchived() {
+		Parts open = this.parts;
+		Manifest manifest = (open != null) ? open.archiver().current() : null;
+		return manifest != null && manifest.newestSnapshot() != null && backlog(manifest) == null;
+	}
+
+	private Duration probeInterval() {
+		return Comparators.min(PROBE_INTERVAL_MAX, this.options.interval());
+	}
+
+	private Parts open() {
+		Parts open = this.parts;
+		if (open == null) {
+			if (this.source.restoredFrom() == null) {
+				Workspace.clean(this.source.owner());
+			}
+			Repository repository = new Repository(this.options.location(), this.options.keys());
+			Archiver archiver = new Archiver(repository, this.source,
+					probeInterval().multipliedBy(3).plus(PROBE_INTERVAL_MAX));
+			open = new Parts(repository, archiver,
+					new BackupMaintenance(this.options, repository, this.source, archiver));
+			this.parts = open;
+		}
+		return open;
+	}
+
+	/** With a backlog, starts after half the interval, to leave time for the upload. */
+	private boolean isDue(BackupSource.@Nullable Backlog backlog) {
+		long passedNanos = System.nanoTime() - this.roundNanos;
+		long intervalNanos = this.options.interval().toNanos();
+		return (backlog != null) ? passedNanos >= intervalNanos / 2 || backlog.bytes() >= URGENT_BYTES
+				: passedNanos >= intervalNanos;
+	}
+
+	private BackupSource.@Nullable Backlog backlog(@Nullable Manifest manifest) {
+		return (manifest != null) ? this.source.backlog(manifest.head().position())
+				: new BackupSource.Backlog(this.started, 0);
+	}
+
+	private void keep(boolean last, boolean retry) throws IOException {
+		Parts open = this.parts;
+		long term = this.source.leadingTerm();
+		if (open != null && !last && term != 0 && term == this.roundTerm) {
+			open.maintenance().run();
+		}
+	}
+
+	@Override
+	public synchronized CompletableFuture<KvBackupStatus> backUp() {
+		if (this.closed || (this.requested != null && !this.requested.isDone())) {
+			return CompletableFuture
+				.failedFuture(BackupException.invalid(this.closed ? STOPPING : "An earlier request is still running"));
+		}
+		this.requested = this.archiving.runNow((last, retry) -> archive(false, true))
+			.thenCompose((archived) -> this.maintenanceLoop.runNow((last, retry) -> snapshotNow()))
+			.thenApply((saved) -> status());
+		return this.requested.copy();
+	}
+
+	private void snapshotNow() throws IOException {
+		Parts open = this.parts;
+		Manifest manifest = (open != null) ? open.archiver().current() : null;
+		if (open == null || manifest == null) {
+			throw new CancellationException();
+		}
+		open.maintenance().snapshotNow(manifest.name());
+	}
+
+	private synchronized void endRequests() {
+		this.closed = true;
+		if (this.requested != null) {
+			this.requested.completeExceptionally(BackupException.invalid(STOPPING));
+		}
+	}
+
+	@Override
+	public KvBackupStatus status() {
+		Parts open = this.parts;
+		Manifest manifest = (open != null) ? open.archiver().current() : null;
+		BackupObject snapshot = (manifest != null) ? manifest.newestSnapshot() : null;
+		BackupSource.Backlog backlog = backlog(manifest);
+		// Segments cannot be restored before the first snapshot.
+		Instant since = (manifest != null && snapshot == null) ? manifest.start()
+				: (backlog != null) ? backlog.since() : null;
+		Duration unarchived = (since != null) ? Duration.between(since, this.source.owner().clock().now()).abs()
+				: Duration.ZERO;
+		return new Reports.KvBackupStatus(this.options.location().toString(), this.source.leadingTerm() != 0,
+				(manifest != null) ? manifest.name() : "",
+				(manifest != null && snapshot != null)
+						? Math.max(snapshot.revision(), manifest.head().position().revision())
+						: (open != null && manifest == null) ? open.archiver().foundRevision() : 0,
+				unarchived, (snapshot != null) ? snapshot.end().time() : null,
+				(open != null && manifest != null) ? open.maintenance().lastVerified(manifest) : null,
+				this.archiving.failures() + this.maintenanceLoop.failures(), problems(open, unarchived));
+	}
+
+	private List<String> problems(@Nullable Parts open, Duration unarchived) {
+		List<String> problems = new ArrayList<>(List.of(this.archiving.problem(), this.maintenanceLoop.problem()));
+		if (open != null && this.source.leadingTerm() != 0) {
+			String damage = open.maintenance().damage();
+			problems.add(this.maintenanceLoop.problem().contains(damage) ? "" : damage);
+			problems.add(open.maintenance().clockProblem());
+		}
+		problems.removeIf(String::isEmpty);
+		Duration late = Comparators.max(Duration.ofSeconds(30), this.options.interval().multipliedBy(3));
+		if (problems.isEmpty() && unarchived.compareTo(late) > 0) {
+			String problem = ("Changes have not been archived for %d seconds. %s is slow, or the leader does not "
+					+ "write there")
+				.formatted(unarchived.toSeconds(), this.options.location());
+			// Both threads can hang at the location, so whoever sees the delay logs it.
+			if (!this.delayLogged.getAndSet(true)) {
+				logger.error(problem);
+			}
+			problems.add(problem);
+		}
+		else {
+			this.delayLogged.set(false);
+		}
+		if (open != null && !open.archiver().conflict().isEmpty()) {
+			problems.add(open.archiver().conflict());
+		}
+		return List.copyOf(problems);
+	}
+
+	@Override
+	public void close() {
+		endRequests();
+		this.maintenanceLoop.close(Duration.ZERO);
+		this.archiving.close(LAST_UPLOAD.plus(Comparators.min(this.options.interval(), Duration.ofSeconds(10))));
+		EpochHistory history = this.source.history();
+		if (history != null && !history.isBlank() && !this.finished && !isArchived()) {
+			logger.error(
+					"The server stops at revision {}, but its backup at {} is only known to reach revision {}. "
+							+ "Keep its data",
+					this.source.position().revision(), this.options.location(), status().archivedRevision());
+		}
+		Parts open = this.parts;
+		if (open != null) {
+			open.repository().close();
+		}
+	}
+
+	private record Parts(Repository repository, Archiver archiver, BackupMaintenance maintenance) {
+
+	}
+
+}

@@ -1,0 +1,8 @@
+/**
+ * Makes and restores backups. Start with {@code RunningBackups}, which a server runs, and
+ * {@code Backups}, with which the command lists, verifies and restores them.
+ */
+@NullMarked
+package dev.kvserver.backup.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,122 @@
+package dev.kvserver.console.internal;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+
+import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.shared.extension.KvWebUi;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The console in the browser, at {@value #PATH} on the client port. Immutable.
+ * <pre>{@code
+ * server.listen(KvServerExtensions.builder().webUi(KvConsole.of(false).webUi()).build());
+ * }</pre>
+ */
+public final class KvConsole {
+
+	/** The path of the console. */
+	public static final String PATH = "/console/";
+
+	private static final Set<String> METHODS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/Txn",
+			"etcdserverpb.KV/Compact", "etcdserverpb.KV/DeleteRange", "etcdserverpb.Watch/Watch",
+			"etcdserverpb.Lease/LeaseGrant", "etcdserverpb.Lease/LeaseRevoke", "etcdserverpb.Lease/LeaseTimeToLive",
+			"etcdserverpb.Auth/Authenticate", "etcdserverpb.Auth/UserAdd", "etcdserverpb.Auth/UserGet",
+			"etcdserverpb.Auth/UserList", "etcdserverpb.Auth/UserDelete", "etcdserverpb.Auth/UserChangePassword",
+			"etcdserverpb.Auth/UserGrantRole", "etcdserverpb.Auth/UserRevokeRole", "etcdserverpb.Auth/RoleAdd",
+			"etcdserverpb.Auth/RoleGet", "etcdserverpb.Auth/RoleList", "etcdserverpb.Auth/RoleDelete",
+			"etcdserverpb.Auth/RoleGrantPermission", "etcdserverpb.Auth/RoleRevokePermission",
+			"etcdserverpb.Cluster/MemberRemove", "etcdserverpb.Cluster/MemberPromote", "etcdserverpb.Maintenance/Alarm",
+			"etcdserverpb.Maintenance/Defragment", "etcdserverpb.Maintenance/Snapshot",
+			"etcdserverpb.Maintenance/MoveLeader", "inspectpb.Inspect/*");
+
+	private final boolean readOnly;
+
+	private KvConsole(boolean readOnly) {
+		this.readOnly = readOnly;
+	}
+
+	/** Returns a console that is {@link #readOnly()} or not. */
+	public static KvConsole of(boolean readOnly) {
+		return new KvConsole(readOnly);
+	}
+
+	/**
+	 * Applies the defaults to what the user has set. A server is local if it serves HTTP
+	 * only on loopback addresses and unix sockets.
+	 * @param options the options of the server
+	 * @param enabled whether there is a console; {@code null} for one if the server is
+	 * local and has the JSON gateway
+	 * @param readOnly whether it is read-only; {@code null} for yes, unless the server is
+	 * local
+	 * @return the console, {@code null} for none
+	 * @throws IllegalArgumentException if the console is enabled, but no address serves
+	 * HTTP
+	 */
+	public static @Nullable KvConsole of(KvServerOptions options, @Nullable Boolean enabled,
+			@Nullable Boolean readOnly) {
+		List<PortAddress> addresses = options.port().httpAddresses();
+		boolean local = addresses.stream().allMatch(KvConsole::isLocal);
+		if (!((enabled != null) ? enabled : !addresses.isEmpty() && local && options.endpoints().gateway())) {
+			return null;
+		}
+		if (addresses.isEmpty()) {
+			throw new IllegalArgumentException("The console needs an address that serves HTTP");
+		}
+		return new KvConsole((readOnly != null) ? readOnly : !local);
+	}
+
+	/**
+	 * Whether the server refuses changes that are made in the console. This prevents
+	 * accidents; gRPC and the JSON gateway still accept changes.
+	 */
+	public boolean readOnly() {
+		return this.readOnly;
+	}
+
+	private static boolean isLocal(PortAddress address) {
+		return !(address.address() instanceof InetSocketAddress network)
+				|| (!network.isUnresolved() && network.getAddress().isLoopbackAddress());
+	}
+
+	/**
+	 * Creates what the server needs to serve the console. No file is read before the
+	 * first request.
+	 * @return the value for {@link KvServerExtensions#webUi()}
+	 */
+	public KvWebUi webUi() {
+		return new KvWebUi(new ConsoleFiles(this.readOnly), METHODS,
+				this.readOnly ? List.of(KvInterceptors.readOnly()) : List.of());
+	}
+
+	/**
+	 * Says where the console is, for the log.
+	 * @param server a server that listens, and has an address that serves HTTP
+	 * @return a text such as {@code KV console at http://localhost:2379/console/}
+	 */
+	public String announcement(KvServer server) {
+		return "KV console at " + location(server) + (this.readOnly ? " (read-only)" : "");
+	}
+
+	private static String location(KvServer server) {
+		PortOptions port = server.options().port();
+		List<PortAddress> addresses = port.httpAddresses();
+		PortAddress first = addresses.stream().filter(PortAddress::isInNetwork).findFirst().orElse(addresses.get(0));
+		if (!(first.address() instanceof InetSocketAddress network)) {
+			return PATH + " on the unix socket " + first.address();
+		}
+		boolean everywhere = !network.isUnresolved() && network.getAddress().isAnyLocalAddress();
+		String host = everywhere ? "localhost" : network.getHostString();
+		int number = ((first.serves() == Serves.HTTP) ? server.httpAddresses() : server.addresses()).get(0).getPort();
+		return (port.acceptsTls(first) ? "https://" : "http://") + (host.contains(":") ? '[' + host + ']' : host) + ':'
+				+ number + PATH;
+	}
+
+}

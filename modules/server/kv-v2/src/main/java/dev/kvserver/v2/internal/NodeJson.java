@@ -1,0 +1,97 @@
+package dev.kvserver.v2.internal;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import com.google.common.collect.Iterables;
+import com.google.gson.JsonPrimitive;
+import com.google.protobuf.ByteString;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The body of a response as one line, in parts that are created on demand: JSON can be
+ * six times as large as a value. As in Go, fields that are 0 are left out.
+ */
+final class NodeJson {
+
+	private static final int SLICE_BYTES = 4 << 10;
+
+	private NodeJson() {
+	}
+
+	static Iterable<String> of(Node node, Tree tree, boolean recursive, Instant now) {
+		return line(Action.GET, list(",\"node\":", node, tree, recursive ? Integer.MAX_VALUE : 1, now));
+	}
+
+	static Iterable<String> of(NodeChange change, boolean withNodes) {
+		Iterable<String> nodes = Iterables.concat(
+				begin(",\"node\":", change.node(), !change.action().deletes(), change.time()),
+				end(change.node(), change.index()));
+		Node previous = change.previous();
+		if (previous != null) {
+			nodes = Iterables.concat(nodes, begin(",\"prevNode\":", previous, true, change.time()),
+					end(previous, previous.modifiedIndex()));
+		}
+		return line(change.action(), withNodes ? nodes : List.of());
+	}
+
+	private static Iterable<String> line(Action action, Iterable<String> fields) {
+		return between("{\"action\":\"" + action.text() + '"', fields, "}\n");
+	}
+
+	private static Iterable<String> list(String before, Node node, Tree tree, int levels, Instant now) {
+		List<String> children = (node.dir() && levels > 0) ? tree.children(node.path()) : List.of();
+		Iterable<String> nodes = Iterables
+			.concat(Iterables.transform(children, (child) -> list(child.equals(children.get(0)) ? "" : ",",
+					requireNonNull(tree.node(child)), tree, levels - 1, now)));
+		return Iterables.concat(begin(before, node, true, now),
+				children.isEmpty() ? List.of() : between(",\"nodes\":[", nodes, "]"), end(node, node.modifiedIndex()));
+	}
+
+	private static Iterable<String> begin(String before, Node node, boolean withContent, Instant now) {
+		Iterable<String> fields = node.path().isEmpty() ? List.of("\"dir\":true")
+				: between("\"key\":\"", escaped(KeyLayout.bytes(node.path())), node.dir() ? "\",\"dir\":true" : "\"");
+		if (withContent && !node.dir()) {
+			fields = Iterables.concat(fields, between(",\"value\":\"", escaped(node.stored().getValue()), "\""));
+		}
+		Instant expiration = withContent ? node.expiration() : null;
+		return between(before + '{', fields, (expiration == null) ? "" : ",\"expiration\":\"" + expiration + '"'
+				+ number("ttl", Duration.between(now, expiration).minusNanos(1).toSeconds() + 1));
+	}
+
+	private static Iterable<String> end(Node node, long modifiedIndex) {
+		return List.of(number("modifiedIndex", modifiedIndex) + number("createdIndex", node.createdIndex()) + '}');
+	}
+
+	private static String number(String name, long value) {
+		return (value > 0) ? ",\"" + name + "\":" + value : "";
+	}
+
+	private static Iterable<String> between(String start, Iterable<String> content, String end) {
+		return Iterables.concat(List.of(start), content, List.of(end));
+	}
+
+	private static Iterable<String> escaped(ByteString text) {
+		return () -> IntStream.rangeClosed(0, text.size() / SLICE_BYTES)
+			.mapToObj((slice) -> text.substring(start(text, slice), start(text, slice + 1)))
+			.map((slice) -> new JsonPrimitive(slice.toStringUtf8()).toString())
+			.map((quoted) -> quoted.substring(1, quoted.length() - 1))
+			.iterator();
+	}
+
+	/**
+	 * A slice does not start with one of the up to three bytes that continue a character.
+	 */
+	private static int start(ByteString text, int slice) {
+		int start = Math.min(slice * SLICE_BYTES, text.size());
+		int last = Math.min(start + 3, text.size());
+		while (slice > 0 && start < last && (text.byteAt(start) & 0xC0) == 0x80) {
+			start++;
+		}
+		return start;
+	}
+
+}

@@ -1,0 +1,81 @@
+package dev.kvserver.v2.internal;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import org.jspecify.annotations.Nullable;
+
+/** Some keys of one revision, seen as files and directories. */
+final class Tree {
+
+	private final NavigableMap<String, KeyValue> keys = new TreeMap<>();
+
+	Tree(KeyLayout layout, Stream<KeyValue> stored) {
+		stored.forEach((each) -> this.keys.put(layout.key(each), each));
+	}
+
+	/** The keys that a transaction has read. */
+	static Tree of(KeyLayout layout, TxnResponse response) {
+		return new Tree(layout,
+				response.getResponsesList().stream().flatMap((op) -> op.getResponseRange().getKvsList().stream()));
+	}
+
+	@Nullable KeyValue get(String key) {
+		return this.keys.get(key);
+	}
+
+	/** The node that has a key of its own at this path. */
+	@Nullable Node stored(String path) {
+		boolean dir = !this.keys.containsKey(path);
+		String key = dir ? path + '/' : path;
+		KeyValue stored = get(key);
+		if (stored == null) {
+			return null;
+		}
+		KeyValue leased = dir ? get(path + KeyLayout.TIMER) : stored;
+		return new Node(path, dir, stored, NodeMetadata.read(get(key + KeyLayout.META), stored.getModRevision()),
+				(leased != null) ? leased.getLease() : 0);
+	}
+
+	/** The node at this path, also if it is only implied by keys below it. */
+	@Nullable Node node(String path) {
+		Node node = stored(path);
+		boolean implied = node == null && (path.isEmpty() || !below(path, "/").isEmpty());
+		return implied ? new Node(path, true, KeyValue.getDefaultInstance(), null, 0) : node;
+	}
+
+	/** Hidden children count, but the metadata of a deleted file does not. */
+	boolean hasChildren(String path) {
+		return below(path, KeyLayout.CHILDREN).stream().anyMatch((key) -> !key.endsWith(KeyLayout.META));
+	}
+
+	boolean hasKeysBelow(String path) {
+		return !below(path, KeyLayout.CHILDREN).isEmpty();
+	}
+
+	/** The paths of the children that are not hidden, sorted by name. */
+	List<String> children(String path) {
+		return below(path, KeyLayout.CHILDREN).stream()
+			.map((key) -> child(path, key))
+			.distinct()
+			.filter((child) -> KeyLayout.isPath(child) && child.charAt(path.length() + 1) != '_')
+			.sorted()
+			.toList();
+	}
+
+	/** The child of a directory to which a key below it belongs. */
+	static String child(String path, String key) {
+		int slash = key.indexOf('/', path.length() + 1);
+		return (slash < 0) ? key : key.substring(0, slash);
+	}
+
+	private Set<String> below(String path, String start) {
+		return this.keys.subMap(path + start, path + KeyLayout.END).keySet();
+	}
+
+}
