@@ -48,6 +48,7 @@
 		<module>modules/server/kv-etcd</module>
 		<module>modules/server/kv-test</module>
 		<module>modules/spring/kv-spring-boot-starter-client</module>
+		<module>modules/spring/kv-spring-config</module>
 		<module>kv-spring-boot-starter</module>
 		<module>modules/spring/kv-spring-boot-starter-test</module>
 		<module>modules/spring/kv-spring-cache</module>
@@ -213,6 +214,11 @@
 			<dependency>
 				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-spring-cloud</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-config</artifactId>
 				<version>${project.version}</version>
 			</dependency>
 			<dependency>

@@ -128,6 +128,11 @@
 			</dependency>
 			<dependency>
 				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-config</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-spring-session</artifactId>
 				<version>${project.version}</version>
 			</dependency>

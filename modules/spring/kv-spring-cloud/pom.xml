@@ -20,6 +20,11 @@
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-spring-boot-starter-client</artifactId>
 		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-config</artifactId>
+			<optional>true</optional>
+		</dependency>
 		<!-- Each version of Spring Cloud accepts one line of Spring Boot only, so the application brings its own. -->
 		<dependency>
 			<groupId>org.springframework.cloud</groupId>

@@ -13,7 +13,7 @@
 	<artifactId>kv-oldest-client</artifactId>
 	<version>0.1.0-SNAPSHOT</version>
 	<name>KV Server's client on the oldest Spring Boot</name>
-	<description>The tests of the client starter with the oldest supported Spring Boot</description>
+	<description>The tests of the client starter and of kv-spring-config with the oldest supported Spring Boot</description>
 
 	<properties>
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
@@ -158,6 +158,12 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-config</artifactId>
+			<version>${project.version}</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-test-support</artifactId>
 			<version>${project.version}</version>
 			<scope>test</scope>
@@ -205,7 +211,17 @@
 						<exclude>**/KvListenerMethodTests.java</exclude>
 						<exclude>**/ShedLockProviderTests.java</exclude>
 					</excludes>
+					<classpathDependencyExcludes>dev.kvserver:kv-spring-config</classpathDependencyExcludes>
 				</configuration>
+				<executions>
+					<execution>
+						<id>config</id>
+						<configuration>
+							<testClassesDirectory>../../../modules/spring/kv-spring-config/target/test-classes</testClassesDirectory>
+							<classpathDependencyExcludes combine.self="override" />
+						</configuration>
+					</execution>
+				</executions>
 			</plugin>
 		</plugins>
 	</build>

@@ -9,12 +9,13 @@ import dev.kvserver.client.value.KvTxn;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
-import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.listener.KvListener;
+import dev.kvserver.spring.config.KvConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 import org.springframework.web.server.ResponseStatusException;

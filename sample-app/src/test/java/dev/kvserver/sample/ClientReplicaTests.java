@@ -25,7 +25,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvConfigAutoConfiguration;
 import dev.kvserver.spring.boot.server.KvClusterLeaderEvent;
 import dev.kvserver.spring.boot.server.autoconfigure.KvInfoContributorAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
@@ -36,6 +35,7 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfig
 import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
 import dev.kvserver.spring.boot.server.internal.actuator.KvSnapshotWebEndpoint;
+import dev.kvserver.spring.config.autoconfigure.KvConfigAutoConfiguration;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;

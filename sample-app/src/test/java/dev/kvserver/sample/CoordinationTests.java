@@ -5,12 +5,13 @@ import java.util.Map;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.spring.boot.internal.config.KvConfigWatch;
 import dev.kvserver.spring.boot.server.KvClusterLeaderEvent;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
+import dev.kvserver.spring.config.internal.KvConfigWatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationEventPublisher;

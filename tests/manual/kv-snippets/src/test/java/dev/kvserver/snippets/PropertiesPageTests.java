@@ -40,7 +40,8 @@ class PropertiesPageTests {
 			in one of the `kv` groups below fails the start with the nearest known name; an unknown environment
 			variable is logged as a warning. The groups `kv.server`, `kv.cluster`, `kv.backup` and `kv.console`
 			are not part of the [client starter](../develop/application.md#only-the-client). The group `kv.cache` needs
-			[`kv-spring-cache`](../develop/caches.md), and `kv.session` needs
+			[`kv-spring-cache`](../develop/caches.md), `kv.config` needs
+			[`kv-spring-config`](../develop/configuration.md), and `kv.session` needs
 			[`kv-spring-session`](../develop/sessions.md). Settings for tests are in [Testing](../develop/testing.md).
 
 			Write durations and sizes with their unit: `10s`, `5m`, `64KB`. Without one, a duration is in seconds,

@@ -6,7 +6,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
-import dev.kvserver.spring.boot.internal.config.SecretCheck;
+import dev.kvserver.spring.boot.internal.secret.SecretCheck;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerHealthIndicator;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,9 @@ package dev.kvserver.spring.cloud;
 
 import java.util.concurrent.CountDownLatch;
 
+import dev.kvserver.spring.config.internal.ImportedLogLevels;
+import dev.kvserver.spring.config.internal.KvConfigRefresher;
+
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -13,9 +16,6 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-
-import dev.kvserver.spring.boot.internal.config.ImportedLogLevels;
-import dev.kvserver.spring.boot.internal.config.KvConfigRefresher;
 
 /**
  * Refreshes the application when imported configuration has changed, which also reloads

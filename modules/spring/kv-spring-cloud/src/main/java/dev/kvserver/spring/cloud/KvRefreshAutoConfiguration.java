@@ -1,5 +1,7 @@
 package dev.kvserver.spring.cloud;
 
+import dev.kvserver.spring.config.internal.KvConfigRefresher;
+
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -11,8 +13,6 @@ import org.springframework.cloud.context.refresh.ConfigDataContextRefresher;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 
-import dev.kvserver.spring.boot.internal.config.KvConfigRefresher;
-
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that refreshes the application when
  * configuration that was imported with {@code spring.config.import=kv:} changes. Spring
@@ -20,7 +20,7 @@ import dev.kvserver.spring.boot.internal.config.KvConfigRefresher;
  * apply to it.
  */
 @AutoConfiguration(after = RefreshAutoConfiguration.class)
-@ConditionalOnClass(ConfigDataContextRefresher.class)
+@ConditionalOnClass({ ConfigDataContextRefresher.class, KvConfigRefresher.class })
 @ConditionalOnBean(ConfigDataContextRefresher.class)
 public final class KvRefreshAutoConfiguration {
 

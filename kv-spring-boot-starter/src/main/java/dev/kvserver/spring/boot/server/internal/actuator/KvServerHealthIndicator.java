@@ -11,7 +11,7 @@ import dev.kvserver.server.report.KvClusterStatus.Role;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
-import dev.kvserver.spring.boot.internal.config.SecretCheck;
+import dev.kvserver.spring.boot.internal.secret.SecretCheck;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;

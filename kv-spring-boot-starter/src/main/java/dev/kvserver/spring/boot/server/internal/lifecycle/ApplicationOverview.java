@@ -16,14 +16,13 @@ import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
-import dev.kvserver.spring.boot.properties.KvConfigProperties;
+import dev.kvserver.spring.boot.internal.config.ConfigImport;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 
@@ -40,6 +39,8 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 	/** Names of beans. The port opens before they exist, and must not create them. */
 	private final List<String> clients;
 
+	private final List<String> imports;
+
 	private final Application settings;
 
 	private final List<String> interceptors;
@@ -48,19 +49,16 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 		this.interceptors = interceptors;
 		this.beans = (SingletonBeanRegistry) context.getAutowireCapableBeanFactory();
 		this.clients = List.of(context.getBeanNamesForType(KvClient.class, false, false));
+		this.imports = List.of(context.getBeanNamesForType(ConfigImport.class, false, false));
 		this.settings = settings(context.getEnvironment());
 	}
 
 	private static Application settings(Environment environment) {
 		String[] active = environment.getActiveProfiles();
-		String namespace = environment.getProperty("kv.client.namespace", "");
-		KvConfigProperties config = Binder.get(environment).bindOrCreate("kv.config", KvConfigProperties.class);
 		return Application.newBuilder()
 			.setName(environment.getProperty("spring.application.name", ""))
 			.addAllProfiles(List.of((active.length > 0) ? active : environment.getDefaultProfiles()))
-			.setNamespace(namespace)
-			.setConfigPrefix(namespace + config.getPrefix())
-			.setConfigFormat(text(config.getFormat()))
+			.setNamespace(environment.getProperty("kv.client.namespace", ""))
 			.build();
 	}
 
@@ -91,6 +89,12 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 	private OverviewResponse complete(OverviewResponse overview) {
 		Application.Builder application = this.settings.toBuilder();
 		List<Interval> readable = overview.getViewer().getReadableList();
+		for (String name : this.imports) {
+			if (this.beans.getSingleton(name) instanceof ConfigImport config) {
+				application.setConfigPrefix(application.getNamespace() + config.prefix())
+					.setConfigFormat(config.format());
+			}
+		}
 		for (String name : this.clients) {
 			if (this.beans.getSingleton(name) instanceof KvClient client) {
 				addFeatures(application, client, readable);

@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
-import dev.kvserver.spring.boot.internal.config.SecretCheck;
+import dev.kvserver.spring.boot.internal.secret.SecretCheck;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

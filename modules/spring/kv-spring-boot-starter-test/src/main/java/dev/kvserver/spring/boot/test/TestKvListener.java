@@ -1,10 +1,11 @@
 package dev.kvserver.spring.boot.test;
 
-import dev.kvserver.spring.boot.internal.config.KvConfigWatch;
+import dev.kvserver.spring.boot.internal.config.ConfigImport;
 import dev.kvserver.spring.boot.internal.listener.KvListenerLifecycle;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.context.TestContext;
@@ -90,7 +91,7 @@ final class TestKvListener extends AbstractTestExecutionListener {
 	 * waits for the application.
 	 */
 	private static void awaitReady(TestContext context) {
-		context.getApplicationContext().getBeanProvider(KvConfigWatch.class).forEach(KvConfigWatch::reset);
+		context.getApplicationContext().getBeanProvider(ConfigImport.class).forEach(ConfigImport::reset);
 		kv(context).ifAvailable(TestKv::awaitReady);
 		cluster(context).ifAvailable(KvTestCluster::awaitRecovery);
 	}

@@ -1,13 +1,14 @@
 package dev.kvserver.spring.boot.test;
 
-import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
+import dev.kvserver.spring.config.KvConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.context.SpringBootTest;

@@ -1,10 +1,11 @@
 package dev.kvserver.spring.boot.test;
 
-import dev.kvserver.spring.boot.config.KvConfigChangedEvent;
+import dev.kvserver.spring.config.KvConfigChangedEvent;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

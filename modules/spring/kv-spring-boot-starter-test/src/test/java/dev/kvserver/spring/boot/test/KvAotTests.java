@@ -2,10 +2,11 @@ package dev.kvserver.spring.boot.test;
 
 import java.util.stream.Stream;
 
-import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.config.KvConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.aot.generate.GeneratedFiles.Kind;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;

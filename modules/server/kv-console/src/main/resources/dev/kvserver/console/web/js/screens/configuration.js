@@ -71,7 +71,7 @@ function ownSettings() {
 	return own && {
 		application: own.name && fromText(own.name),
 		profiles: fromText(own.profiles?.join(',') ?? ''),
-		prefix: fromText(own.config_prefix ?? ''),
+		prefix: own.config_format ? fromText(own.config_prefix ?? '') : undefined,
 		format: own.config_format,
 	};
 }

@@ -2,14 +2,14 @@ package dev.kvserver.spring.boot.internal.actuator;
 
 import java.util.List;
 
+import dev.kvserver.spring.boot.internal.config.ConfigImport;
+import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
-
-import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
-import dev.kvserver.spring.boot.internal.config.KvConfigWatch;
 
 /**
  * The endpoint {@code kv} of an application without an embedded server.
@@ -30,8 +30,8 @@ public final class KvClientEndpoint {
 	 */
 	@ReadOperation
 	public ClientReport kv() {
-		KvConfigWatch watch = this.beans.getBeanProvider(KvConfigWatch.class).getIfAvailable();
-		return new ClientReport(CoordinationReport.of(this.beans), (watch != null) ? watch.refusals() : List.of());
+		ConfigImport config = this.beans.getBeanProvider(ConfigImport.class).getIfAvailable();
+		return new ClientReport(CoordinationReport.of(this.beans), (config != null) ? config.refusals() : List.of());
 	}
 
 	/**

@@ -7,7 +7,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.spring.boot.internal.config.SecretCheck;
+import dev.kvserver.spring.boot.internal.secret.SecretCheck;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;

@@ -1,9 +1,5 @@
 package dev.kvserver.spring.boot.internal.config;
 
-import java.util.Collection;
-import java.util.List;
-
-import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +23,8 @@ public record KvConfigRefusal(String key, long revision, @Nullable String proper
 		property = (property != null) ? printable(property) : null;
 	}
 
-	/** Returns the first keys for a message. */
-	static List<String> printable(Collection<ByteString> keys) {
-		return keys.stream().limit(KvConfigException.NAMES_MAX).map((key) -> printable(key.toStringUtf8())).toList();
-	}
-
-	static String printable(String name) {
+	/** Returns a name as it may appear in a message. */
+	public static String printable(String name) {
 		return name.substring(0, Math.min(name.length(), CHARACTERS_MAX)).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
 	}
 

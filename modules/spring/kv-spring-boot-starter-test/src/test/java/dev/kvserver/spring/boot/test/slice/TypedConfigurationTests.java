@@ -1,13 +1,14 @@
 package dev.kvserver.spring.boot.test.slice;
 
-import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.test.KvData;
 import dev.kvserver.spring.boot.test.KvTest;
 import dev.kvserver.spring.boot.test.TestKv;
+import dev.kvserver.spring.config.KvConfig;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;

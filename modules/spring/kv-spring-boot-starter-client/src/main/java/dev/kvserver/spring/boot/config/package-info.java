@@ -1,5 +1,0 @@
-/** Public: configuration that is imported from the store. */
-@NullMarked
-package dev.kvserver.spring.boot.config;
-
-import org.jspecify.annotations.NullMarked;

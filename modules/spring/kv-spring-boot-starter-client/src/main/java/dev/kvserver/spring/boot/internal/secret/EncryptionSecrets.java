@@ -1,0 +1,133 @@
+package dev.kvserver.spring.boot.internal.secret;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.spring.boot.internal.config.StorePropertySource;
+import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.StringUtils;
+
+/**
+ * Determines the secrets of the client. Properties from the store are ignored, also in
+ * placeholders, since its readers know them and its writers choose them.
+ */
+public final class EncryptionSecrets {
+
+	private static final String SECRET = "kv.encryption.secret";
+
+	private static final String PREVIOUS = "kv.encryption.previous-secrets";
+
+	private static final String GENERATE = "Generate a secret with 'openssl rand -base64 32'";
+
+	private static final Log logger = LogFactory.getLog(EncryptionSecrets.class);
+
+	private EncryptionSecrets() {
+	}
+
+	/**
+	 * Returns the current secret, followed by the previous ones. A secret that was
+	 * generated earlier is one of those for as long as its file exists.
+	 * @param environment the properties
+	 * @param generated provides the secret to use if none is configured
+	 * @param leftovers receives the fingerprint of a previous secret that only a file has
+	 * @throws InvalidPropertiesException if there is none, or one is not safe
+	 */
+	public static List<String> resolve(ConfigurableEnvironment environment, DefaultSecret generated,
+			Consumer<String> leftovers) {
+		Binder binder = StorePropertySource.binderWithoutStore(environment);
+		KvEncryptionProperties properties = properties(environment);
+		List<String> secrets = new ArrayList<>();
+		add(secrets, SECRET, properties.getSecret());
+		if (secrets.isEmpty()) {
+			for (String property : List.of("kv.cluster.secret", "kv.cluster.previous-secret")) {
+				add(secrets, property, binder.bind(property, String.class).orElseGet(() -> ""));
+			}
+		}
+		if (secrets.isEmpty()) {
+			add(secrets, SECRET, generated.defaultSecret());
+		}
+		if (secrets.isEmpty()) {
+			throw new InvalidPropertiesException(
+					"Sessions, shared caches and encrypted values need a secret, and '" + SECRET + "' is not set.",
+					GENERATE + ", and give it to all instances as '" + SECRET + "', for example in the environment "
+							+ "variable KV_ENCRYPTION_SECRET.");
+		}
+		properties.getPreviousSecrets().forEach((previous) -> add(secrets, PREVIOUS, previous));
+		generated.secretFiles().forEach((file) -> addGenerated(secrets, file, leftovers));
+		if (secrets.size() > ValueEncryption.SECRETS_MAX) {
+			throw new InvalidPropertiesException("There are more than " + ValueEncryption.SECRETS_MAX + " secrets.",
+					"Remove the oldest ones from '" + PREVIOUS + "'.");
+		}
+		return secrets;
+	}
+
+	/**
+	 * Whether the start records the secrets even if nothing uses them. Otherwise, an
+	 * instance without the secret could be the first, or the store could miss a rotation.
+	 */
+	public static boolean mustBeRecorded(ConfigurableEnvironment environment) {
+		KvEncryptionProperties properties = properties(environment);
+		Binder binder = StorePropertySource.binderWithoutStore(environment);
+		return StringUtils.hasText(properties.getSecret())
+				|| properties.getPreviousSecrets().stream().anyMatch(StringUtils::hasText)
+				|| StringUtils.hasText(binder.bind("kv.cluster.previous-secret", String.class).orElseGet(() -> ""));
+	}
+
+	/** Returns the properties as they are without those from the store. */
+	static KvEncryptionProperties properties(ConfigurableEnvironment environment) {
+		return StorePropertySource.binderWithoutStore(environment)
+			.bindOrCreate("kv.encryption", KvEncryptionProperties.class);
+	}
+
+	private static void addGenerated(List<String> secrets, Path file, Consumer<String> leftovers) {
+		if (!Files.exists(file)) {
+			return;
+		}
+		try {
+			String secret = ValueEncryption.requireStrong(Files.readString(file));
+			if (!secrets.contains(secret)) {
+				secrets.add(secret);
+				leftovers.accept(ValueEncryption.fingerprint(secret));
+				logger.warn("The generated secret in " + file + " is a previous secret now, which can still read and "
+						+ "forge values. Instances without this file need its content in '" + PREVIOUS + "'. Delete "
+						+ "the file when all values have been rewritten or have expired");
+			}
+		}
+		catch (IOException | IllegalArgumentException ex) {
+			// Configuring a secret is the remedy for a file that cannot be used.
+			logger.warn("The generated secret in " + file + " is ignored: " + ex);
+		}
+	}
+
+	private static void add(List<String> secrets, String property, @Nullable String secret) {
+		if (secret == null || secret.isBlank()) {
+			return;
+		}
+		// Spring Boot binds a placeholder without a value as it is.
+		if (secret.contains("${")) {
+			throw new InvalidPropertiesException("'" + property + "' contains a placeholder that has no value.",
+					"Set the property or the environment variable that it names, outside of the store.");
+		}
+		try {
+			secrets.add(ValueEncryption.requireStrong(secret));
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidPropertiesException("'" + property + "' is too weak. " + ex.getMessage() + ".",
+					GENERATE + ".");
+		}
+	}
+
+}

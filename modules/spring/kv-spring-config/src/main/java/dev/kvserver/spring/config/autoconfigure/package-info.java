@@ -1,0 +1,5 @@
+/** Auto-configuration for imported configuration. */
+@NullMarked
+package dev.kvserver.spring.config.autoconfigure;
+
+import org.jspecify.annotations.NullMarked;

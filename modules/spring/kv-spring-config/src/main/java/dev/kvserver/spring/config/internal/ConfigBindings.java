@@ -1,0 +1,54 @@
+package dev.kvserver.spring.config.internal;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import dev.kvserver.spring.config.KvConfig;
+import dev.kvserver.spring.config.KvConfigs;
+
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Binds, validates and updates the {@link KvConfig} of each type. Thread-safe. */
+public final class ConfigBindings implements KvConfigs {
+
+	private final ConfigurableApplicationContext context;
+
+	/** Guarded by this. */
+	private final Map<Class<?>, ConfigHolder<?>> bindings = new LinkedHashMap<>();
+
+	public ConfigBindings(ConfigurableApplicationContext context) {
+		this.context = context;
+	}
+
+	@Override
+	@SuppressWarnings("unchecked")
+	public synchronized <T> KvConfig<T> get(Class<T> type) {
+		ConfigHolder<?> binding = this.bindings.get(type);
+		if (binding == null) {
+			binding = new ConfigHolder<>(new ConfigBinder<>(type, this.context));
+			this.bindings.put(type, binding);
+		}
+		return (KvConfig<T>) binding;
+	}
+
+	/** Throws an exception unless the environment is valid for all types. */
+	synchronized void validate() {
+		List.copyOf(this.bindings.values()).forEach(ConfigHolder::validate);
+	}
+
+	/** Replaces all values that have changed, and then calls their listeners. */
+	void update() {
+		List<ConfigHolder<?>> changed = new ArrayList<>();
+		synchronized (this) {
+			for (ConfigHolder<?> binding : List.copyOf(this.bindings.values())) {
+				if (binding.update()) {
+					changed.add(binding);
+				}
+			}
+		}
+		changed.forEach(ConfigHolder::notifyListeners);
+	}
+
+}

@@ -1,0 +1,168 @@
+package dev.kvserver.spring.config.internal;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
+
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.boot.env.PropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginLookup;
+import org.springframework.boot.origin.OriginTrackedValue;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.support.SpringFactoriesLoader;
+
+/**
+ * Converts keys and values to properties. Documents are read by Spring Boot's loaders, so
+ * that they have the same meaning as files, and properties know their line.
+ */
+final class ConfigDocuments {
+
+	private static final String DOCUMENT = "data";
+
+	private static final Pattern POSITION = Pattern.compile("line:? \\d+, column:? \\d+");
+
+	/** In ascending order of precedence. */
+	private final List<PropertySourceLoader> loaders = new ArrayList<>();
+
+	ConfigDocuments() {
+		// As with files, properties take precedence over YAML.
+		SpringFactoriesLoader.loadFactories(PropertySourceLoader.class, null)
+			.forEach((loader) -> this.loaders.add(0, loader));
+	}
+
+	/**
+	 * Returns the properties of a source.
+	 * @param source the source
+	 * @param entries its keys
+	 * @param activation decides which documents apply
+	 * @return the properties, in ascending order of precedence
+	 * @throws KvConfigException if a document cannot be read
+	 */
+	List<ImportedProperty> read(ConfigSource source, List<KvEntry> entries, DocumentActivation activation) {
+		List<ImportedProperty> properties = new ArrayList<>();
+		switch (source.format()) {
+			case KEY_VALUE -> entries.forEach((entry) -> addProperty(source, entry, properties));
+			case YAML -> addDocument(new YamlPropertySourceLoader(), source, DOCUMENT, entries, activation, properties);
+			case PROPERTIES ->
+				addDocument(new PropertiesPropertySourceLoader(), source, DOCUMENT, entries, activation, properties);
+			case FILES -> this.loaders.forEach((loader) -> Arrays.stream(loader.getFileExtensions())
+				.forEach((extension) -> addDocument(loader, source, extension, entries, activation, properties)));
+		}
+		return properties;
+	}
+
+	private static void addProperty(ConfigSource source, KvEntry entry, List<ImportedProperty> properties) {
+		String name = entry.keyText().substring(source.prefix().length()).replace('/', '.');
+		// Some tools create keys for folders.
+		if (!name.isEmpty() && !name.endsWith(".")) {
+			properties
+				.add(new ImportedProperty(name, OriginTrackedValue.of(entry.text(), new KeyOrigin(entry)), entry));
+		}
+	}
+
+	private static void addDocument(PropertySourceLoader loader, ConfigSource source, String name,
+			List<KvEntry> entries, DocumentActivation activation, List<ImportedProperty> properties) {
+		ByteString key = ByteString.copyFromUtf8(source.prefix() + name);
+		for (KvEntry entry : entries) {
+			if (entry.key().equals(key)) {
+				load(loader, entry, activation).forEach((document) -> addAll(document, entry, properties));
+			}
+		}
+	}
+
+	private static List<PropertySource<?>> load(PropertySourceLoader loader, KvEntry entry,
+			DocumentActivation activation) {
+		// Spring Boot's default for properties files is ISO 8859-1.
+		Charset encoding = entry.value().isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
+		try {
+			if (loader instanceof YamlPropertySourceLoader) {
+				DocumentLimits.checkYaml(entry.keyText(), entry.value());
+			}
+			else if (loader instanceof PropertiesPropertySourceLoader) {
+				DocumentLimits.checkProperties(entry.keyText(), entry.value());
+			}
+			return loader.load(entry.keyText(), new KeyResource(entry), encoding)
+				.stream()
+				.filter(activation::accepts)
+				.toList();
+		}
+		catch (KvConfigException ex) {
+			throw ex;
+		}
+		// The parsers of properties and of profile expressions are recursive.
+		catch (IOException | RuntimeException | StackOverflowError ex) {
+			throw KvConfigException.unreadable(entry.keyText(), problem(ex));
+		}
+	}
+
+	/** Messages of parsers quote the document, which may contain secrets. */
+	private static String problem(Throwable failure) {
+		return POSITION.matcher(String.valueOf(failure.getMessage()))
+			.results()
+			.map(MatchResult::group)
+			.reduce((context, position) -> position)
+			.map((position) -> failure.getClass().getSimpleName() + " at " + position)
+			.orElse(failure.getClass().getSimpleName());
+	}
+
+	private static void addAll(PropertySource<?> document, KvEntry entry, List<ImportedProperty> properties) {
+		if (document instanceof EnumerablePropertySource<?> names) {
+			for (String name : names.getPropertyNames()) {
+				Object value = document.getProperty(name);
+				if (value != null && !name.startsWith(DocumentActivation.PROPERTIES)) {
+					Origin origin = OriginLookup.getOrigin(document, name);
+					properties.add(new ImportedProperty(name, OriginTrackedValue.of(value, origin), entry));
+				}
+			}
+		}
+	}
+
+	/** The key and revision of a property. */
+	private record KeyOrigin(String key, long revision) implements Origin {
+
+		KeyOrigin(KvEntry entry) {
+			this(entry.keyText(), entry.modRevision());
+		}
+
+		@Override
+		public String toString() {
+			return "kv:" + this.key + " at revision " + this.revision;
+		}
+
+	}
+
+	/** A value that is read as a file. */
+	private static final class KeyResource extends ByteArrayResource {
+
+		private final String key;
+
+		KeyResource(KvEntry entry) {
+			super(entry.value().toByteArray());
+			this.key = entry.keyText();
+		}
+
+		@Override
+		public String getFilename() {
+			return this.key.substring(this.key.lastIndexOf('/') + 1);
+		}
+
+		@Override
+		public String getDescription() {
+			return "kv:" + this.key;
+		}
+
+	}
+
+}

@@ -1,0 +1,44 @@
+package dev.kvserver.spring.config.internal;
+
+import dev.kvserver.spring.boot.internal.config.StorePropertySource;
+import dev.kvserver.spring.config.KvConfigProperties;
+import org.apache.commons.logging.Log;
+
+import org.springframework.boot.EnvironmentPostProcessor;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Sets the final {@link ImportPolicy} once all files are read. Spring Boot imports from
+ * the store before it reads files of profiles, which may allow or deny properties.
+ */
+@Order(ConfigDataEnvironmentPostProcessor.ORDER + 1)
+final class ImportPolicyPostProcessor implements EnvironmentPostProcessor {
+
+	private final ConfigurableBootstrapContext bootstrap;
+
+	private final Log logger;
+
+	ImportPolicyPostProcessor(ConfigurableBootstrapContext bootstrap, DeferredLogFactory logs) {
+		this.bootstrap = bootstrap;
+		this.logger = logs.getLog(ImportPolicy.class);
+	}
+
+	@Override
+	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+		ImportedConfig config = this.bootstrap.getOrElse(ImportedConfig.class, null);
+		if (config == null) {
+			return;
+		}
+		// The store must not reach the policy through a placeholder in a file either.
+		Binder binder = StorePropertySource.binderWithoutStore(environment);
+		config.setFinalPolicy(new ImportPolicy(binder.bindOrCreate("kv.config", KvConfigProperties.class)),
+				this.logger);
+	}
+
+}

@@ -1,0 +1,27 @@
+package dev.kvserver.spring.config.internal;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
+
+import org.springframework.boot.origin.OriginTrackedValue;
+
+/**
+ * A property in the store, which the {@link ImportPolicy} may still refuse.
+ *
+ * @param name the name of the property
+ * @param value its value and origin
+ * @param entry the key that contains it
+ */
+record ImportedProperty(String name, OriginTrackedValue value, KvEntry entry) {
+
+	String text() {
+		return this.value.getValue().toString();
+	}
+
+	/** Names the property and its key for a message. */
+	String describe() {
+		return "'" + KvConfigRefusal.printable(this.name) + "' in the key '"
+				+ KvConfigRefusal.printable(this.entry.keyText()) + "'";
+	}
+
+}

@@ -1,0 +1,46 @@
+package dev.kvserver.spring.config.internal;
+
+import java.util.Collection;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown when configuration cannot be imported. Contains a suggested action.
+ */
+class KvConfigException extends RuntimeException {
+
+	/** The suggested action when an imported value prevents the startup. */
+	static final String WAY_OUT = "Correct or delete the key. If its server only runs in this application, first "
+			+ "start with '--kv.config.enabled=false' (KV_CONFIG_ENABLED=false), which imports nothing; in a cluster, "
+			+ "start a majority of the members in this way. Pass values that the application needs as arguments: "
+			+ "'--name=value' takes precedence over the store.";
+
+	/** How many keys or properties a message names. */
+	static final int NAMES_MAX = 20;
+
+	private static final long serialVersionUID = 1L;
+
+	private final String action;
+
+	KvConfigException(String message, String action, @Nullable Throwable cause) {
+		super(message, cause);
+		this.action = action;
+	}
+
+	static KvConfigException unreadable(String key, String problem) {
+		return new KvConfigException("The key '" + key + "' cannot be read: " + problem, WAY_OUT, null);
+	}
+
+	/** Returns the first keys for a message. */
+	static List<String> firstNames(Collection<ByteString> keys) {
+		return keys.stream().limit(NAMES_MAX).map(ByteString::toStringUtf8).map(KvConfigRefusal::printable).toList();
+	}
+
+	String action() {
+		return this.action;
+	}
+
+}
