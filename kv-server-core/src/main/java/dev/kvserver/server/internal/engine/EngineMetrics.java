@@ -65,7 +65,7 @@ public final class EngineMetrics {
 
 	private final HealthMetrics health = new HealthMetrics();
 
-	private final ScrapeMetrics scrapes = ScrapeMetrics.create();
+	private final ScrapeMetrics scrapes = new ScrapeMetrics();
 
 	EngineMetrics(Engine engine, KvServerOptions options, ApplyMetrics apply) {
 		this.engine = engine;

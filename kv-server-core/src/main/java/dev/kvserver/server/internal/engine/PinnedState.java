@@ -18,14 +18,28 @@ import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
  * The stored state and the index at the same entry of the log.
- *
- * @param pin the stored state
- * @param view the index
- * @param member the description of this member for a snapshot
  */
-record PinnedState(Storage.Pinned pin, StoreView view, SnapshotMember member) implements BackupSource.State {
+final class PinnedState implements BackupSource.State {
 
 	private static final long RETRY_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+
+	private final Storage.Pinned pin;
+
+	private final StoreView view;
+
+	private final SnapshotMember member;
+
+	/**
+	 * Creates an instance.
+	 * @param pin the stored state
+	 * @param view the index
+	 * @param member the description of this member for a snapshot
+	 */
+	PinnedState(Storage.Pinned pin, StoreView view, SnapshotMember member) {
+		this.pin = pin;
+		this.view = view;
+		this.member = member;
+	}
 
 	/** Pins the current state. Retries until storage and view are at the same index. */
 	static PinnedState of(Storage storage, BackupJournal journal, SnapshotMember member) {

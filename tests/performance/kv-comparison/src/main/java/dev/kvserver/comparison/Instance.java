@@ -10,10 +10,22 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The driver's side of a {@link ComparisonApplication}.
- *
- * @param process its JVM
  */
-record Instance(Process process) {
+final class Instance {
+
+	private final Process process;
+
+	/**
+	 * Creates an instance.
+	 * @param process its JVM
+	 */
+	Instance(Process process) {
+		this.process = process;
+	}
+
+	Process process() {
+		return this.process;
+	}
 
 	/** Sends a command. The previous one must have its response. */
 	Future<long[]> send(String command, Duration time) throws IOException {

@@ -24,7 +24,19 @@ import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.service.kv.KvRequests;
 
 /** The store for applications in the same JVM. */
-public record EmbeddedKvStore(KvRequests requests, EmbeddedLeases leases, EmbeddedWatches watches) implements KvStore {
+public final class EmbeddedKvStore implements KvStore {
+
+	private final KvRequests requests;
+
+	private final EmbeddedLeases leases;
+
+	private final EmbeddedWatches watches;
+
+	public EmbeddedKvStore(KvRequests requests, EmbeddedLeases leases, EmbeddedWatches watches) {
+		this.requests = requests;
+		this.leases = leases;
+		this.watches = watches;
+	}
 
 	@Override
 	public CompletableFuture<RangeResponse> range(RangeRequest request) {

@@ -26,8 +26,35 @@ import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.lease.Lessor;
 
 /** The lease calls of the embedded store. */
-public record EmbeddedLeases(Lessor lessor, LeaseTimes times, Proposer proposer, ResponseHeaders headers,
-		SpaceQuota quota, Authorizer authorizer, Credentials caller, ReadBarrier barrier) {
+public final class EmbeddedLeases {
+
+	private final Lessor lessor;
+
+	private final LeaseTimes times;
+
+	private final Proposer proposer;
+
+	private final ResponseHeaders headers;
+
+	private final SpaceQuota quota;
+
+	private final Authorizer authorizer;
+
+	private final Credentials caller;
+
+	private final ReadBarrier barrier;
+
+	public EmbeddedLeases(Lessor lessor, LeaseTimes times, Proposer proposer, ResponseHeaders headers, SpaceQuota quota,
+			Authorizer authorizer, Credentials caller, ReadBarrier barrier) {
+		this.lessor = lessor;
+		this.times = times;
+		this.proposer = proposer;
+		this.headers = headers;
+		this.quota = quota;
+		this.authorizer = authorizer;
+		this.caller = caller;
+		this.barrier = barrier;
+	}
 
 	CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
 		return FutureCompletion.of(LeaseGrantResponse.class,

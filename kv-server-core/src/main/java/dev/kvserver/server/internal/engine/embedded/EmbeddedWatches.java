@@ -21,14 +21,29 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The watches of the embedded store. Each watch has a stream of its own.
- *
- * @param loop delivers the events
- * @param authorizer checks permissions
- * @param call the call for which the watches are kept; none for those of the application
  */
-public record EmbeddedWatches(WatchLoop loop, WatchAuthorizer authorizer, @Nullable CallMemoryTracker call) {
+public final class EmbeddedWatches {
 
 	private static final Logger logger = LoggerFactory.getLogger(EmbeddedWatches.class);
+
+	private final WatchLoop loop;
+
+	private final WatchAuthorizer authorizer;
+
+	private final @Nullable CallMemoryTracker call;
+
+	/**
+	 * Creates an instance.
+	 * @param loop delivers the events
+	 * @param authorizer checks permissions
+	 * @param call the call for which the watches are kept; none for those of the
+	 * application
+	 */
+	public EmbeddedWatches(WatchLoop loop, WatchAuthorizer authorizer, @Nullable CallMemoryTracker call) {
+		this.loop = loop;
+		this.authorizer = authorizer;
+		this.call = call;
+	}
 
 	KvStore.Watch open(WatchCreateRequest request, KvStore.WatchListener listener) {
 		ListenerSink sink = new ListenerSink(listener, this.call);

@@ -9,10 +9,18 @@ import io.grpc.ServerInterceptor;
 
 /**
  * Several interceptors as one, so that a chain can be chosen for each call.
- *
- * @param interceptors in the order in which a call passes them
  */
-public record CompositeInterceptor(List<ServerInterceptor> interceptors) implements ServerInterceptor {
+public final class CompositeInterceptor implements ServerInterceptor {
+
+	private final List<ServerInterceptor> interceptors;
+
+	/**
+	 * Creates an instance.
+	 * @param interceptors in the order in which a call passes them
+	 */
+	public CompositeInterceptor(List<ServerInterceptor> interceptors) {
+		this.interceptors = interceptors;
+	}
 
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

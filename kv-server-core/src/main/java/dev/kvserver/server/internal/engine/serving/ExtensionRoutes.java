@@ -110,7 +110,16 @@ final class ExtensionRoutes {
 	}
 
 	/** A body whose methods are called by an executor. */
-	private record SerialStream(HttpStream stream, Executor serial) implements HttpStream {
+	private static final class SerialStream implements HttpStream {
+
+		private final HttpStream stream;
+
+		private final Executor serial;
+
+		SerialStream(HttpStream stream, Executor serial) {
+			this.stream = stream;
+			this.serial = serial;
+		}
 
 		@Override
 		public void start(HttpSink sink) {
@@ -130,7 +139,21 @@ final class ExtensionRoutes {
 	}
 
 	/** The routes for all paths below a path, by their methods in order. */
-	private record Subtree(String prefix, Map<String, HttpRoute> routes) implements HttpTree {
+	private static final class Subtree implements HttpTree {
+
+		private final String prefix;
+
+		private final Map<String, HttpRoute> routes;
+
+		Subtree(String prefix, Map<String, HttpRoute> routes) {
+			this.prefix = prefix;
+			this.routes = routes;
+		}
+
+		@Override
+		public String prefix() {
+			return this.prefix;
+		}
 
 		/**
 		 * Rejects paths that leave the subtree by encoded dots, with which a handler that

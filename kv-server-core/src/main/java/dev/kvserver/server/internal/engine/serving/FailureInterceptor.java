@@ -13,7 +13,13 @@ import io.grpc.health.v1.HealthGrpc;
 /**
  * Rejects all calls except health checks while the state of the server may be wrong.
  */
-public record FailureInterceptor(BooleanSupplier broken) implements ServerInterceptor {
+public final class FailureInterceptor implements ServerInterceptor {
+
+	private final BooleanSupplier broken;
+
+	public FailureInterceptor(BooleanSupplier broken) {
+		this.broken = broken;
+	}
 
 	@Override
 	public <Q, S> ServerCall.Listener<Q> interceptCall(ServerCall<Q, S> call, Metadata headers,

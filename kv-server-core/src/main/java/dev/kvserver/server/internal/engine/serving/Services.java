@@ -209,8 +209,20 @@ public final class Services {
 	}
 
 	/** Chooses one of two chains for each call. */
-	public record Choice(BiPredicate<ServerCall<?, ?>, Metadata> condition, CompositeInterceptor then,
-			CompositeInterceptor otherwise) implements ServerInterceptor {
+	public static final class Choice implements ServerInterceptor {
+
+		private final BiPredicate<ServerCall<?, ?>, Metadata> condition;
+
+		private final CompositeInterceptor then;
+
+		private final CompositeInterceptor otherwise;
+
+		public Choice(BiPredicate<ServerCall<?, ?>, Metadata> condition, CompositeInterceptor then,
+				CompositeInterceptor otherwise) {
+			this.condition = condition;
+			this.then = then;
+			this.otherwise = otherwise;
+		}
 
 		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

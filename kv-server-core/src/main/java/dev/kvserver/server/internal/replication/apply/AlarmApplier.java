@@ -11,7 +11,16 @@ import org.jspecify.annotations.Nullable;
  * need space with NOSPACE, unless they use the reserve for locks. Alarms can always be
  * disarmed (etcd-contract section 2.12).
  */
-record AlarmApplier(AlarmStore alarms, Applier next) implements Applier {
+final class AlarmApplier implements Applier {
+
+	private final AlarmStore alarms;
+
+	private final Applier next;
+
+	AlarmApplier(AlarmStore alarms, Applier next) {
+		this.alarms = alarms;
+		this.next = next;
+	}
 
 	@Override
 	public Message.@Nullable Builder apply(InternalRaftRequest request, ResponseBuilder reply) {

@@ -66,7 +66,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private final AppliedHeaders headers;
 
-	private final ApplyMetrics metrics = ApplyMetrics.create(RequestKind.names());
+	private final ApplyMetrics metrics = new ApplyMetrics(RequestKind.names());
 
 	private EventSink events = (view, batches) -> {
 	};

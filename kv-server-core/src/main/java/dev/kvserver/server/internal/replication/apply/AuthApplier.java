@@ -14,7 +14,19 @@ import org.jspecify.annotations.Nullable;
  * have changed after the request was proposed. Apply thread only. Corresponds to etcd's
  * {@code apply/auth.go}.
  */
-record AuthApplier(AuthStore auth, Lessor lessor, Applier next) implements Applier {
+final class AuthApplier implements Applier {
+
+	private final AuthStore auth;
+
+	private final Lessor lessor;
+
+	private final Applier next;
+
+	AuthApplier(AuthStore auth, Lessor lessor, Applier next) {
+		this.auth = auth;
+		this.lessor = lessor;
+		this.next = next;
+	}
 
 	@Override
 	public Message.@Nullable Builder apply(InternalRaftRequest request, ResponseBuilder reply) {

@@ -27,10 +27,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies changes of users and roles. Apply thread only.
- *
- * @param index the index of the entry that is being applied
  */
-record AuthRequests(MvccStore store, AuthStore auth, LongSupplier index) {
+final class AuthRequests {
+
+	private final MvccStore store;
+
+	private final AuthStore auth;
+
+	private final LongSupplier index;
+
+	/**
+	 * Creates an instance.
+	 * @param index the index of the entry that is being applied
+	 */
+	AuthRequests(MvccStore store, AuthStore auth, LongSupplier index) {
+		this.store = store;
+		this.auth = auth;
+		this.index = index;
+	}
 
 	/** Applies a request. Returns null if it does not concern users or roles. */
 	Message.@Nullable Builder apply(InternalRaftRequest request) {

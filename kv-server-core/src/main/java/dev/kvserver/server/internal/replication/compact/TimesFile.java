@@ -13,16 +13,30 @@ import org.slf4j.Logger;
 /**
  * A file of revision timestamps: rows of numbers and a checksum. The file is optional, so
  * failures are only logged. All methods block on the disk.
- *
- * @param disk the disk
- * @param directory the data directory
- * @param name the name of the file
  */
-public record TimesFile(Disk disk, Path directory, String name) {
+public final class TimesFile {
 
 	private static final Logger logger = LimitedLogger.getLogger(TimesFile.class);
 
 	private static final int BYTES_MAX = 1 << 20;
+
+	private final Disk disk;
+
+	private final Path directory;
+
+	private final String name;
+
+	/**
+	 * Creates an instance.
+	 * @param disk the disk
+	 * @param directory the data directory
+	 * @param name the name of the file
+	 */
+	public TimesFile(Disk disk, Path directory, String name) {
+		this.disk = disk;
+		this.directory = directory;
+		this.name = name;
+	}
 
 	/** Returns the numbers of all rows; none if the file is missing or damaged. */
 	long[] read() {

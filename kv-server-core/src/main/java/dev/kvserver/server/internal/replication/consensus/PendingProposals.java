@@ -61,7 +61,7 @@ public final class PendingProposals implements Agent, Proposer {
 
 	private final LongFunction<EtcdError> timeoutError;
 
-	private final ProposalMetrics metrics = ProposalMetrics.create(RequestKind.names());
+	private final ProposalMetrics metrics = new ProposalMetrics(RequestKind.names());
 
 	private final ProposalAdmission admission;
 

@@ -29,7 +29,7 @@ public final class LogLoop implements Agent, Proposer {
 
 	private final ProposalQueue queue;
 
-	private final ProposalMetrics metrics = ProposalMetrics.create(RequestKind.names());
+	private final ProposalMetrics metrics = new ProposalMetrics(RequestKind.names());
 
 	private final ProposalAdmission admission;
 

@@ -10,7 +10,7 @@ import dev.kvserver.server.internal.support.metrics.LogMetrics;
  */
 public final class MemoryLog implements Log {
 
-	private final LogMetrics metrics = LogMetrics.create();
+	private final LogMetrics metrics = new LogMetrics();
 
 	private final long term;
 

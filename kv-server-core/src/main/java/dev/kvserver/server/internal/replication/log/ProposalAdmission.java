@@ -12,7 +12,16 @@ import org.jspecify.annotations.Nullable;
  * Decides what is logged: removes unknown fields, and rejects requests with etcd's errors
  * and counters.
  */
-public record ProposalAdmission(LogLimits limits, ProposalMetrics metrics) {
+public final class ProposalAdmission {
+
+	private final LogLimits limits;
+
+	private final ProposalMetrics metrics;
+
+	public ProposalAdmission(LogLimits limits, ProposalMetrics metrics) {
+		this.limits = limits;
+		this.metrics = metrics;
+	}
 
 	/** Creates a proposal. If the request is rejected, fails it and returns null. */
 	public @Nullable Proposal admit(InternalRaftRequest request, Completion completion) {

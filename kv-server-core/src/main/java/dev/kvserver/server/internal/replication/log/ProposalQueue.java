@@ -31,7 +31,7 @@ final class ProposalQueue {
 
 	private static final Proposal CLOSED = new Proposal(InternalRaftRequest.getDefaultInstance(),
 			Completion.of(ProposalQueue::unexpected, ProposalQueue::unexpected),
-			ProposalMetrics.create(RequestKind.names()));
+			new ProposalMetrics(RequestKind.names()));
 
 	private final AtomicReference<@Nullable Proposal> top = new AtomicReference<>();
 

@@ -10,10 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs the remaining time of leases, with many leases per entry.
- *
- * @param proposer accepts the entries
  */
-public record ProposingLeaseCheckpointer(Proposer proposer) implements LeaseCheckpointer {
+public final class ProposingLeaseCheckpointer implements LeaseCheckpointer {
+
+	private final Proposer proposer;
+
+	/**
+	 * Creates an instance.
+	 * @param proposer accepts the entries
+	 */
+	public ProposingLeaseCheckpointer(Proposer proposer) {
+		this.proposer = proposer;
+	}
 
 	@Override
 	public void checkpoint(long[] ids, long[] remainingSeconds, Consumer<@Nullable Throwable> outcome) {

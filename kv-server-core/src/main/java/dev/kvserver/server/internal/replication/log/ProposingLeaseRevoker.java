@@ -10,12 +10,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Revokes expired leases through the log, with many leases per entry.
- *
- * @param proposer accepts the entries
  */
-public record ProposingLeaseRevoker(Proposer proposer) implements LeaseRevoker {
+public final class ProposingLeaseRevoker implements LeaseRevoker {
 
 	private static final Logger logger = LoggerFactory.getLogger(ProposingLeaseRevoker.class);
+
+	private final Proposer proposer;
+
+	/**
+	 * Creates an instance.
+	 * @param proposer accepts the entries
+	 */
+	public ProposingLeaseRevoker(Proposer proposer) {
+		this.proposer = proposer;
+	}
 
 	@Override
 	public boolean revoke(long[] ids) {

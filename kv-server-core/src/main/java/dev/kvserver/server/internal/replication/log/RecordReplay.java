@@ -17,7 +17,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <M> the type of their messages
  */
-record RecordReplay<M extends MessageLite>(Disk disk, long afterIndex, Parser<M> parser, RecordSink<M> sink) {
+final class RecordReplay<M extends MessageLite> {
+
+	private final Disk disk;
+
+	private final long afterIndex;
+
+	private final Parser<M> parser;
+
+	private final RecordSink<M> sink;
+
+	RecordReplay(Disk disk, long afterIndex, Parser<M> parser, RecordSink<M> sink) {
+		this.disk = disk;
+		this.afterIndex = afterIndex;
+		this.parser = parser;
+		this.sink = sink;
+	}
 
 	/** Reads one segment. */
 	void segment(Path path) {

@@ -62,7 +62,7 @@ public final class SegmentLog implements Log {
 
 	private final FrameWriter writer = new FrameWriter();
 
-	private final LogMetrics metrics = LogMetrics.create();
+	private final LogMetrics metrics = new LogMetrics();
 
 	private final SealedSegments sealed;
 

@@ -13,13 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the credentials of a call, without verifying them.
- *
- * @param commonName returns the common name of the verified client certificate of a call,
- * or {@code null}
- * @param user returns the user of a call, or {@code null} to use the token or certificate
  */
-public record CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> commonName,
-		BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user) {
+public final class CredentialsReader {
 
 	public static final Metadata.Key<String> TOKEN = key("token");
 
@@ -40,6 +35,27 @@ public record CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> com
 	private static final Metadata.Key<String> GATEWAY = key("grpcgateway-accept");
 
 	private static final String BEARER = "Bearer ";
+
+	private final Function<ServerCall<?, ?>, @Nullable String> commonName;
+
+	private final BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user;
+
+	/**
+	 * Creates an instance.
+	 * @param commonName returns the common name of the verified client certificate of a
+	 * call, or {@code null}
+	 * @param user returns the user of a call, or {@code null} to use the token or
+	 * certificate
+	 */
+	public CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> commonName,
+			BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user) {
+		this.commonName = commonName;
+		this.user = user;
+	}
+
+	public Function<ServerCall<?, ?>, @Nullable String> commonName() {
+		return this.commonName;
+	}
 
 	private static Metadata.Key<String> key(String name) {
 		return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);

@@ -25,17 +25,40 @@ import dev.kvserver.server.internal.store.auth.Passwords;
  * <p>
  * A small pool with a bounded queue hashes passwords, so that many logins do not delay
  * other requests. Passwords that were checked recently do not need the pool.
- *
- * @param auth users and tokens
- * @param passwords hashes and checks passwords
- * @param random creates the random part of a token
- * @param proposer adds requests to the log
- * @param barrier ensures that logins see the latest users
- * @param pool hashes passwords and signs tokens; may reject tasks with a
- * {@code RejectedExecutionException}
  */
-public record Logins(AuthStore auth, Passwords passwords, Supplier<String> random, Proposer proposer,
-		ReadBarrier barrier, Executor pool) {
+public final class Logins {
+
+	private final AuthStore auth;
+
+	private final Passwords passwords;
+
+	private final Supplier<String> random;
+
+	private final Proposer proposer;
+
+	private final ReadBarrier barrier;
+
+	private final Executor pool;
+
+	/**
+	 * Creates an instance.
+	 * @param auth users and tokens
+	 * @param passwords hashes and checks passwords
+	 * @param random creates the random part of a token
+	 * @param proposer adds requests to the log
+	 * @param barrier ensures that logins see the latest users
+	 * @param pool hashes passwords and signs tokens; may reject tasks with a
+	 * {@code RejectedExecutionException}
+	 */
+	public Logins(AuthStore auth, Passwords passwords, Supplier<String> random, Proposer proposer, ReadBarrier barrier,
+			Executor pool) {
+		this.auth = auth;
+		this.passwords = passwords;
+		this.random = random;
+		this.proposer = proposer;
+		this.barrier = barrier;
+		this.pool = pool;
+	}
 
 	/** Authenticates a user; the completion receives an {@code AuthenticateResponse}. */
 	void authenticate(AuthenticateRequest request, Completion completion) {

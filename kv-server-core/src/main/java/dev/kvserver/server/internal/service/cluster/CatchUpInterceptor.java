@@ -34,14 +34,8 @@ import dev.kvserver.server.internal.store.auth.SimpleTokens;
  * {@code isValidSimpleToken}. While declared auth is not enabled, no call passes.
  * <p>
  * It must be called before the interceptor that identifies callers.
- *
- * @param gate opens when the member has caught up after its start
- * @param auth whether auth is enabled
- * @param barrier runs a call when all committed entries have been applied
- * @param appliedIndex the index of the last applied entry; called on any thread
  */
-public record CatchUpInterceptor(StartGate gate, AuthStore auth, ReadBarrier barrier,
-		LongSupplier appliedIndex) implements ServerInterceptor {
+public final class CatchUpInterceptor implements ServerInterceptor {
 
 	/** Methods that may bypass the gate, to diagnose a member that does not catch up. */
 	private static final Set<String> STATUS = Set.of(MaintenanceGrpc.getStatusMethod().getFullMethodName(),
@@ -53,6 +47,28 @@ public record CatchUpInterceptor(StartGate gate, AuthStore auth, ReadBarrier bar
 	 */
 	private static final Executor AFTER_STATUS_DELAY = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS,
 			Runnable::run);
+
+	private final StartGate gate;
+
+	private final AuthStore auth;
+
+	private final ReadBarrier barrier;
+
+	private final LongSupplier appliedIndex;
+
+	/**
+	 * Creates an instance.
+	 * @param gate opens when the member has caught up after its start
+	 * @param auth whether auth is enabled
+	 * @param barrier runs a call when all committed entries have been applied
+	 * @param appliedIndex the index of the last applied entry; called on any thread
+	 */
+	public CatchUpInterceptor(StartGate gate, AuthStore auth, ReadBarrier barrier, LongSupplier appliedIndex) {
+		this.gate = gate;
+		this.auth = auth;
+		this.barrier = barrier;
+		this.appliedIndex = appliedIndex;
+	}
 
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
@@ -98,7 +114,27 @@ public record CatchUpInterceptor(StartGate gate, AuthStore auth, ReadBarrier bar
 	}
 
 	/** What is needed to start a call. */
-	private record Start<Q>(ServerCall<Q, ?> call, Context context, Supplier<ServerCall.Listener<Q>> listener) {
+	private static final class Start<Q> {
+
+		private final ServerCall<Q, ?> call;
+
+		private final Context context;
+
+		private final Supplier<ServerCall.Listener<Q>> listener;
+
+		Start(ServerCall<Q, ?> call, Context context, Supplier<ServerCall.Listener<Q>> listener) {
+			this.call = call;
+			this.context = context;
+			this.listener = listener;
+		}
+
+		Context context() {
+			return this.context;
+		}
+
+		Supplier<ServerCall.Listener<Q>> listener() {
+			return this.listener;
+		}
 
 		void fail(Throwable failure) {
 			this.call.close(Statuses.of(failure).getStatus(), new Metadata());

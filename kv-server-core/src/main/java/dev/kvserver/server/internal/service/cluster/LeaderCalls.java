@@ -19,15 +19,35 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 /**
  * Handles the calls of other members for which only the leader has the necessary state:
  * how long leases last, and which members are connected.
- *
- * @param consensus knows the leader and the state of other members
- * @param lessor the leases
- * @param members checks changes of members
- * @param others completes the calls about members
- * @param clock measures the time of leases
  */
-public record LeaderCalls(Consensus consensus, Lessor lessor, MemberChecks members, LeaderCallHandler others,
-		Clock clock) implements LeaderCallHandler {
+public final class LeaderCalls implements LeaderCallHandler {
+
+	private final Consensus consensus;
+
+	private final Lessor lessor;
+
+	private final MemberChecks members;
+
+	private final LeaderCallHandler others;
+
+	private final Clock clock;
+
+	/**
+	 * Creates an instance.
+	 * @param consensus knows the leader and the state of other members
+	 * @param lessor the leases
+	 * @param members checks changes of members
+	 * @param others completes the calls about members
+	 * @param clock measures the time of leases
+	 */
+	public LeaderCalls(Consensus consensus, Lessor lessor, MemberChecks members, LeaderCallHandler others,
+			Clock clock) {
+		this.consensus = consensus;
+		this.lessor = lessor;
+		this.members = members;
+		this.others = others;
+		this.clock = clock;
+	}
 
 	/**
 	 * Confirms the leadership first, since this member may have been replaced without

@@ -14,10 +14,25 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
  * valid is checked when it is applied. Corresponds to etcd's {@code mayAddMember},
  * {@code mayRemoveMember} and {@code mayPromoteMember}.
  */
-public record MemberChecks(Membership membership, Consensus consensus, boolean strict, int learnersMax) {
+public final class MemberChecks {
 
 	/** The part of the log that a learner must have to be promoted. */
 	private static final double READY = 0.9;
+
+	private final Membership membership;
+
+	private final Consensus consensus;
+
+	private final boolean strict;
+
+	private final int learnersMax;
+
+	public MemberChecks(Membership membership, Consensus consensus, boolean strict, int learnersMax) {
+		this.membership = membership;
+		this.consensus = consensus;
+		this.strict = strict;
+		this.learnersMax = learnersMax;
+	}
 
 	void check(InternalRaftRequest change) {
 		if (!this.membership.isBootstrapped()) {

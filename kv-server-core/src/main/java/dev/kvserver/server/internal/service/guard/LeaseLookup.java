@@ -32,10 +32,8 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 
 /**
  * Tells the following interceptors the keys of a lease, which its requests do not name.
- *
- * @param keys starts a read of a lease; must not block
  */
-public record LeaseLookup(Function<LeaseKeysRequest, CompletableFuture<LeaseKeys>> keys) implements ServerInterceptor {
+public final class LeaseLookup implements ServerInterceptor {
 
 	/** Returns the keys of the lease with an id to a replica that forwards calls. */
 	public static final MethodDescriptor<LeaseKeysRequest, LeaseKeys> METHOD = MethodDescriptor
@@ -51,6 +49,16 @@ public record LeaseLookup(Function<LeaseKeysRequest, CompletableFuture<LeaseKeys
 	static final Context.Key<@Nullable LeaseLookup> CURRENT = Context.key("kv-lease-lookup");
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	private final Function<LeaseKeysRequest, CompletableFuture<LeaseKeys>> keys;
+
+	/**
+	 * Creates an instance.
+	 * @param keys starts a read of a lease; must not block
+	 */
+	public LeaseLookup(Function<LeaseKeysRequest, CompletableFuture<LeaseKeys>> keys) {
+		this.keys = keys;
+	}
 
 	/** Returns the lookup of a member. */
 	public static LeaseLookup of(Lessor lessor, ReadBarrier barrier) {

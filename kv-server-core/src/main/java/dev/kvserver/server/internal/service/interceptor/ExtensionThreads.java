@@ -285,7 +285,16 @@ public final class ExtensionThreads implements AutoCloseable {
 	}
 
 	/** Accounts for responses that are still queued for application interceptors. */
-	private record DelayedTracker(CallMemoryTracker tracker, AtomicInteger messages) implements CallMemoryTracker {
+	private static final class DelayedTracker implements CallMemoryTracker {
+
+		private final CallMemoryTracker tracker;
+
+		private final AtomicInteger messages;
+
+		DelayedTracker(CallMemoryTracker tracker, AtomicInteger messages) {
+			this.tracker = tracker;
+			this.messages = messages;
+		}
 
 		@Override
 		public void hold(ResponseMemory taken) {

@@ -64,7 +64,13 @@ public final class FailedLogins implements KvLoginLimit {
 		return failed ? next.startCall(call, headers) : accept(call, headers, next);
 	}
 
-	private record NonBlocking(ServerInterceptor step) implements KvServerInterceptor, KvBuiltInInterceptor {
+	private static final class NonBlocking implements KvServerInterceptor, KvBuiltInInterceptor {
+
+		private final ServerInterceptor step;
+
+		NonBlocking(ServerInterceptor step) {
+			this.step = step;
+		}
 
 		@Override
 		public boolean isNonBlocking() {

@@ -17,23 +17,74 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the RangeStream calls (etcd-contract section 2.4).
- *
- * @param store the store to read
- * @param barrier makes reads linearizable
- * @param headers creates response headers
- * @param readers reads all chunks
- * @param chunkBytes the maximum size of a request, on which the size of chunks depends
- * @param memory the limit for the size of responses
- * @param authorizer checks permissions
  */
-public record RangeStreams(MvccStore store, ReadBarrier barrier, ResponseHeaders headers, Executor readers,
-		int chunkBytes, MemoryBudget memory, Authorizer authorizer) {
+public final class RangeStreams {
 
 	private static final Status NO_SORT = Status.UNIMPLEMENTED
 		.withDescription("RangeStream does not support custom sort orders");
 
 	private static final Status NO_FILTERS = Status.UNIMPLEMENTED
 		.withDescription("RangeStream does not support revision filters");
+
+	private final MvccStore store;
+
+	private final ReadBarrier barrier;
+
+	private final ResponseHeaders headers;
+
+	private final Executor readers;
+
+	private final int chunkBytes;
+
+	private final MemoryBudget memory;
+
+	private final Authorizer authorizer;
+
+	/**
+	 * Creates an instance.
+	 * @param store the store to read
+	 * @param barrier makes reads linearizable
+	 * @param headers creates response headers
+	 * @param readers reads all chunks
+	 * @param chunkBytes the maximum size of a request, on which the size of chunks
+	 * depends
+	 * @param memory the limit for the size of responses
+	 * @param authorizer checks permissions
+	 */
+	public RangeStreams(MvccStore store, ReadBarrier barrier, ResponseHeaders headers, Executor readers, int chunkBytes,
+			MemoryBudget memory, Authorizer authorizer) {
+		this.store = store;
+		this.barrier = barrier;
+		this.headers = headers;
+		this.readers = readers;
+		this.chunkBytes = chunkBytes;
+		this.memory = memory;
+		this.authorizer = authorizer;
+	}
+
+	public MvccStore store() {
+		return this.store;
+	}
+
+	public ResponseHeaders headers() {
+		return this.headers;
+	}
+
+	public Executor readers() {
+		return this.readers;
+	}
+
+	public int chunkBytes() {
+		return this.chunkBytes;
+	}
+
+	public MemoryBudget memory() {
+		return this.memory;
+	}
+
+	public Authorizer authorizer() {
+		return this.authorizer;
+	}
 
 	void start(RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> observer) {
 		try {

@@ -20,7 +20,22 @@ import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
  * Validates, enables and cancels downgrades by one minor version (etcd-contract section
  * 2.12). The version of the cluster changes later, see {@link ClusterVersion}.
  */
-record Downgrades(ClusterVersion version, Consensus consensus, Proposer proposer, ResponseHeaders headers) {
+final class Downgrades {
+
+	private final ClusterVersion version;
+
+	private final Consensus consensus;
+
+	private final Proposer proposer;
+
+	private final ResponseHeaders headers;
+
+	Downgrades(ClusterVersion version, Consensus consensus, Proposer proposer, ResponseHeaders headers) {
+		this.version = version;
+		this.consensus = consensus;
+		this.proposer = proposer;
+		this.headers = headers;
+	}
 
 	void handle(DowngradeRequest request, Completion completion) {
 		RequestStep.now(completion, () -> {

@@ -8,7 +8,16 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
  * Passes the outcome on together with the memory of the response, which is released when
  * it is no longer needed.
  */
-record CountedCompletion(Completion completion, ResponseMemory memory) implements Completion {
+final class CountedCompletion implements Completion {
+
+	private final Completion completion;
+
+	private final ResponseMemory memory;
+
+	CountedCompletion(Completion completion, ResponseMemory memory) {
+		this.completion = completion;
+		this.memory = memory;
+	}
 
 	@Override
 	public void done(Message response) {

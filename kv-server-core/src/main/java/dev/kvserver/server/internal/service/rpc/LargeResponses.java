@@ -15,14 +15,25 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 /**
  * Delays requests until there is enough memory for their responses. Any thread; no method
  * blocks.
- *
- * @param budget provides the memory
- * @param readers the threads that run reads
  */
-public record LargeResponses(MemoryBudget budget, Executor readers) {
+public final class LargeResponses {
 
 	/** The allowance for heap regions that a single large value leaves partly unused. */
 	private static final long UNUSED_BYTES_MAX = 2 << 20;
+
+	private final MemoryBudget budget;
+
+	private final Executor readers;
+
+	/**
+	 * Creates an instance.
+	 * @param budget provides the memory
+	 * @param readers the threads that run reads
+	 */
+	public LargeResponses(MemoryBudget budget, Executor readers) {
+		this.budget = budget;
+		this.readers = readers;
+	}
 
 	/**
 	 * Runs a step of a request when there is enough memory for its response.

@@ -50,7 +50,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final Clock clock;
 
-	private final WatchMetrics metrics = WatchMetrics.create();
+	private final WatchMetrics metrics = new WatchMetrics();
 
 	private final EventHistory history;
 

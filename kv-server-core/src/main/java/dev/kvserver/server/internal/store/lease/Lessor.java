@@ -50,7 +50,7 @@ public final class Lessor {
 
 	private final boolean checkpointsStored;
 
-	private final LeaseMetrics metrics = LeaseMetrics.create();
+	private final LeaseMetrics metrics = new LeaseMetrics();
 
 	/** The leases for readers. The apply thread also sees {@link #staged}. */
 	private final ConcurrentHashMap<Long, Lease> published = new ConcurrentHashMap<>();

@@ -14,10 +14,19 @@ import org.jspecify.annotations.Nullable;
  * checkpoint when it is complete and durable, and when the changes in it are durable in
  * the storage.
  */
-record CheckpointWriter(CheckpointFile file, Storage storage) {
+final class CheckpointWriter {
 
 	/** Syncs in small steps, since a large sync would delay the syncs of the log. */
 	private static final int BYTES_PER_SYNC = 2 << 20;
+
+	private final CheckpointFile file;
+
+	private final Storage storage;
+
+	CheckpointWriter(CheckpointFile file, Storage storage) {
+		this.file = file;
+		this.storage = storage;
+	}
 
 	/**
 	 * Writes the index of a view.

@@ -45,7 +45,7 @@ public final class MvccStore implements AutoCloseable {
 
 	private final ValueCache cache;
 
-	private final StoreMetrics metrics = StoreMetrics.create();
+	private final StoreMetrics metrics = new StoreMetrics();
 
 	private final TxnOperations operations = new TxnOperations(this.metrics.operations());
 

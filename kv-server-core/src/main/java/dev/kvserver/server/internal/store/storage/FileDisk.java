@@ -193,7 +193,16 @@ public final class FileDisk implements Disk {
 	}
 
 	/** A file behind a channel. */
-	private record OpenFile(Path file, FileChannel channel) implements DiskFile {
+	private static final class OpenFile implements DiskFile {
+
+		private final Path file;
+
+		private final FileChannel channel;
+
+		OpenFile(Path file, FileChannel channel) {
+			this.file = file;
+			this.channel = channel;
+		}
 
 		@Override
 		public void write(ByteBuffer source, long position) {

@@ -19,13 +19,32 @@ import dev.kvserver.server.failure.StorageException;
 /**
  * The files of a server that does not run, which are only read. All methods block on the
  * disk.
- *
- * @param directory the data directory, or data that was set aside
- * @param walDirectory the directory of the log, {@code null} for the default
  */
-public record OfflineFiles(Path directory, @Nullable Path walDirectory) {
+public final class OfflineFiles {
 
 	private static final Disk DISK = new FileDisk();
+
+	private final Path directory;
+
+	private final @Nullable Path walDirectory;
+
+	/**
+	 * Creates an instance.
+	 * @param directory the data directory, or data that was set aside
+	 * @param walDirectory the directory of the log, {@code null} for the default
+	 */
+	public OfflineFiles(Path directory, @Nullable Path walDirectory) {
+		this.directory = directory;
+		this.walDirectory = walDirectory;
+	}
+
+	public Path directory() {
+		return this.directory;
+	}
+
+	public @Nullable Path walDirectory() {
+		return this.walDirectory;
+	}
 
 	/** Returns the data that was set aside here, by the time it was set aside. */
 	public SortedMap<Instant, OfflineFiles> listSetAside() {

@@ -4,11 +4,23 @@ import org.rocksdb.Snapshot;
 
 /**
  * The state of the whole database at one time.
- *
- * @param storage the store, which releases the snapshot at the latest when it is closed
- * @param snapshot the state
  */
-record RocksPin(RocksStorage storage, Snapshot snapshot) implements Storage.Pinned {
+final class RocksPin implements Storage.Pinned {
+
+	private final RocksStorage storage;
+
+	private final Snapshot snapshot;
+
+	/**
+	 * Creates an instance.
+	 * @param storage the store, which releases the snapshot at the latest when it is
+	 * closed
+	 * @param snapshot the state
+	 */
+	RocksPin(RocksStorage storage, Snapshot snapshot) {
+		this.storage = storage;
+		this.snapshot = snapshot;
+	}
 
 	@Override
 	public Storage.Scan scan(Bucket bucket) {

@@ -82,7 +82,13 @@ public final class UnsyncedDisk implements Disk {
 		return this.disk.tryLock(file);
 	}
 
-	private record UnsyncedFile(DiskFile file) implements DiskFile {
+	private static final class UnsyncedFile implements DiskFile {
+
+		private final DiskFile file;
+
+		UnsyncedFile(DiskFile file) {
+			this.file = file;
+		}
 
 		@Override
 		public void write(ByteBuffer source, long position) {

@@ -4,11 +4,22 @@ import java.util.List;
 
 /**
  * Runs two agents on one thread. In each turn, the second one runs after the first.
- *
- * @param first the agent that runs first in each turn
- * @param second the agent that runs after it
  */
-public record CompositeAgent(Agent first, Agent second) implements Agent {
+public final class CompositeAgent implements Agent {
+
+	private final Agent first;
+
+	private final Agent second;
+
+	/**
+	 * Creates an instance.
+	 * @param first the agent that runs first in each turn
+	 * @param second the agent that runs after it
+	 */
+	public CompositeAgent(Agent first, Agent second) {
+		this.first = first;
+		this.second = second;
+	}
 
 	/** Combines at least one agent. In each turn, they run in their order. */
 	public static Agent of(List<Agent> agents) {

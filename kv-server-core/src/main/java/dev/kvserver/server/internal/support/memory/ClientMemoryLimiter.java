@@ -324,15 +324,34 @@ public final class ClientMemoryLimiter {
 
 	/**
 	 * A limit and its use.
-	 *
-	 * @param bytesMax the limit
-	 * @param ofUnauthenticated whether only owners without a login count
-	 * @param bytes the memory in use
-	 * @param ordered the part of it that event loops were ordered to release
-	 * @param bodies the part of the limit that large HTTP bodies can reserve
 	 */
-	private record Share(long bytesMax, boolean ofUnauthenticated, AtomicLong bytes, AtomicLong ordered,
-			MemoryBudget bodies) {
+	private static final class Share {
+
+		private final long bytesMax;
+
+		private final boolean ofUnauthenticated;
+
+		private final AtomicLong bytes;
+
+		private final AtomicLong ordered;
+
+		private final MemoryBudget bodies;
+
+		/**
+		 * Creates an instance.
+		 * @param bytesMax the limit
+		 * @param ofUnauthenticated whether only owners without a login count
+		 * @param bytes the memory in use
+		 * @param ordered the part of it that event loops were ordered to release
+		 * @param bodies the part of the limit that large HTTP bodies can reserve
+		 */
+		Share(long bytesMax, boolean ofUnauthenticated, AtomicLong bytes, AtomicLong ordered, MemoryBudget bodies) {
+			this.bytesMax = bytesMax;
+			this.ofUnauthenticated = ofUnauthenticated;
+			this.bytes = bytes;
+			this.ordered = ordered;
+			this.bodies = bodies;
+		}
 
 		Share(long bytesMax, boolean ofUnauthenticated) {
 			this(bytesMax, ofUnauthenticated, new AtomicLong(), new AtomicLong(),
@@ -343,13 +362,30 @@ public final class ClientMemoryLimiter {
 
 	/**
 	 * An open connection.
-	 *
-	 * @param account what it keeps
-	 * @param loop its event loop
-	 * @param address the host of its client
-	 * @param ordered the memory that it was ordered to release
 	 */
-	private record Connection(MemoryAccount account, Loop loop, Object address, AtomicLong ordered) {
+	private static final class Connection {
+
+		private final MemoryAccount account;
+
+		private final Loop loop;
+
+		private final Object address;
+
+		private final AtomicLong ordered;
+
+		/**
+		 * Creates an instance.
+		 * @param account what it keeps
+		 * @param loop its event loop
+		 * @param address the host of its client
+		 * @param ordered the memory that it was ordered to release
+		 */
+		Connection(MemoryAccount account, Loop loop, Object address, AtomicLong ordered) {
+			this.account = account;
+			this.loop = loop;
+			this.address = address;
+			this.ordered = ordered;
+		}
 
 		Connection(MemoryAccount account, Loop loop, Object address) {
 			this(account, loop, address, new AtomicLong());

@@ -4,21 +4,29 @@ import java.util.List;
 
 /**
  * Metrics of applying committed requests.
- *
- * @param operations how long each kind of request takes
- * @param kinds the names of the kinds of requests, in the order of their numbers
- * @param slow requests that took too long
  */
-public record ApplyMetrics(OutcomeHistograms operations, List<String> kinds, SlowRequests slow) {
+public final class ApplyMetrics {
+
+	/** How long each kind of request takes. */
+	private final OutcomeHistograms operations;
+
+	/** The names of the kinds of requests, in the order of their numbers. */
+	private final List<String> kinds;
+
+	/** Requests that took too long. */
+	private final SlowRequests slow = new SlowRequests("A request of kind");
 
 	/**
 	 * Creates the metrics of an apply loop.
 	 * @param kinds the names of the kinds of requests, in the order of their numbers
-	 * @return all at 0
 	 */
-	public static ApplyMetrics create(List<String> kinds) {
-		return new ApplyMetrics(DurationHistograms.ofSteps(kinds), List.copyOf(kinds),
-				new SlowRequests("A request of kind"));
+	public ApplyMetrics(List<String> kinds) {
+		this.operations = DurationHistograms.ofSteps(kinds);
+		this.kinds = List.copyOf(kinds);
+	}
+
+	public SlowRequests slow() {
+		return this.slow;
 	}
 
 	/**

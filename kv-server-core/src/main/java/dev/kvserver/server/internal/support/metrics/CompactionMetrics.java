@@ -5,19 +5,30 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Metrics of compactions.
- *
- * @param keys removed revisions
- * @param pauses how long the apply thread was busy with one step
- * @param indexPauses how long it was busy with all steps of one compaction
- * @param totals how long a compaction took from the first to the last step
- * @param lastSeconds when the last one ended, in seconds since 1970; 0 if there was none
  */
-public record CompactionMetrics(Counter keys, Histogram pauses, Histogram indexPauses, Histogram totals,
-		AtomicLong lastSeconds) {
+public final class CompactionMetrics {
 
-	static CompactionMetrics create() {
-		return new CompactionMetrics(new Counter(), Histogram.ofMillis(1, 13), Histogram.ofMillis(.5, 14),
-				Histogram.ofMillis(100, 14), new AtomicLong());
+	/** Removed revisions. */
+	private final Counter keys = new Counter();
+
+	/** How long the apply thread was busy with one step. */
+	private final Histogram pauses = Histogram.ofMillis(1, 13);
+
+	/** How long it was busy with all steps of one compaction. */
+	private final Histogram indexPauses = Histogram.ofMillis(.5, 14);
+
+	/** How long a compaction took from the first to the last step. */
+	private final Histogram totals = Histogram.ofMillis(100, 14);
+
+	/** When the last one ended, in seconds since 1970; 0 if there was none. */
+	private final AtomicLong lastSeconds = new AtomicLong();
+
+	public Counter keys() {
+		return this.keys;
+	}
+
+	public Histogram pauses() {
+		return this.pauses;
 	}
 
 	/**

@@ -4,25 +4,51 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Metrics of leases.
- *
- * @param granted leases granted
- * @param renewed renewals
- * @param revoked leases revoked, those that expired included
- * @param expired leases that expired
- * @param ttls the times to live of those granted, in seconds
- * @param overdueNanos for how long the oldest expired lease has waited for its
- * revocation, 0 for none
  */
-public record LeaseMetrics(Counter granted, Counter renewed, Counter revoked, Counter expired, Histogram ttls,
-		AtomicLong overdueNanos) {
+public final class LeaseMetrics {
+
+	/** Leases granted. */
+	private final Counter granted = new Counter();
+
+	/** Renewals. */
+	private final Counter renewed = new Counter();
+
+	/** Leases revoked, those that expired included. */
+	private final Counter revoked = new Counter();
+
+	/** Leases that expired. */
+	private final Counter expired = new Counter();
+
+	/** The times to live of those granted, in seconds. */
+	private final Histogram ttls = Histogram.ofNumbers(1, 24);
 
 	/**
-	 * Creates the metrics of a lessor.
-	 * @return all at 0
+	 * For how long the oldest expired lease has waited for its revocation, 0 for none.
 	 */
-	public static LeaseMetrics create() {
-		return new LeaseMetrics(new Counter(), new Counter(), new Counter(), new Counter(), Histogram.ofNumbers(1, 24),
-				new AtomicLong());
+	private final AtomicLong overdueNanos = new AtomicLong();
+
+	public Counter granted() {
+		return this.granted;
+	}
+
+	public Counter renewed() {
+		return this.renewed;
+	}
+
+	public Counter revoked() {
+		return this.revoked;
+	}
+
+	public Counter expired() {
+		return this.expired;
+	}
+
+	public Histogram ttls() {
+		return this.ttls;
+	}
+
+	public AtomicLong overdueNanos() {
+		return this.overdueNanos;
 	}
 
 	void register(MetricRegistry registry) {

@@ -2,19 +2,28 @@ package dev.kvserver.server.internal.support.metrics;
 
 /**
  * Metrics of the log on the disk.
- *
- * @param writes how long writing a batch takes
- * @param syncs how long making it durable takes
- * @param bytes the number of written bytes
  */
-public record LogMetrics(Histogram writes, Histogram syncs, Counter bytes) {
+public final class LogMetrics {
 
-	/**
-	 * Creates the metrics of a log.
-	 * @return all at 0
-	 */
-	public static LogMetrics create() {
-		return new LogMetrics(DurationHistograms.ofDisk(), DurationHistograms.ofDisk(), new Counter());
+	/** How long writing a batch takes. */
+	private final Histogram writes = DurationHistograms.ofDisk();
+
+	/** How long making it durable takes. */
+	private final Histogram syncs = DurationHistograms.ofDisk();
+
+	/** The number of written bytes. */
+	private final Counter bytes = new Counter();
+
+	public Histogram writes() {
+		return this.writes;
+	}
+
+	public Histogram syncs() {
+		return this.syncs;
+	}
+
+	public Counter bytes() {
+		return this.bytes;
 	}
 
 	void register(MetricRegistry registry) {

@@ -2,18 +2,27 @@ package dev.kvserver.server.internal.support.metrics;
 
 /**
  * Metrics of defragmentations and snapshots.
- *
- * @param defragmentations how long each took
- * @param defragmenting how many are running
- * @param snapshots how long each was open
- * @param snapshotsOpen how many are open
  */
-public record MaintenanceMetrics(Histogram defragmentations, Counter defragmenting, Histogram snapshots,
-		Counter snapshotsOpen) {
+public final class MaintenanceMetrics {
 
-	static MaintenanceMetrics create() {
-		return new MaintenanceMetrics(Histogram.ofSeconds(.1, 13), new Counter(), Histogram.ofSeconds(.01, 17),
-				new Counter());
+	/** How long each took. */
+	private final Histogram defragmentations = Histogram.ofSeconds(.1, 13);
+
+	/** How many are running. */
+	private final Counter defragmenting = new Counter();
+
+	/** How long each was open. */
+	private final Histogram snapshots = Histogram.ofSeconds(.01, 17);
+
+	/** How many are open. */
+	private final Counter snapshotsOpen = new Counter();
+
+	public Histogram snapshots() {
+		return this.snapshots;
+	}
+
+	public Counter snapshotsOpen() {
+		return this.snapshotsOpen;
 	}
 
 	/**

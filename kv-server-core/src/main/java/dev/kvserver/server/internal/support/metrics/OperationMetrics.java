@@ -2,17 +2,42 @@ package dev.kvserver.server.internal.support.metrics;
 
 /**
  * Metrics of operations on the store.
- *
- * @param ranges reads
- * @param puts puts
- * @param deletes deletes, each of a key or a range
- * @param txns transactions with more than one operation
- * @param putBytes the size of all keys and values that were put
  */
-public record OperationMetrics(Counter ranges, Counter puts, Counter deletes, Counter txns, Counter putBytes) {
+public final class OperationMetrics {
 
-	static OperationMetrics create() {
-		return new OperationMetrics(new Counter(), new Counter(), new Counter(), new Counter(), new Counter());
+	/** Reads. */
+	private final Counter ranges = new Counter();
+
+	/** Puts. */
+	private final Counter puts = new Counter();
+
+	/** Deletes, each of a key or a range. */
+	private final Counter deletes = new Counter();
+
+	/** Transactions with more than one operation. */
+	private final Counter txns = new Counter();
+
+	/** The size of all keys and values that were put. */
+	private final Counter putBytes = new Counter();
+
+	public Counter ranges() {
+		return this.ranges;
+	}
+
+	public Counter puts() {
+		return this.puts;
+	}
+
+	public Counter deletes() {
+		return this.deletes;
+	}
+
+	public Counter txns() {
+		return this.txns;
+	}
+
+	public Counter putBytes() {
+		return this.putBytes;
 	}
 
 	void register(MetricRegistry registry, WatchMetrics watches) {

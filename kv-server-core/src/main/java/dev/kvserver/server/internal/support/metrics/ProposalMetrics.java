@@ -4,20 +4,36 @@ import java.util.List;
 
 /**
  * Metrics of requests that are logged.
- *
- * @param requests how long each kind took from the proposal to the response
- * @param pending how many are pending
- * @param failed how many were not logged, because the server had stopped
  */
-public record ProposalMetrics(OutcomeHistograms requests, Counter pending, Counter failed) {
+public final class ProposalMetrics {
+
+	/** How long each kind took from the proposal to the response. */
+	private final OutcomeHistograms requests;
+
+	/** How many are pending. */
+	private final Counter pending = new Counter();
+
+	/** How many were not logged, because the server had stopped. */
+	private final Counter failed = new Counter();
 
 	/**
 	 * Creates the metrics of a log loop.
 	 * @param kinds the names of the kinds of requests, in the order of their numbers
-	 * @return all at 0
 	 */
-	public static ProposalMetrics create(List<String> kinds) {
-		return new ProposalMetrics(DurationHistograms.ofRequests(kinds), new Counter(), new Counter());
+	public ProposalMetrics(List<String> kinds) {
+		this.requests = DurationHistograms.ofRequests(kinds);
+	}
+
+	public OutcomeHistograms requests() {
+		return this.requests;
+	}
+
+	public Counter pending() {
+		return this.pending;
+	}
+
+	public Counter failed() {
+		return this.failed;
 	}
 
 	void register(MetricRegistry registry, StoreMetrics store) {

@@ -4,20 +4,35 @@ import dev.kvserver.server.internal.shared.report.MetricType;
 
 /**
  * Metrics of requests for the metrics.
- *
- * @param answered successful requests
- * @param failed requests that have failed
- * @param refused requests that were rejected because of overload
- * @param inFlight requests that are being processed
  */
-public record ScrapeMetrics(Counter answered, Counter failed, Counter refused, Counter inFlight) {
+public final class ScrapeMetrics {
 
-	/**
-	 * Creates the metrics.
-	 * @return all at 0
-	 */
-	public static ScrapeMetrics create() {
-		return new ScrapeMetrics(new Counter(), new Counter(), new Counter(), new Counter());
+	/** Successful requests. */
+	private final Counter answered = new Counter();
+
+	/** Requests that have failed. */
+	private final Counter failed = new Counter();
+
+	/** Requests that were rejected because of overload. */
+	private final Counter refused = new Counter();
+
+	/** Requests that are being processed. */
+	private final Counter inFlight = new Counter();
+
+	public Counter answered() {
+		return this.answered;
+	}
+
+	public Counter failed() {
+		return this.failed;
+	}
+
+	public Counter refused() {
+		return this.refused;
+	}
+
+	public Counter inFlight() {
+		return this.inFlight;
 	}
 
 	void register(MetricRegistry registry) {

@@ -6,38 +6,78 @@ import java.util.List;
  * Metrics of the store, by etcd's rules (etcd-contract section 5.1): reads and writes
  * include those in transactions and internal ones of requests; deletes are counted by
  * request and not by key; only transactions with more than one operation count.
- *
- * @param operations reads, puts and deletes
- * @param reads how long requests that only read take, see {@link #RANGE}
- * @param ranges how long reading the store takes, with name 0
- * @param slowReads slow reads
- * @param commits how long a write to the storage takes
- * @param hashes how long hashing the whole store takes
- * @param revisionHashes how long hashing the history takes
- * @param compaction removal of old revisions
- * @param maintenance defragmentation and snapshots
  */
-public record StoreMetrics(OperationMetrics operations, OutcomeHistograms reads, OutcomeHistograms ranges,
-		SlowRequests slowReads, Histogram commits, Histogram hashes, Histogram revisionHashes,
-		CompactionMetrics compaction, MaintenanceMetrics maintenance) {
+public final class StoreMetrics {
 
 	private static final List<String> READS = List.of("Range", "ReadonlyTxn");
 
-	/** The number of Range in {@link #reads()}. */
+	/** The number of Range in {@link #reads}. */
 	public static final int RANGE = 0;
 
-	/** The number of a transaction that only reads in {@link #reads()}. */
+	/** The number of a transaction that only reads in {@link #reads}. */
 	public static final int READONLY_TXN = 1;
 
-	/**
-	 * Creates the metrics of a store.
-	 * @return all at 0
-	 */
-	public static StoreMetrics create() {
-		return new StoreMetrics(OperationMetrics.create(), DurationHistograms.ofRequests(READS),
-				DurationHistograms.ofSteps(List.of("")), new SlowRequests("A request of kind"),
-				DurationHistograms.ofDisk(), Histogram.ofSeconds(.01, 15), Histogram.ofSeconds(.01, 15),
-				CompactionMetrics.create(), MaintenanceMetrics.create());
+	/** Reads, puts and deletes. */
+	private final OperationMetrics operations = new OperationMetrics();
+
+	/** How long requests that only read take, see {@link #RANGE}. */
+	private final OutcomeHistograms reads = DurationHistograms.ofRequests(READS);
+
+	/** How long reading the store takes, with name 0. */
+	private final OutcomeHistograms ranges = DurationHistograms.ofSteps(List.of(""));
+
+	/** Slow reads. */
+	private final SlowRequests slowReads = new SlowRequests("A request of kind");
+
+	/** How long a write to the storage takes. */
+	private final Histogram commits = DurationHistograms.ofDisk();
+
+	/** How long hashing the whole store takes. */
+	private final Histogram hashes = Histogram.ofSeconds(.01, 15);
+
+	/** How long hashing the history takes. */
+	private final Histogram revisionHashes = Histogram.ofSeconds(.01, 15);
+
+	/** Removal of old revisions. */
+	private final CompactionMetrics compaction = new CompactionMetrics();
+
+	/** Defragmentation and snapshots. */
+	private final MaintenanceMetrics maintenance = new MaintenanceMetrics();
+
+	public OperationMetrics operations() {
+		return this.operations;
+	}
+
+	public OutcomeHistograms reads() {
+		return this.reads;
+	}
+
+	public OutcomeHistograms ranges() {
+		return this.ranges;
+	}
+
+	public SlowRequests slowReads() {
+		return this.slowReads;
+	}
+
+	public Histogram commits() {
+		return this.commits;
+	}
+
+	public Histogram hashes() {
+		return this.hashes;
+	}
+
+	public Histogram revisionHashes() {
+		return this.revisionHashes;
+	}
+
+	public CompactionMetrics compaction() {
+		return this.compaction;
+	}
+
+	public MaintenanceMetrics maintenance() {
+		return this.maintenance;
 	}
 
 	/**

@@ -2,23 +2,34 @@ package dev.kvserver.server.internal.support.metrics;
 
 /**
  * Metrics of watches: how long it takes to pass responses to the network.
- *
- * @param events responses with events
- * @param perEvent the same, for each of their events
- * @param control other responses
- * @param progress checks for idle watchers
- * @param previousReads how often the previous value of an event was read
  */
-public record WatchMetrics(Histogram events, Histogram perEvent, Histogram control, Histogram progress,
-		Counter previousReads) {
+public final class WatchMetrics {
 
-	/**
-	 * Creates the metrics of a watch loop.
-	 * @return all at 0
-	 */
-	public static WatchMetrics create() {
-		return new WatchMetrics(DurationHistograms.ofDisk(), DurationHistograms.ofDisk(), DurationHistograms.ofDisk(),
-				DurationHistograms.ofDisk(), new Counter());
+	/** Responses with events. */
+	private final Histogram events = DurationHistograms.ofDisk();
+
+	/** The same, for each of their events. */
+	private final Histogram perEvent = DurationHistograms.ofDisk();
+
+	/** Other responses. */
+	private final Histogram control = DurationHistograms.ofDisk();
+
+	/** Checks for idle watchers. */
+	private final Histogram progress = DurationHistograms.ofDisk();
+
+	/** How often the previous value of an event was read. */
+	private final Counter previousReads = new Counter();
+
+	public Histogram control() {
+		return this.control;
+	}
+
+	public Histogram progress() {
+		return this.progress;
+	}
+
+	public Counter previousReads() {
+		return this.previousReads;
 	}
 
 	/**

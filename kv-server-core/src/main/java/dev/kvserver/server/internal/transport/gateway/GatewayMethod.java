@@ -29,21 +29,58 @@ import static java.util.Objects.requireNonNull;
  *
  * @param <Q> its request
  * @param <S> its response
- * @param definition the method, with its interceptors
- * @param descriptor its description in protobuf
- * @param maxBodyBytes the maximum size of a request
- * @param jobs the threads and the memory of the gateway
- * @param abandoned counts large requests that the service still has after their clients
- * have left
  */
-record GatewayMethod<Q, S>(ServerMethodDefinition<Q, S> definition, Descriptors.MethodDescriptor descriptor,
-		int maxBodyBytes, GatewayJobs jobs, MemoryBudget abandoned) implements HttpHandler {
+final class GatewayMethod<Q, S> implements HttpHandler {
 
 	/**
 	 * With this type and the header X-HTTP-Method-Override, Go's gateway ignores the
 	 * body.
 	 */
 	private static final String FORM = "application/x-www-form-urlencoded";
+
+	private final ServerMethodDefinition<Q, S> definition;
+
+	private final Descriptors.MethodDescriptor descriptor;
+
+	private final int maxBodyBytes;
+
+	private final GatewayJobs jobs;
+
+	private final MemoryBudget abandoned;
+
+	/**
+	 * Creates an instance.
+	 * @param definition the method, with its interceptors
+	 * @param descriptor its description in protobuf
+	 * @param maxBodyBytes the maximum size of a request
+	 * @param jobs the threads and the memory of the gateway
+	 * @param abandoned counts large requests that the service still has after their
+	 * clients have left
+	 */
+	GatewayMethod(ServerMethodDefinition<Q, S> definition, Descriptors.MethodDescriptor descriptor, int maxBodyBytes,
+			GatewayJobs jobs, MemoryBudget abandoned) {
+		this.definition = definition;
+		this.descriptor = descriptor;
+		this.maxBodyBytes = maxBodyBytes;
+		this.jobs = jobs;
+		this.abandoned = abandoned;
+	}
+
+	ServerMethodDefinition<Q, S> definition() {
+		return this.definition;
+	}
+
+	Descriptors.MethodDescriptor descriptor() {
+		return this.descriptor;
+	}
+
+	GatewayJobs jobs() {
+		return this.jobs;
+	}
+
+	MemoryBudget abandoned() {
+		return this.abandoned;
+	}
 
 	/** Returns the methods of services, except those without a description. */
 	static List<GatewayMethod<?, ?>> of(List<ServerServiceDefinition> services, int maxBodyBytes, GatewayJobs jobs) {

@@ -24,13 +24,22 @@ import org.jspecify.annotations.Nullable;
  * etcd's default allows every origin. That does not apply to the {@link WebPages}, which
  * a user does not expect other sites to reach.
  */
-record AccessCheck(HttpAccess access, boolean forPages) {
+final class AccessCheck {
 
 	private static final AsciiString FETCH_SITE = AsciiString.cached("sec-fetch-site");
 
 	private static final AsciiString FETCH_DESTINATION = AsciiString.cached("sec-fetch-dest");
 
 	private static final AsciiString FETCH_MODE = AsciiString.cached("sec-fetch-mode");
+
+	private final HttpAccess access;
+
+	private final boolean forPages;
+
+	AccessCheck(HttpAccess access, boolean forPages) {
+		this.access = access;
+		this.forPages = forPages;
+	}
 
 	/**
 	 * The response to a request for an unknown host; {@code null} if the host is allowed.

@@ -6,12 +6,27 @@ import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 /**
  * The body of a request of a client, with what is kept for that request.
- *
- * @param body the body
- * @param account counts memory until the stream or the connection ends; handlers release
- * what they add
  */
-public record AccountedBody(HttpBody body, MemoryAccount account) implements HttpBody {
+public final class AccountedBody implements HttpBody {
+
+	private final HttpBody body;
+
+	private final MemoryAccount account;
+
+	/**
+	 * Creates an instance.
+	 * @param body the body
+	 * @param account counts memory until the stream or the connection ends; handlers
+	 * release what they add
+	 */
+	public AccountedBody(HttpBody body, MemoryAccount account) {
+		this.body = body;
+		this.account = account;
+	}
+
+	public MemoryAccount account() {
+		return this.account;
+	}
 
 	@Override
 	public void read(Reader reader) {

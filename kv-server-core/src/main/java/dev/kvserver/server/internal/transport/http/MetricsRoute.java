@@ -20,7 +20,22 @@ import dev.kvserver.server.internal.support.metrics.TextFormat;
 /**
  * {@code /metrics}, for all methods (etcd-contract section 4.4).
  */
-public record MetricsRoute(MetricRegistry registry, ScrapeMetrics scrapes, boolean openMetrics, Executor executor) {
+public final class MetricsRoute {
+
+	private final MetricRegistry registry;
+
+	private final ScrapeMetrics scrapes;
+
+	private final boolean openMetrics;
+
+	private final Executor executor;
+
+	public MetricsRoute(MetricRegistry registry, ScrapeMetrics scrapes, boolean openMetrics, Executor executor) {
+		this.registry = registry;
+		this.scrapes = scrapes;
+		this.openMetrics = openMetrics;
+		this.executor = executor;
+	}
 
 	/**
 	 * Creates the route.

@@ -9,11 +9,30 @@ import dev.kvserver.server.extension.KvHttpResponse;
 
 /**
  * The server's own web pages, for which the rules of {@link AccessCheck} are stricter.
- *
- * @param files the files; the prefix is one name between slashes
- * @param api the calls of the pages, below that prefix
  */
-public record WebPages(HttpTree files, HttpTree api) {
+public final class WebPages {
+
+	private final HttpTree files;
+
+	private final HttpTree api;
+
+	/**
+	 * Creates an instance.
+	 * @param files the files; the prefix is one name between slashes
+	 * @param api the calls of the pages, below that prefix
+	 */
+	public WebPages(HttpTree files, HttpTree api) {
+		this.files = files;
+		this.api = api;
+	}
+
+	public HttpTree files() {
+		return this.files;
+	}
+
+	public HttpTree api() {
+		return this.api;
+	}
 
 	boolean contains(String path) {
 		return path.startsWith(this.files.prefix());

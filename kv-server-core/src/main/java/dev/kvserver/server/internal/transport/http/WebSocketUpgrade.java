@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * on are those of the proxy in front of etcd's gateway (etcd-contract section 4.2,
  * WebSocket). It also passes on the headers of a trace.
  */
-record WebSocketUpgrade(HttpRequest request) {
+final class WebSocketUpgrade {
 
 	/** The response to a client that sends a body with its request. */
 	static final KvHttpResponse TOO_EARLY = KvHttpResponse.error(400, "Bad Request");
@@ -41,6 +41,12 @@ record WebSocketUpgrade(HttpRequest request) {
 	private static final String KEY_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
 	private static final int KEY_BYTES = 16;
+
+	private final HttpRequest request;
+
+	WebSocketUpgrade(HttpRequest request) {
+		this.request = request;
+	}
 
 	static boolean isRequested(HttpRequest request) {
 		HttpHeaders headers = request.headers();

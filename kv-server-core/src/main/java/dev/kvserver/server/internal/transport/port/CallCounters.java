@@ -6,12 +6,34 @@ import io.grpc.MethodDescriptor;
 
 /**
  * The metrics of a method.
- *
- * @param calls the metrics of all calls
- * @param method the metrics of the method
- * @param type the type of the method
  */
-record CallCounters(CallMetrics calls, MethodMetrics method, MethodDescriptor.MethodType type) {
+final class CallCounters {
+
+	private final CallMetrics calls;
+
+	private final MethodMetrics method;
+
+	private final MethodDescriptor.MethodType type;
+
+	/**
+	 * Creates an instance.
+	 * @param calls the metrics of all calls
+	 * @param method the metrics of the method
+	 * @param type the type of the method
+	 */
+	CallCounters(CallMetrics calls, MethodMetrics method, MethodDescriptor.MethodType type) {
+		this.calls = calls;
+		this.method = method;
+		this.type = type;
+	}
+
+	CallMetrics calls() {
+		return this.calls;
+	}
+
+	MethodMetrics method() {
+		return this.method;
+	}
 
 	/**
 	 * Returns the metrics of a method. Like etcd, reports those of its own services

@@ -11,7 +11,13 @@ import io.grpc.ServerInterceptor;
  * Counts the calls of the JSON gateway, which etcd includes in its metrics. The port
  * counts its own calls. Thread-safe.
  */
-public record CallMetricsInterceptor(CallMetrics calls) implements ServerInterceptor {
+public final class CallMetricsInterceptor implements ServerInterceptor {
+
+	private final CallMetrics calls;
+
+	public CallMetricsInterceptor(CallMetrics calls) {
+		this.calls = calls;
+	}
 
 	@Override
 	public <Q, S> ServerCall.Listener<Q> interceptCall(ServerCall<Q, S> call, Metadata headers,

@@ -22,16 +22,44 @@ import dev.kvserver.server.internal.transport.http2.Http2Stream;
 /**
  * Creates the streams for the requests of an HTTP/2 connection. Confined to its event
  * loop, except for attributes and limits.
- *
- * @param methods the gRPC methods
- * @param messageBytesMax the maximum size of a message
- * @param attributes the attributes of each call
- * @param routes serves requests without the content type of gRPC; {@code null} to refuse
- * them
- * @param httpOptions the options of HTTP/1 connections
  */
-record GrpcConnection(GrpcMethods methods, int messageBytesMax, Attributes attributes, @Nullable HttpRoutes routes,
-		HttpOptions httpOptions) implements Http2Requests {
+final class GrpcConnection implements Http2Requests {
+
+	private final GrpcMethods methods;
+
+	private final int messageBytesMax;
+
+	private final Attributes attributes;
+
+	private final @Nullable HttpRoutes routes;
+
+	private final HttpOptions httpOptions;
+
+	/**
+	 * Creates an instance.
+	 * @param methods the gRPC methods
+	 * @param messageBytesMax the maximum size of a message
+	 * @param attributes the attributes of each call
+	 * @param routes serves requests without the content type of gRPC; {@code null} to
+	 * refuse them
+	 * @param httpOptions the options of HTTP/1 connections
+	 */
+	GrpcConnection(GrpcMethods methods, int messageBytesMax, Attributes attributes, @Nullable HttpRoutes routes,
+			HttpOptions httpOptions) {
+		this.methods = methods;
+		this.messageBytesMax = messageBytesMax;
+		this.attributes = attributes;
+		this.routes = routes;
+		this.httpOptions = httpOptions;
+	}
+
+	int messageBytesMax() {
+		return this.messageBytesMax;
+	}
+
+	Attributes attributes() {
+		return this.attributes;
+	}
 
 	/** The attributes of the calls of a connection. Without TLS, it has no session. */
 	static Attributes attributesOf(Channel channel, @Nullable SSLSession session) {

@@ -46,7 +46,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  * there is only TLS or only HTTP/1, the sniffer removes itself at once.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
-record PortServer(EventLoops loops, Connections connections, PortOptions options, @Nullable PortTls tls) {
+final class PortServer {
 
 	private static final Logger logger = LoggerFactory.getLogger(PortServer.class);
 
@@ -57,6 +57,21 @@ record PortServer(EventLoops loops, Connections connections, PortOptions options
 
 	/** What a handshake needs in addition, mainly for an incomplete message. */
 	private static final int HANDSHAKE_BYTES = 32 << 10;
+
+	private final EventLoops loops;
+
+	private final Connections connections;
+
+	private final PortOptions options;
+
+	private final @Nullable PortTls tls;
+
+	PortServer(EventLoops loops, Connections connections, PortOptions options, @Nullable PortTls tls) {
+		this.loops = loops;
+		this.connections = connections;
+		this.options = options;
+		this.tls = tls;
+	}
 
 	/**
 	 * Starts to listen. Blocks until the socket is open.

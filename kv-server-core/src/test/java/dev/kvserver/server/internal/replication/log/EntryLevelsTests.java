@@ -36,7 +36,7 @@ class EntryLevelsTests {
 		EntryLevels levels = new EntryLevels(List.of(new EntryLevels.Addition("put", 2, InternalRaftRequest::hasPut)));
 		AtomicInteger active = new AtomicInteger(1);
 		ProposalAdmission admission = new ProposalAdmission(LogLimits.DEFAULTS.withFormat(levels, active::get),
-				ProposalMetrics.create(RequestKind.names()));
+				new ProposalMetrics(RequestKind.names()));
 		List<Object> outcomes = new ArrayList<>();
 		Completion completion = Completion.of(outcomes::add, outcomes::add);
 		InternalRaftRequest put = InternalRaftRequest.newBuilder().setPut(PutRequest.getDefaultInstance()).build();

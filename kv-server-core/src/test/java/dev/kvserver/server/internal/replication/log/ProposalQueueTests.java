@@ -23,7 +23,7 @@ class ProposalQueueTests {
 
 	private static final int EACH = 10_000;
 
-	private static final ProposalMetrics METRICS = ProposalMetrics.create(RequestKind.names());
+	private static final ProposalMetrics METRICS = new ProposalMetrics(RequestKind.names());
 
 	@Test
 	void takesAllOldestFirst() {

@@ -197,7 +197,7 @@ class SnapshotStreamTests {
 		}
 		SnapshotMember member = new SnapshotMember(1, "m", List.of(), List.of(), "3.7.0", Build.CURRENT);
 		SnapshotStreams snapshots = new SnapshotStreams(this.storage, () -> member, this.executor, this.checks::add,
-				StoreMetrics.create().maintenance());
+				new StoreMetrics().maintenance());
 		MaintenanceGrpc.MaintenanceImplBase service = new MaintenanceGrpc.MaintenanceImplBase() {
 
 			@Override

@@ -26,7 +26,7 @@ class MetricsRouteTests {
 
 	private final MetricRegistry registry = new MetricRegistry();
 
-	private final ScrapeMetrics scrapes = ScrapeMetrics.create();
+	private final ScrapeMetrics scrapes = new ScrapeMetrics();
 
 	MetricsRouteTests() {
 		this.registry.gauge("a", "One.", () -> 1);

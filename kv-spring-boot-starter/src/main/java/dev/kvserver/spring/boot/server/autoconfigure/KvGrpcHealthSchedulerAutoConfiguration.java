@@ -33,7 +33,13 @@ import org.springframework.core.type.AnnotationMetadata;
 public final class KvGrpcHealthSchedulerAutoConfiguration {
 
 	/** Runs before the conditions of later auto-configurations are checked again. */
-	record SchedulerDisabler(Environment environment) implements ImportBeanDefinitionRegistrar {
+	static final class SchedulerDisabler implements ImportBeanDefinitionRegistrar {
+
+		private final Environment environment;
+
+		SchedulerDisabler(Environment environment) {
+			this.environment = environment;
+		}
 
 		@Override
 		public void registerBeanDefinitions(AnnotationMetadata metadata, BeanDefinitionRegistry registry) {

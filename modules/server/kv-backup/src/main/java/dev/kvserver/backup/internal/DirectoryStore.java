@@ -29,15 +29,23 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Objects as files. An upload is written beside its place, and then renamed.
- *
- * @param root the directory with all objects
  */
-record DirectoryStore(Path root) implements BackupStore {
+final class DirectoryStore implements BackupStore {
 
 	private static final String UNFINISHED = ".part";
 
 	/** Syncs in small steps, so as not to delay a write-ahead log on the same disk. */
 	private static final int SYNC_BYTES = 8 << 20;
+
+	private final Path root;
+
+	/**
+	 * Creates an instance.
+	 * @param root the directory with all objects
+	 */
+	DirectoryStore(Path root) {
+		this.root = root;
+	}
 
 	/** Creates no parents, since they may be on a volume that is not mounted. */
 	@Override

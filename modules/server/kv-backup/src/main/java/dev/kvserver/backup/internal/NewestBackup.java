@@ -21,13 +21,8 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * The newest backup of a server without data, as a snapshot file.
- *
- * @param file the file
- * @param name the name of the timeline
- * @param state its revision and time
- * @param workspace contains the file
  */
-record NewestBackup(Path file, String name, String state, Workspace workspace) implements BackupDriver.Fetched {
+final class NewestBackup implements BackupDriver.Fetched {
 
 	private static final Logger logger = LoggerFactory.getLogger(NewestBackup.class);
 
@@ -35,6 +30,43 @@ record NewestBackup(Path file, String name, String state, Workspace workspace) i
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
 	private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	private final Path file;
+
+	private final String name;
+
+	private final String state;
+
+	private final Workspace workspace;
+
+	/**
+	 * Creates an instance.
+	 * @param file the file
+	 * @param name the name of the timeline
+	 * @param state its revision and time
+	 * @param workspace contains the file
+	 */
+	NewestBackup(Path file, String name, String state, Workspace workspace) {
+		this.file = file;
+		this.name = name;
+		this.state = state;
+		this.workspace = workspace;
+	}
+
+	@Override
+	public Path file() {
+		return this.file;
+	}
+
+	@Override
+	public String name() {
+		return this.name;
+	}
+
+	@Override
+	public String state() {
+		return this.state;
+	}
 
 	/** See {@link BackupDriver#fetch}. */
 	static @Nullable NewestBackup fetch(BackupOptions options, BackupOwner owner) {

@@ -18,15 +18,32 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes what a {@link RetentionPlan} gives up. Of other timelines, it only considers
  * those whose data the own one continues.
- *
- * @param repository the location
- * @param archiver the writer of the manifest
- * @param now the present time
- * @param options the retention, and the interval of snapshots
  */
-record Retention(Repository repository, Archiver archiver, Instant now, BackupOptions options) {
+final class Retention {
 
 	private static final Logger logger = LoggerFactory.getLogger(Retention.class);
+
+	private final Repository repository;
+
+	private final Archiver archiver;
+
+	private final Instant now;
+
+	private final BackupOptions options;
+
+	/**
+	 * Creates an instance.
+	 * @param repository the location
+	 * @param archiver the writer of the manifest
+	 * @param now the present time
+	 * @param options the retention, and the interval of snapshots
+	 */
+	Retention(Repository repository, Archiver archiver, Instant now, BackupOptions options) {
+		this.repository = repository;
+		this.archiver = archiver;
+		this.now = now;
+		this.options = options;
+	}
 
 	/** Blocks. A location that forbids deletion only gets a warning. */
 	void apply(Manifest own) throws IOException {

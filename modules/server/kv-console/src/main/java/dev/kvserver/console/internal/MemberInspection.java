@@ -41,20 +41,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * The responses of the service Inspect that concern a member instead of keys. The service
  * adds the state of the backups.
- *
- * @param options the options of the server
- * @param engine the engine of the member
- * @param clientUrls returns the URLs that the member advertises
- * @param cluster returns {@code null} without autopilot
  */
-record MemberInspection(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
-		Supplier<@Nullable KvClusterStatus> cluster) {
+final class MemberInspection {
 
 	private static final int BUSY_MAX = 50;
 
 	private static final int SLOW_MAX = 50;
 
 	private static final int WATCHERS_MAX = 200;
+
+	private final KvServerOptions options;
+
+	private final Engine engine;
+
+	private final Supplier<List<String>> clientUrls;
+
+	private final Supplier<@Nullable KvClusterStatus> cluster;
+
+	/**
+	 * Creates an instance.
+	 * @param options the options of the server
+	 * @param engine the engine of the member
+	 * @param clientUrls returns the URLs that the member advertises
+	 * @param cluster returns {@code null} without autopilot
+	 */
+	MemberInspection(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
+			Supplier<@Nullable KvClusterStatus> cluster) {
+		this.options = options;
+		this.engine = engine;
+		this.clientUrls = clientUrls;
+		this.cluster = cluster;
+	}
 
 	OverviewResponse.Builder overview(CallerRanges caller) {
 		KvServerStatus status = StatusReader.read(this.engine, this.options, this.clientUrls.get());

@@ -24,7 +24,16 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
  * A call of {@code etcd backup}. The result goes to the standard output, the progress and
  * errors to the standard error.
  */
-record BackupCommand(BackupArguments arguments, CommandProgress progress) {
+final class BackupCommand {
+
+	private final BackupArguments arguments;
+
+	private final CommandProgress progress;
+
+	BackupCommand(BackupArguments arguments, CommandProgress progress) {
+		this.arguments = arguments;
+		this.progress = progress;
+	}
 
 	/** Takes the arguments after {@code backup}, and returns the exit code. */
 	static int run(List<String> arguments, Map<String, String> environment, OutputStream output, OutputStream errors) {

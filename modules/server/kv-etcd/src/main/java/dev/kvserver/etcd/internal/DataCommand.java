@@ -21,7 +21,7 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
 import static dev.kvserver.etcd.internal.BackupOutput.row;
 
 /** A call of {@code etcd data}. */
-record DataCommand(SubcommandArguments arguments) {
+final class DataCommand {
 
 	private static final String HELP = """
 			Usage:
@@ -47,6 +47,12 @@ record DataCommand(SubcommandArguments arguments) {
 
 	private static final Map<String, Set<String>> OF_COMMAND = Map.of("list", Set.of(), "snapshot",
 			Set.of("set-aside", "output"));
+
+	private final SubcommandArguments arguments;
+
+	DataCommand(SubcommandArguments arguments) {
+		this.arguments = arguments;
+	}
 
 	/** Takes the arguments after {@code data}, and returns the exit code. */
 	static int run(List<String> arguments, Map<String, String> environment, OutputStream output, OutputStream errors) {

@@ -26,11 +26,22 @@ import dev.kvserver.server.options.StoreOptions;
  * Restores a backup as the data of a single server. A server without ports imports it
  * into a temporary directory, which becomes {@code member} when it is complete. That is
  * inside the data directory, since this can be the root of a volume.
- *
- * @param target the data directory
- * @param progress follows the restore
  */
-record DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
+final class DirectoryRestore {
+
+	private final EtcdDirectories target;
+
+	private final CommandProgress progress;
+
+	/**
+	 * Creates an instance.
+	 * @param target the data directory
+	 * @param progress follows the restore
+	 */
+	DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
+		this.target = target;
+		this.progress = progress;
+	}
 
 	RestoredState restore(Backups backups, RestorePoint point) throws FlagException {
 		Path directory = this.target.directory();

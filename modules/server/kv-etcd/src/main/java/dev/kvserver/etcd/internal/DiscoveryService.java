@@ -24,15 +24,26 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the other members of a new cluster in the store of an existing one, with the keys
  * that etcd uses. Each member registers there, and waits for the others.
- *
- * @param client the client of the existing cluster
- * @param cluster the prefix of the keys of the new cluster
  */
-record DiscoveryService(KvClient client, String cluster) {
+final class DiscoveryService {
 
 	private static final Logger logger = LoggerFactory.getLogger(DiscoveryService.class);
 
 	private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+	private final KvClient client;
+
+	private final String cluster;
+
+	/**
+	 * Creates an instance.
+	 * @param client the client of the existing cluster
+	 * @param cluster the prefix of the keys of the new cluster
+	 */
+	DiscoveryService(KvClient client, String cluster) {
+		this.client = client;
+		this.cluster = cluster;
+	}
 
 	/**
 	 * Registers this member, and waits until the cluster is complete. Repeats requests

@@ -20,13 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A call of the command, which results in a running server or an exit code.
- *
- * @param arguments the arguments, without the name of the command
- * @param environment the environment variables
- * @param out the standard output
- * @param err the standard error
  */
-record EtcdCommand(List<String> arguments, Map<String, String> environment, OutputStream out, OutputStream err) {
+final class EtcdCommand {
 
 	/** Returned instead of an exit code if the server is running. */
 	static final int RUNNING = -1;
@@ -39,6 +34,28 @@ record EtcdCommand(List<String> arguments, Map<String, String> environment, Outp
 	static final int FAILED = 1;
 
 	static final int USAGE_ERROR = 2;
+
+	private final List<String> arguments;
+
+	private final Map<String, String> environment;
+
+	private final OutputStream out;
+
+	private final OutputStream err;
+
+	/**
+	 * Creates an instance.
+	 * @param arguments the arguments, without the name of the command
+	 * @param environment the environment variables
+	 * @param out the standard output
+	 * @param err the standard error
+	 */
+	EtcdCommand(List<String> arguments, Map<String, String> environment, OutputStream out, OutputStream err) {
+		this.arguments = arguments;
+		this.environment = environment;
+		this.out = out;
+		this.err = err;
+	}
 
 	/**
 	 * Runs the command.

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Rejects invalid combinations of flags, in the order and with the messages of etcd. The
  * log must be configured before.
  */
-record FlagChecks(FlagValues values) {
+final class FlagChecks {
 
 	private static final Logger logger = LoggerFactory.getLogger(FlagChecks.class);
 
@@ -27,6 +27,12 @@ record FlagChecks(FlagValues values) {
 			+ "explicitly";
 
 	private static final long ELECTION_MILLIS_MAX = 50_000;
+
+	private final FlagValues values;
+
+	FlagChecks(FlagValues values) {
+		this.values = values;
+	}
 
 	/**
 	 * Checks all flags.

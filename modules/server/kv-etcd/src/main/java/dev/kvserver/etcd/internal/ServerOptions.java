@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Converts etcd's flags to the options of the server, and lists those that set none. */
-record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
+final class ServerOptions {
 
 	/**
 	 * The release of etcd that this command replaces.
@@ -56,6 +56,15 @@ record ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
 
 	/** The pause of etcd if the flag is 0, which is its default. */
 	private static final Duration COMPACTION_PAUSE_DEFAULT = Duration.ofMillis(10);
+
+	private final FlagValues values;
+
+	private final @Nullable EtcdDirectories directories;
+
+	ServerOptions(FlagValues values, @Nullable EtcdDirectories directories) {
+		this.values = values;
+		this.directories = directories;
+	}
 
 	/**
 	 * Creates the options.

@@ -25,16 +25,33 @@ import org.slf4j.LoggerFactory;
 /**
  * Converts etcd's flags for TLS. There are two sets of them, for clients and for other
  * members.
- *
- * @param values the flags, checked
- * @param side the set of flags to read
- * @param directory the data directory, for certificates that the server creates;
- * {@code null} to keep them in memory
- * @param ciphers the cipher suites, checked
  */
-record TlsFlags(FlagValues values, Side side, @Nullable Path directory, List<String> ciphers) {
+final class TlsFlags {
 
 	private static final Logger logger = LoggerFactory.getLogger(TlsFlags.class);
+
+	private final FlagValues values;
+
+	private final Side side;
+
+	private final @Nullable Path directory;
+
+	private final List<String> ciphers;
+
+	/**
+	 * Creates an instance.
+	 * @param values the flags, checked
+	 * @param side the set of flags to read
+	 * @param directory the data directory, for certificates that the server creates;
+	 * {@code null} to keep them in memory
+	 * @param ciphers the cipher suites, checked
+	 */
+	TlsFlags(FlagValues values, Side side, @Nullable Path directory, List<String> ciphers) {
+		this.values = values;
+		this.side = side;
+		this.directory = directory;
+		this.ciphers = ciphers;
+	}
 
 	private static TlsFlags of(FlagValues values, Side side, @Nullable Path directory) throws FlagException {
 		List<String> ciphers = values.isSet(EtcdFlag.CIPHER_SUITES) ? values.texts(EtcdFlag.CIPHER_SUITES) : List.of();

@@ -124,7 +124,23 @@ final class EntryMemory {
 
 	}
 
-	private record Proposed(AtomicLong sum, long bytes, Closure failed) implements Closure {
+	private static final class Proposed implements Closure {
+
+		private final AtomicLong sum;
+
+		private final long bytes;
+
+		private final Closure failed;
+
+		Proposed(AtomicLong sum, long bytes, Closure failed) {
+			this.sum = sum;
+			this.bytes = bytes;
+			this.failed = failed;
+		}
+
+		long bytes() {
+			return this.bytes;
+		}
 
 		@Override
 		public void run(Status status) {

@@ -11,10 +11,18 @@ import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
 /**
  * The persistent storage of SOFAJRaft.
- *
- * @param files the log, the vote and the snapshots
  */
-record JRaftStorage(MemberFiles files) implements JRaftServiceFactory {
+final class JRaftStorage implements JRaftServiceFactory {
+
+	private final MemberFiles files;
+
+	/**
+	 * Creates an instance.
+	 * @param files the log, the vote and the snapshots
+	 */
+	JRaftStorage(MemberFiles files) {
+		this.files = files;
+	}
 
 	@Override
 	public LogStorage createLogStorage(String uri, RaftOptions options) {

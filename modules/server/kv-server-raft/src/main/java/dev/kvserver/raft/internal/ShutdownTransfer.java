@@ -12,15 +12,32 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
 /**
  * Transfers the leadership of a member that stops to the one with most of the log, so
  * that the others need not wait for an election.
- *
- * @param node the Raft node of the leader
- * @param peers the connections to other members
- * @param memberId the id of the leader
- * @param timeout the maximum time to wait
  */
-record ShutdownTransfer(JRaftNode node, Peers peers, long memberId, Duration timeout) {
+final class ShutdownTransfer {
 
 	private static final int POLL_MILLIS = 10;
+
+	private final JRaftNode node;
+
+	private final Peers peers;
+
+	private final long memberId;
+
+	private final Duration timeout;
+
+	/**
+	 * Creates an instance.
+	 * @param node the Raft node of the leader
+	 * @param peers the connections to other members
+	 * @param memberId the id of the leader
+	 * @param timeout the maximum time to wait
+	 */
+	ShutdownTransfer(JRaftNode node, Peers peers, long memberId, Duration timeout) {
+		this.node = node;
+		this.peers = peers;
+		this.memberId = memberId;
+		this.timeout = timeout;
+	}
 
 	/**
 	 * Waits until the new leader has committed an entry, which is faster while this

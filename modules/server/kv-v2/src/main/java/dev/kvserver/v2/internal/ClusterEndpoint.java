@@ -28,7 +28,7 @@ import dev.kvserver.server.extension.KvHttpResponse;
 import io.grpc.StatusRuntimeException;
 
 /** The members, and the statistics that name the leader. */
-record ClusterEndpoint(KvHttpRequest request, UserCalls caller) {
+final class ClusterEndpoint {
 
 	private static final Gson GSON = new Gson();
 
@@ -37,6 +37,15 @@ record ClusterEndpoint(KvHttpRequest request, UserCalls caller) {
 	/** These are not measured, but clients expect the fields. */
 	private static final Map<String, Object> FOLLOWER = Map.of("counts", Map.of("success", 0, "fail", 0), "latency",
 			Map.of("current", 0, "average", 0, "standardDeviation", 0, "minimum", 0, "maximum", 0));
+
+	private final KvHttpRequest request;
+
+	private final UserCalls caller;
+
+	ClusterEndpoint(KvHttpRequest request, UserCalls caller) {
+		this.request = request;
+		this.caller = caller;
+	}
 
 	KvHttpResponse machines() {
 		Replies.requireMethod(this.request, "GET", "HEAD");

@@ -101,7 +101,13 @@ final class InterceptorInstaller
 
 	}
 
-	private record NamedManager(CacheManager manager) implements CacheManager {
+	private static final class NamedManager implements CacheManager {
+
+		private final CacheManager manager;
+
+		NamedManager(CacheManager manager) {
+			this.manager = manager;
+		}
 
 		@Override
 		public @Nullable Cache getCache(String name) {

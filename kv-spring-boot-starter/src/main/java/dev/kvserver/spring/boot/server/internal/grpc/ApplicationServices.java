@@ -35,16 +35,30 @@ import org.springframework.grpc.server.service.GrpcServiceSpec;
 /**
  * The application's gRPC services that the client port serves. Spring gRPC discovers and
  * configures them, as for the application's own server.
- *
- * @param context contains the services
- * @param wanted names of beans, or {@code *} for all
- * @param properties contain the denied methods, which must exist
  */
-public record ApplicationServices(ApplicationContext context, List<String> wanted, InterceptorProperties properties) {
+public final class ApplicationServices {
 
 	private static final String PROPERTY = "kv.server.grpc.services";
 
 	private static final String ALL = "*";
+
+	private final ApplicationContext context;
+
+	private final List<String> wanted;
+
+	private final InterceptorProperties properties;
+
+	/**
+	 * Creates an instance.
+	 * @param context contains the services
+	 * @param wanted names of beans, or {@code *} for all
+	 * @param properties contain the denied methods, which must exist
+	 */
+	public ApplicationServices(ApplicationContext context, List<String> wanted, InterceptorProperties properties) {
+		this.context = context;
+		this.wanted = wanted;
+		this.properties = properties;
+	}
 
 	/**
 	 * Creates the services.

@@ -76,7 +76,13 @@ final class SecurityGuards {
 	 * {@code etcdserverpb.*} does not match their methods. So their callers also need the
 	 * permission for the method of the KV service that they use.
 	 */
-	private record KvMethodRules(ServerInterceptor security) implements KvBuiltInInterceptor {
+	private static final class KvMethodRules implements KvBuiltInInterceptor {
+
+		private final ServerInterceptor security;
+
+		KvMethodRules(ServerInterceptor security) {
+			this.security = security;
+		}
 
 		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

@@ -14,15 +14,30 @@ import org.springframework.util.ClassUtils;
 /**
  * The v2 API of a server, without types of the module {@code kv-v2}, which an application
  * can exclude.
- *
- * @param apis what the server needs; empty if the API is disabled
- * @param onClose ends it
  */
-public record V2Setup(List<KvHttpApi> apis, Runnable onClose) implements AutoCloseable {
+public final class V2Setup implements AutoCloseable {
 
 	public static final String API_CLASS = "dev.kvserver.v2.internal.KvV2Api";
 
 	private static final String ENABLED = "kv.server.v2.enabled";
+
+	private final List<KvHttpApi> apis;
+
+	private final Runnable onClose;
+
+	/**
+	 * Creates an instance.
+	 * @param apis what the server needs; empty if the API is disabled
+	 * @param onClose ends it
+	 */
+	public V2Setup(List<KvHttpApi> apis, Runnable onClose) {
+		this.apis = apis;
+		this.onClose = onClose;
+	}
+
+	public List<KvHttpApi> apis() {
+		return this.apis;
+	}
 
 	/** Creates the v2 API if the properties enable it. */
 	public static V2Setup of(V2Properties properties, KvServer server, @Nullable ClassLoader loader) {

@@ -23,14 +23,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * The defaults of a server that runs in a pod of Kubernetes.
- *
- * @param kubernetes whether this process runs in a pod
- * @param clusters returns whether the server can be a member of a cluster; searches the
- * class path
- * @param host returns the host name, fully qualified if possible; may block
- * @param volume where a volume for the data is mounted, if there is one
  */
-public record PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, Path volume) {
+public final class PodDefaults {
 
 	static final Path VOLUME = Path.of("/var/lib/kv");
 
@@ -45,6 +39,29 @@ public record PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier
 	private static final Pattern HOST = Pattern.compile("[^.]+-\\d+\\.(?<service>[^.]+\\.[^.]+\\.svc\\..+)");
 
 	private static final Log logger = LogFactory.getLog(PodDefaults.class);
+
+	private final boolean kubernetes;
+
+	private final BooleanSupplier clusters;
+
+	private final Supplier<String> host;
+
+	private final Path volume;
+
+	/**
+	 * Creates an instance.
+	 * @param kubernetes whether this process runs in a pod
+	 * @param clusters returns whether the server can be a member of a cluster; searches
+	 * the class path
+	 * @param host returns the host name, fully qualified if possible; may block
+	 * @param volume where a volume for the data is mounted, if there is one
+	 */
+	public PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, Path volume) {
+		this.kubernetes = kubernetes;
+		this.clusters = clusters;
+		this.host = host;
+		this.volume = volume;
+	}
 
 	/** Returns the pod of this process, which may be an ordinary machine. */
 	public static PodDefaults current() {

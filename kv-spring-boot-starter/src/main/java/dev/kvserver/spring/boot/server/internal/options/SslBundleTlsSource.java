@@ -14,7 +14,20 @@ import org.springframework.core.NestedExceptionUtils;
 /**
  * Loads the server's keys and certificates from an SSL bundle.
  */
-record SslBundleTlsSource(SslBundles bundles, String name) implements TlsSource {
+final class SslBundleTlsSource implements TlsSource {
+
+	private final SslBundles bundles;
+
+	private final String name;
+
+	SslBundleTlsSource(SslBundles bundles, String name) {
+		this.bundles = bundles;
+		this.name = name;
+	}
+
+	String name() {
+		return this.name;
+	}
 
 	/**
 	 * Loads the current content of the bundle.
@@ -53,6 +66,11 @@ record SslBundleTlsSource(SslBundles bundles, String name) implements TlsSource 
 
 	private static List<String> list(String @Nullable [] values) {
 		return (values != null) ? List.of(values) : List.of();
+	}
+
+	@Override
+	public String toString() {
+		return "SSL bundle '" + this.name + "'";
 	}
 
 }

@@ -64,7 +64,7 @@ final class DatabaseLoop implements Agent {
 
 	private final RoundBackoff backoff;
 
-	private final LogMetrics appends = LogMetrics.create();
+	private final LogMetrics appends = new LogMetrics();
 
 	/** Whether the last round has reached the end of the log. Only then is a row sent. */
 	private boolean caughtUp;

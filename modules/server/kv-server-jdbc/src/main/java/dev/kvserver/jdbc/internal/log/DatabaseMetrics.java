@@ -9,16 +9,35 @@ import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 /**
  * The metrics about the database. They belong to the server, so they also count what an
  * earlier engine has met.
- *
- * @param statements the round trips to the database
- * @param failures the rounds that have failed
- * @param snapshotFailures the failed attempts to write a snapshot or to delete the log
- * @param losses how often the database was found to have gone back
  */
-public record DatabaseMetrics(Counter statements, Counter failures, Counter snapshotFailures, Counter losses) {
+public final class DatabaseMetrics {
 
-	public DatabaseMetrics() {
-		this(new Counter(), new Counter(), new Counter(), new Counter());
+	/** The round trips to the database. */
+	private final Counter statements = new Counter();
+
+	/** The rounds that have failed. */
+	private final Counter failures = new Counter();
+
+	/** The failed attempts to write a snapshot or to delete the log. */
+	private final Counter snapshotFailures = new Counter();
+
+	/** How often the database was found to have gone back. */
+	private final Counter losses = new Counter();
+
+	public Counter statements() {
+		return this.statements;
+	}
+
+	public Counter failures() {
+		return this.failures;
+	}
+
+	public Counter snapshotFailures() {
+		return this.snapshotFailures;
+	}
+
+	public Counter losses() {
+		return this.losses;
 	}
 
 	/** Adds the metrics to those of an engine. */

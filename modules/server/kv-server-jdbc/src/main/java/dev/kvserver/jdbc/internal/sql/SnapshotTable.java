@@ -25,11 +25,17 @@ import dev.kvserver.server.internal.store.storage.Storage;
  * row is in the log, which rules out one of a history that the database has lost. All
  * methods block.
  */
-public record SnapshotTable(DatabaseConnection connection) {
+public final class SnapshotTable {
 
 	private static final int PART_BYTES = 1 << 20;
 
 	private static final int DELETED_ROWS_MAX = 10_000;
+
+	private final DatabaseConnection connection;
+
+	public SnapshotTable(DatabaseConnection connection) {
+		this.connection = connection;
+	}
 
 	/**
 	 * Writes a snapshot.

@@ -25,7 +25,7 @@ import static java.util.Objects.requireNonNull;
  * The schema, and the row that says whose store the tables have. Several instances can
  * create both at the same time. All methods block.
  */
-public record StoreTable(DatabaseConnection connection) {
+public final class StoreTable {
 
 	private static final Logger logger = LoggerFactory.getLogger(StoreTable.class);
 
@@ -36,6 +36,12 @@ public record StoreTable(DatabaseConnection connection) {
 
 	/** The beginning of the states for a violated constraint. */
 	private static final String CONSTRAINT = "23";
+
+	private final DatabaseConnection connection;
+
+	public StoreTable(DatabaseConnection connection) {
+		this.connection = connection;
+	}
 
 	/**
 	 * Whether a store was created in a database, which this does not change.

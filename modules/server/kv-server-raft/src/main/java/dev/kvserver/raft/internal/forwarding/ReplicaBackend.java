@@ -69,7 +69,7 @@ public final class ReplicaBackend implements PortBackend {
 
 	private final HealthMetrics checks = new HealthMetrics();
 
-	private final ScrapeMetrics scrapes = ScrapeMetrics.create();
+	private final ScrapeMetrics scrapes = new ScrapeMetrics();
 
 	private final MetricRegistry metrics = new MetricRegistry();
 

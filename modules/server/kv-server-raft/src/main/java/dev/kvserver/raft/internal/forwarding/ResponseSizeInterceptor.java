@@ -65,7 +65,16 @@ final class ResponseSizeInterceptor implements ServerInterceptor {
 	}
 
 	/** The port cancels the context of a call when it has been sent, or has failed. */
-	private record Tracker(CallMemoryTracker port, Context context) implements CallMemoryTracker {
+	private static final class Tracker implements CallMemoryTracker {
+
+		private final CallMemoryTracker port;
+
+		private final Context context;
+
+		Tracker(CallMemoryTracker port, Context context) {
+			this.port = port;
+			this.context = context;
+		}
 
 		@Override
 		public void hold(ResponseMemory taken) {

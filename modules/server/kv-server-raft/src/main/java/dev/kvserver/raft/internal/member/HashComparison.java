@@ -22,15 +22,32 @@ import org.slf4j.Logger;
 /**
  * Compares the data of other members with that of this one, which is the leader. If a
  * member has other data, it raises the CORRUPT alarm, as etcd does.
- *
- * @param store the data of this member
- * @param alarms the active alarms
- * @param proposer proposes the alarm
- * @param jobs computes hashes, which can take minutes
  */
-public record HashComparison(MvccStore store, AlarmStore alarms, Proposer proposer, Executor jobs) {
+public final class HashComparison {
 
 	private static final Logger logger = LimitedLogger.getLogger(HashComparison.class);
+
+	private final MvccStore store;
+
+	private final AlarmStore alarms;
+
+	private final Proposer proposer;
+
+	private final Executor jobs;
+
+	/**
+	 * Creates an instance.
+	 * @param store the data of this member
+	 * @param alarms the active alarms
+	 * @param proposer proposes the alarm
+	 * @param jobs computes hashes, which can take minutes
+	 */
+	public HashComparison(MvccStore store, AlarmStore alarms, Proposer proposer, Executor jobs) {
+		this.store = store;
+		this.alarms = alarms;
+		this.proposer = proposer;
+		this.jobs = jobs;
+	}
 
 	/**
 	 * Compares a hash. This member must have applied all entries that the other one had

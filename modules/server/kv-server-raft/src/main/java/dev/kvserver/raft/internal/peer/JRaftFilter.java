@@ -115,7 +115,16 @@ public final class JRaftFilter {
 		return heartbeat ? new HeartbeatCallback(callback, this.heartbeats) : callback;
 	}
 
-	private record HeartbeatCallback(InvokeCallback callback, ReadWriteLock locks) implements InvokeCallback {
+	private static final class HeartbeatCallback implements InvokeCallback {
+
+		private final InvokeCallback callback;
+
+		private final ReadWriteLock locks;
+
+		HeartbeatCallback(InvokeCallback callback, ReadWriteLock locks) {
+			this.callback = callback;
+			this.locks = locks;
+		}
 
 		@Override
 		public void complete(@Nullable Object result, @Nullable Throwable failure) {

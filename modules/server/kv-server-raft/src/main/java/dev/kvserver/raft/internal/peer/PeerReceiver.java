@@ -11,20 +11,74 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 
 /**
  * The handlers for requests of other members.
- *
- * @param self the identity of this member
- * @param version the version of this member
- * @param process a random number that no other process has
- * @param removed whether the member with an id was removed from the cluster
- * @param requests processes messages
- * @param snapshots sends the whole state; may block
- * @param peers the connections of this member to the others
  */
-public record PeerReceiver(MemberIdentity self, String version, long process, LongPredicate removed,
-		PeerRequests requests, Consumer<SnapshotSink> snapshots, Peers peers) {
+public final class PeerReceiver {
 
 	private static final ErrorResponse ONE_WAY = PeerRequests
 		.error(new Status(RaftError.EHOSTDOWN, "this member cannot send requests to the sender"));
+
+	private final MemberIdentity self;
+
+	private final String version;
+
+	private final long process;
+
+	private final LongPredicate removed;
+
+	private final PeerRequests requests;
+
+	private final Consumer<SnapshotSink> snapshots;
+
+	private final Peers peers;
+
+	/**
+	 * Creates an instance.
+	 * @param self the identity of this member
+	 * @param version the version of this member
+	 * @param process a random number that no other process has
+	 * @param removed whether the member with an id was removed from the cluster
+	 * @param requests processes messages
+	 * @param snapshots sends the whole state; may block
+	 * @param peers the connections of this member to the others
+	 */
+	public PeerReceiver(MemberIdentity self, String version, long process, LongPredicate removed, PeerRequests requests,
+			Consumer<SnapshotSink> snapshots, Peers peers) {
+		this.self = self;
+		this.version = version;
+		this.process = process;
+		this.removed = removed;
+		this.requests = requests;
+		this.snapshots = snapshots;
+		this.peers = peers;
+	}
+
+	public MemberIdentity self() {
+		return this.self;
+	}
+
+	public String version() {
+		return this.version;
+	}
+
+	public long process() {
+		return this.process;
+	}
+
+	public LongPredicate removed() {
+		return this.removed;
+	}
+
+	public PeerRequests requests() {
+		return this.requests;
+	}
+
+	public Consumer<SnapshotSink> snapshots() {
+		return this.snapshots;
+	}
+
+	public Peers peers() {
+		return this.peers;
+	}
 
 	/**
 	 * Processes a message. This member neither elects nor follows one that takes none of

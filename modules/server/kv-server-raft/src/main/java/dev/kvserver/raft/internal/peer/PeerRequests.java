@@ -246,7 +246,16 @@ public final class PeerRequests {
 
 	}
 
-	private record Reply(PeerReplies to, long id) implements RpcContext, Completion {
+	private static final class Reply implements RpcContext, Completion {
+
+		private final PeerReplies to;
+
+		private final long id;
+
+		Reply(PeerReplies to, long id) {
+			this.to = to;
+			this.id = id;
+		}
 
 		@Override
 		public void sendResponse(Object response) {

@@ -15,7 +15,16 @@ import dev.kvserver.server.internal.replication.log.Completion;
 /**
  * A pending call to the leader. The kinds of requests and errors are sent by their names.
  */
-record PendingLeaderCall(LeaderCall call, Completion completion) implements PeerCallback {
+final class PendingLeaderCall implements PeerCallback {
+
+	private final LeaderCall call;
+
+	private final Completion completion;
+
+	PendingLeaderCall(LeaderCall call, Completion completion) {
+		this.call = call;
+		this.completion = completion;
+	}
 
 	static Any request(LeaderCall call, Message request) {
 		return Any.newBuilder().setTypeUrl(call.name()).setValue(request.toByteString()).build();

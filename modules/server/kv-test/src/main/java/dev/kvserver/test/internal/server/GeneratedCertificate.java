@@ -10,10 +10,22 @@ import dev.kvserver.server.internal.shared.tls.SelfSigned;
 
 /**
  * A self-signed certificate for the loopback interface, and its key.
- *
- * @param directory the temporary directory with both files
  */
-record GeneratedCertificate(Path directory) {
+final class GeneratedCertificate {
+
+	private final Path directory;
+
+	/**
+	 * Creates an instance.
+	 * @param directory the temporary directory with both files
+	 */
+	GeneratedCertificate(Path directory) {
+		this.directory = directory;
+	}
+
+	Path directory() {
+		return this.directory;
+	}
 
 	static GeneratedCertificate create() throws IOException {
 		GeneratedCertificate created = new GeneratedCertificate(Files.createTempDirectory("kv-test-tls"));

@@ -131,7 +131,13 @@ public final class KvCoordinationAutoConfiguration {
 	}
 
 	/** Calls all listeners of the application. */
-	private record LockListeners(List<KvLockListener> all) implements KvLockListener {
+	private static final class LockListeners implements KvLockListener {
+
+		private final List<KvLockListener> all;
+
+		LockListeners(List<KvLockListener> all) {
+			this.all = all;
+		}
 
 		@Override
 		public void onAcquired(String name, Duration waited) {

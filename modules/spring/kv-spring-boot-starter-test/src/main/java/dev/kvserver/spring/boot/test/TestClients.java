@@ -9,11 +9,22 @@ import dev.kvserver.client.KvClientBuilder;
 /**
  * Configures clients to use the clock of the test, and to run their tasks in the scope of
  * the test that has caused them. Thread-safe.
- *
- * @param scopes the scopes of the tests
- * @param clock the clock of the server
  */
-record TestClients(TestScopes scopes, Clock clock) {
+final class TestClients {
+
+	private final TestScopes scopes;
+
+	private final Clock clock;
+
+	/**
+	 * Creates an instance.
+	 * @param scopes the scopes of the tests
+	 * @param clock the clock of the server
+	 */
+	TestClients(TestScopes scopes, Clock clock) {
+		this.scopes = scopes;
+		this.clock = clock;
+	}
 
 	/** Runs listeners in the scope of the test that has registered them. */
 	void setThreads(KvClientBuilder client) {

@@ -11,10 +11,22 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Updates the environment and the log levels, and publishes an event. */
-public record EnvironmentRefresher(ImportedConfig config, ApplicationEventPublisher publisher,
-		ObjectProvider<ImportedLogLevels> levels) implements KvConfigRefresher {
+public final class EnvironmentRefresher implements KvConfigRefresher {
 
 	private static final Log logger = LogFactory.getLog(EnvironmentRefresher.class);
+
+	private final ImportedConfig config;
+
+	private final ApplicationEventPublisher publisher;
+
+	private final ObjectProvider<ImportedLogLevels> levels;
+
+	public EnvironmentRefresher(ImportedConfig config, ApplicationEventPublisher publisher,
+			ObjectProvider<ImportedLogLevels> levels) {
+		this.config = config;
+		this.publisher = publisher;
+		this.levels = levels;
+	}
 
 	@Override
 	public void refresh() {

@@ -31,7 +31,13 @@ public final class ClientMeters implements MeterBinder, KvChannelCustomizer {
 	}
 
 	/** A separate class, so that other libraries do not detect an interceptor bean. */
-	private record Interceptor(List<ClientInterceptor> bound) implements ClientInterceptor {
+	private static final class Interceptor implements ClientInterceptor {
+
+		private final List<ClientInterceptor> bound;
+
+		Interceptor(List<ClientInterceptor> bound) {
+			this.bound = bound;
+		}
 
 		@Override
 		public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {

@@ -168,11 +168,22 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 
 	/**
 	 * The context that is passed to candidates.
-	 *
-	 * @param leadership the leadership of all roles
-	 * @param role the role
 	 */
-	private record RoleContext(KvLeadership leadership, String role) implements Context {
+	private static final class RoleContext implements Context {
+
+		private final KvLeadership leadership;
+
+		private final String role;
+
+		/**
+		 * Creates an instance.
+		 * @param leadership the leadership of all roles
+		 * @param role the role
+		 */
+		RoleContext(KvLeadership leadership, String role) {
+			this.leadership = leadership;
+			this.role = role;
+		}
 
 		@Override
 		public boolean isLeader() {

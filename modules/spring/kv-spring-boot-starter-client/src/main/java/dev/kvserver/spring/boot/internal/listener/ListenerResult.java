@@ -143,12 +143,22 @@ final class ListenerResult {
 
 	/**
 	 * Consumes all values of a publisher.
-	 *
-	 * @param end the end of the subscription
-	 * @param abandoned cancels the subscription
 	 */
-	private record EndSubscriber(CompletableFuture<Void> end,
-			CompletableFuture<Void> abandoned) implements Flow.Subscriber<Object> {
+	private static final class EndSubscriber implements Flow.Subscriber<Object> {
+
+		private final CompletableFuture<Void> end;
+
+		private final CompletableFuture<Void> abandoned;
+
+		/**
+		 * Creates an instance.
+		 * @param end the end of the subscription
+		 * @param abandoned cancels the subscription
+		 */
+		EndSubscriber(CompletableFuture<Void> end, CompletableFuture<Void> abandoned) {
+			this.end = end;
+			this.abandoned = abandoned;
+		}
 
 		@Override
 		public void onSubscribe(Flow.Subscription subscription) {

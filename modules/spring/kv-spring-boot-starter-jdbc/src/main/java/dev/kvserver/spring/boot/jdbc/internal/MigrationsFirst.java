@@ -14,10 +14,18 @@ import org.springframework.core.env.Environment;
  * Opens the server after Flyway, Liquibase and the application's scripts have run. They
  * may create its tables, and Flyway refuses a schema that has tables before its first
  * run.
- *
- * @param environment provides the properties
  */
-record MigrationsFirst(Environment environment) implements DependsOnDatabaseInitializationDetector {
+final class MigrationsFirst implements DependsOnDatabaseInitializationDetector {
+
+	private final Environment environment;
+
+	/**
+	 * Creates an instance.
+	 * @param environment provides the properties
+	 */
+	MigrationsFirst(Environment environment) {
+		this.environment = environment;
+	}
 
 	@Override
 	public Set<String> detect(ConfigurableListableBeanFactory beans) {
