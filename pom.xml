@@ -430,7 +430,7 @@
 				<configuration>
 					<skip>${maven.deploy.skip}</skip>
 					<!-- Besides internal packages, this leaves out the messages that only the log, snapshots and peers use. -->
-					<excludePackageNames>*.databasepb,*.leasepb,*.membershippb,*.replicapb,*.spacepb</excludePackageNames>
+					<excludePackageNames>*.databasepb,*.leasepb,*.membershippb,*.replicapb,*.walpb</excludePackageNames>
 					<sourceFileExcludes>
 						<exclude>**/internal/**</exclude>
 						<exclude>**/etcdserverpb/*Internal*</exclude>

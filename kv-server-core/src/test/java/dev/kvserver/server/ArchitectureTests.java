@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import com.google.protobuf.UnknownFieldSet;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -18,9 +19,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import dev.kvserver.server.internal.service.kv.KvRequests;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import dev.kvserver.server.internal.service.kv.KvRequests;
+import dev.kvserver.server.internal.support.proto.UnknownFields;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
@@ -66,6 +69,17 @@ class ArchitectureTests {
 	void packagesUseOnlyThoseBelowThem() {
 		assertThat(CLASSES.size()).isGreaterThanOrEqualTo(LAYERS.size());
 		classes().should(useOnlyLowerPackages()).check(CLASSES);
+	}
+
+	/** Each meaning has a declared field, so unknown ones are only refused or dropped. */
+	@Test
+	void unknownFieldsCarryNoMeaning() {
+		noClasses().that()
+			.doNotBelongToAnyOf(UnknownFields.class)
+			.should()
+			.dependOnClassesThat()
+			.belongToAnyOf(UnknownFieldSet.class)
+			.check(CLASSES);
 	}
 
 	@Test

@@ -12,19 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvStore;
-import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.SpaceFields;
-import dev.kvserver.proto.etcdserverpb.AlarmRequest;
-import dev.kvserver.proto.etcdserverpb.AlarmType;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.StatusRequest;
-import dev.kvserver.server.internal.engine.startup.DiskOptions;
-import dev.kvserver.server.internal.store.storage.FaultyDisk;
-import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +19,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.proto.etcdserverpb.AlarmRequest;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.StatusRequest;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.store.storage.FaultyDisk;
+import dev.kvserver.server.options.KvServerOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -79,12 +80,14 @@ class FullDiskTests {
 			await("the alarm is raised").until(() -> server.controls().hasAlarm(AlarmType.NOSPACE));
 			assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> store.put(put("b")).join())
 				.withMessageContaining("etcdserver: mvcc: database space exceeded");
-			LeaseGrantRequest ofLock = SpaceFields.fromReserve(Requests.leaseGrant(TIMEOUT));
+			LeaseGrantRequest ofLock = Requests.leaseGrant(TIMEOUT).toBuilder().setWantsReserve(true).build();
 			store.leaseGrant(ofLock).join();
-			assertThat(
-					SpaceFields.report(store.range(SpaceFields.countWithReport(Keys.of("a"))).join()).getLimitsList())
-				.anyMatch(
-						(limit) -> limit.getName().equals("disk") && limit.getUsedBytes() >= limit.getCapacityBytes());
+			assertThat(store.range(Requests.prefix(Keys.of("a")).setCountOnly(true).setReportSpace(true).build())
+				.join()
+				.getSpaceReport()
+				.getLimitsList())
+				.anyMatch((limit) -> limit.getResource() == SpaceLimit.Resource.DISK
+						&& limit.getUsedBytes() >= limit.getCapacityBytes());
 			this.disk.reportFreeSpace(SEGMENT_BYTES / 4);
 			await("the end of the reserve")
 				.until(() -> store.leaseGrant(ofLock).handle((granted, failure) -> failure != null).join());

@@ -6,11 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.assertj.core.data.Percentage;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -18,13 +21,10 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.spacepb.SpaceLimit;
-import dev.kvserver.proto.spacepb.SpaceReport;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
+import dev.kvserver.proto.extensionpb.SpaceReport;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.assertj.core.data.Percentage;
-import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,14 +46,15 @@ class SpaceReserveTests {
 			LeaseGrantRequest grant = Requests.leaseGrant(TIMEOUT);
 			assertNoSpace(() -> store.leaseGrant(grant).join());
 			assertNoSpace(() -> store.txn(put("lock", 10)).join());
-			assertNoSpace(() -> store.txn(SpaceFields.fromReserve(put("lock", 10))).join());
+			assertNoSpace(() -> store.txn(put("lock", 10).toBuilder().setWantsReserve(true).build()).join());
 
-			long lease = store.leaseGrant(SpaceFields.fromReserve(grant)).join().getID();
+			long lease = store.leaseGrant(grant.toBuilder().setWantsReserve(true).build()).join().getID();
 			assertNoSpace(() -> store.txn(put("lock", 10, lease)).join());
-			assertNoSpace(() -> store.txn(SpaceFields.fromReserve(put("lock", 5_000, lease))).join());
-			store.txn(SpaceFields.fromReserve(put("lock", 10, lease))).join();
+			assertNoSpace(() -> store.txn(put("lock", 5_000, lease).toBuilder().setWantsReserve(true).build()).join());
+			store.txn(put("lock", 10, lease).toBuilder().setWantsReserve(true).build()).join();
 			assertNoSpace(() -> IntStream.range(0, 1_000)
-				.mapToObj((key) -> store.txn(SpaceFields.fromReserve(put("lock/" + key, 3_500, lease))))
+				.mapToObj(
+						(key) -> store.txn(put("lock/" + key, 3_500, lease).toBuilder().setWantsReserve(true).build()))
 				.forEach(CompletableFuture::join));
 		}
 	}
@@ -69,9 +70,9 @@ class SpaceReserveTests {
 			auth.grant("trusted", Permission.Type.WRITE, "lock-reserve", "");
 			auth.enable();
 			auth.server().controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
-			LeaseGrantRequest grant = SpaceFields.fromReserve(Requests.leaseGrant(TIMEOUT));
+			LeaseGrantRequest grant = Requests.leaseGrant(TIMEOUT).toBuilder().setWantsReserve(true).build();
 			long lease = auth.server().store().leaseGrant(grant).join().getID();
-			TxnRequest lock = SpaceFields.fromReserve(put("locks/a", 10, lease));
+			TxnRequest lock = put("locks/a", 10, lease).toBuilder().setWantsReserve(true).build();
 			auth.server().store().txn(lock).join();
 
 			assertNoSpace(() -> LeaseGrpc.newBlockingStub(auth.login("restricted")).leaseGrant(grant));
@@ -88,24 +89,23 @@ class SpaceReserveTests {
 		try (KvServer server = open()) {
 			KvStore store = server.store();
 			store.put("other", ByteString.copyFrom(new byte[100_000]), TIMEOUT);
-			RangeRequest count = SpaceFields.countWithReport(Keys.of("a/"));
-			SpaceReport before = SpaceFields.report(store.range(count).join());
+			RangeRequest count = Requests.prefix(Keys.of("a/")).setCountOnly(true).setReportSpace(true).build();
+			SpaceReport before = store.range(count).join().getSpaceReport();
 			long lease = store.leaseGrant(Requests.leaseGrant(TIMEOUT)).join().getID();
 			IntStream.range(1_000, 1_200)
 				.forEach((key) -> store
 					.put(Requests.put(Keys.of("a/" + "k".repeat(30) + key), ByteString.copyFrom(new byte[100]), lease))
 					.join());
-			SpaceReport after = SpaceFields.report(store.range(count).join());
+			SpaceReport after = store.range(count).join().getSpaceReport();
 
-			assertThat(after.getLimitsList()).extracting(SpaceLimit::getName).containsExactly("heap", "quota");
+			assertThat(after.getLimitsList()).extracting(SpaceLimit::getResource)
+				.containsExactly(SpaceLimit.Resource.HEAP, SpaceLimit.Resource.QUOTA);
 			for (int limit = 0; limit < 2; limit++) {
 				long growth = after.getLimits(limit).getUsedBytes() - before.getLimits(limit).getUsedBytes();
 				assertThat(after.getLimits(limit).getRangeBytes()).isCloseTo(growth, Percentage.withPercentage(15));
 			}
-			assertThat(store.range(Requests.prefix(Keys.of("a/")).setCountOnly(true).build())
-				.join()
-				.getUnknownFields()
-				.asMap()).isEmpty();
+			assertThat(store.range(Requests.prefix(Keys.of("a/")).setCountOnly(true).build()).join().hasSpaceReport())
+				.isFalse();
 		}
 	}
 

@@ -2,6 +2,7 @@ package dev.kvserver.server;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -9,11 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -22,6 +21,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.KvServerOptions;
@@ -56,8 +56,8 @@ class UnusedValuesTests {
 	@ValueSource(booleans = { false, true })
 	void syncedWatchersAndThoseThatCatchUpGetNoUnusedValues(boolean embedded) throws Exception {
 		Map<UnusedValues, BlockingQueue<Event>> synced = new EnumMap<>(UnusedValues.class);
-		for (UnusedValues unused : UnusedValues.values()) {
-			synced.put(unused, watch(unused.addTo(request()), embedded));
+		for (UnusedValues unused : EnumSet.complementOf(EnumSet.of(UnusedValues.UNRECOGNIZED))) {
+			synced.put(unused, watch(request().setUnusedValues(unused), embedded));
 		}
 		this.store.leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(600).build()).join();
 		write(put("a", "1"));
@@ -68,22 +68,20 @@ class UnusedValuesTests {
 		Map<UnusedValues, String> expected = Map.of(UnusedValues.NONE, "a:>1 b:>2 a:1>3 b:2>4 b:4>",
 				UnusedValues.OVERWRITTEN, "a:>1 b:>2 a:>3 b:>4 b:4>", UnusedValues.AFTER_FIRST_KEY,
 				"a:>1 b:> a:>3 b:> b:4>", UnusedValues.ALL, "a:> b:> a:> b:> b:4>");
-		for (UnusedValues unused : UnusedValues.values()) {
+		for (UnusedValues unused : EnumSet.complementOf(EnumSet.of(UnusedValues.UNRECOGNIZED))) {
 			List<Event> events = take(requireNonNull(synced.get(unused)), 5);
 			assertThat(String.join(" ", events.stream().map(UnusedValuesTests::text).toList()))
 				.isEqualTo(expected.get(unused));
 			assertThat(withoutValues(events)).isEqualTo(withoutValues(whole));
-			assertThat(take(watch(unused.addTo(request().setStartRevision(1)), embedded), 5)).isEqualTo(events);
+			assertThat(take(watch(request().setStartRevision(1).setUnusedValues(unused), embedded), 5))
+				.isEqualTo(events);
 		}
 	}
 
 	@Test
 	void numberOfALaterReleaseLeavesEventsWhole() throws Exception {
 		write(Requests.putOp(Keys.of("b"), Keys.of("1"), 0));
-		UnknownFieldSet later = UnknownFieldSet.newBuilder()
-			.addField(20_379, UnknownFieldSet.Field.newBuilder().addVarint(99).build())
-			.build();
-		assertThat(text(watch(request().setStartRevision(1).setUnknownFields(later), false).take())).isEqualTo("b:>1");
+		assertThat(text(watch(request().setStartRevision(1).setUnusedValuesValue(99), false).take())).isEqualTo("b:>1");
 	}
 
 	/** The previous values of the deletions make the revision too large for one step. */
@@ -98,7 +96,8 @@ class UnusedValuesTests {
 				Requests.op(DeleteRangeRequest.newBuilder().setKey(Keys.of("b")).setRangeEnd(Keys.of("c")).build()),
 				Requests.putOp(Keys.of("c"), Keys.of("1"), 0));
 		List<Event> events = take(
-				watch(UnusedValues.ALL.addTo(request().setStartRevision(1).setFragment(fragment)), false), 161);
+				watch(request().setStartRevision(1).setFragment(fragment).setUnusedValues(UnusedValues.ALL), false),
+				161);
 		assertThat(events).allMatch((event) -> event.getKv().getValue().isEmpty());
 		assertThat(events.stream().mapToInt((event) -> event.getPrevKv().getValue().size()).sum()).isEqualTo(8_000_000);
 		assertThat(events.get(160).getKv().getModRevision()).isEqualTo(revision);

@@ -12,15 +12,15 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import io.grpc.MethodDescriptor.MethodType;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.RpcProto;
 import dev.kvserver.proto.v3electionpb.ElectionProto;
 import dev.kvserver.proto.v3lockpb.LockProto;
-import io.grpc.MethodDescriptor.MethodType;
-import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -62,18 +62,6 @@ class ProtoContractTests {
 				"grantedTTL", "keys");
 		assertThat(fieldNames(Member.getDescriptor())).containsExactly("ID", "name", "peerURLs", "clientURLs",
 				"isLearner");
-	}
-
-	@Test
-	void ourExtensionsOfTheLogEntryLieAboveTheNumbersOfEtcd() {
-		assertThat(InternalRaftRequest.DECLARATION_NOTE_FIELD_NUMBER).isEqualTo(20000);
-		assertThat(InternalRaftRequest.LEASE_EXPIRE_FIELD_NUMBER).isEqualTo(20001);
-		assertThat(InternalRaftRequest.MEMBER_UPDATE_FIELD_NUMBER).isEqualTo(20002);
-		assertThat(InternalRaftRequest.MEMBER_ADD_FIELD_NUMBER).isEqualTo(20003);
-		assertThat(InternalRaftRequest.MEMBER_REMOVE_FIELD_NUMBER).isEqualTo(20004);
-		assertThat(InternalRaftRequest.RECOVERY_FIELD_NUMBER).isEqualTo(20005);
-		assertThat(InternalRaftRequest.getDescriptor().getFields()).filteredOn((field) -> field.getNumber() > 9900)
-			.hasSize(7);
 	}
 
 	/** One line per method: name, request, response, routes. */

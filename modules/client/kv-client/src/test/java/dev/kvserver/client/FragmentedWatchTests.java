@@ -15,13 +15,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.internal.UnusedValues;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.extensionpb.UnusedValues;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

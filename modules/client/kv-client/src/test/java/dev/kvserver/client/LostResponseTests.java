@@ -13,7 +13,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -429,8 +428,7 @@ class LostResponseTests {
 
 		@Override
 		public CompletableFuture<RangeResponse> range(RangeRequest request) {
-			return super.range(this.receipts ? request
-					: request.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build());
+			return super.range(this.receipts ? request : request.toBuilder().clearReceiptOf().build());
 		}
 
 		@Override

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.internal.ReceiptFields;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -176,7 +176,8 @@ class SynchronousStandbyTests {
 		this.instances.network(other).freeze();
 		put(writer, "kept", "on both");
 		CompletableFuture<Boolean> held = this.instances.network(writer).freezeWithin(HOLDER, Integer.MAX_VALUE);
-		CompletableFuture<TxnResponse> lock = writer.store().txn(ReceiptFields.withId(lockFor(HOLDER), RECEIPT));
+		CompletableFuture<TxnResponse> lock = writer.store()
+			.txn(lockFor(HOLDER).toBuilder().setReceiptId(RECEIPT).build());
 		join(held);
 		this.standby.crash();
 		this.instances.network(writer).thaw();
@@ -207,8 +208,9 @@ class SynchronousStandbyTests {
 		Map<String, CompletableFuture<Boolean>> calls = new LinkedHashMap<>();
 		calls.put("the lock", attempt.lock().thenApply(TxnResponse::getSucceeded));
 		Map.of("the writer", attempt.writer().store(), "the other", attempt.other().store()).forEach((name, store) -> {
-			calls.put("a receipt from " + name, store.range(ReceiptFields.countWithReceipt(LOCK, RECEIPT))
-				.thenApply((response) -> ReceiptFields.receipt(response).revision() > 0));
+			calls.put("a receipt from " + name,
+					store.range(RangeRequest.newBuilder().setKey(LOCK).setCountOnly(true).setReceiptOf(RECEIPT).build())
+						.thenApply((response) -> response.getReceipt().getRevision() > 0));
 			calls.put("a renewal on " + name,
 					store.leaseKeepAlive(attempt.lease()).thenApply((response) -> response.getTTL() > 0));
 			calls.put("a put on " + name, store.put(putOf("key", "")).thenApply(PutResponse::hasHeader));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -255,8 +255,11 @@ class WeakInstanceTests extends OnPostgres {
 
 	/** Returns the size from which clients derive their budgets. */
 	private static long size(KvServer instance) {
-		RangeRequest request = SpaceFields.countWithReport(ByteString.copyFromUtf8("key"));
-		return SpaceFields.report(join(instance.store().range(request))).getLimits(0).getCapacityBytes();
+		RangeRequest request = Requests.prefix(ByteString.copyFromUtf8("key"))
+			.setCountOnly(true)
+			.setReportSpace(true)
+			.build();
+		return join(instance.store().range(request)).getSpaceReport().getLimits(0).getCapacityBytes();
 	}
 
 	private void awaitSnapshot() {

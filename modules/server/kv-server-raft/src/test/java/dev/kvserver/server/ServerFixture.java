@@ -78,6 +78,7 @@ record ServerFixture(boolean member) {
 			put { key: 'expired' lease: 3 }
 			lease_revoke { ID: 2 }
 			lease_expire { IDs: 3 }
+			lease_renew { ID: 1 }
 			lease_checkpoint { checkpoints { ID: 1 remaining_TTL: 5000 } }
 			delete_range { key: 'deleted' }
 			put { key: 'logged' value: '4' }
@@ -103,6 +104,8 @@ record ServerFixture(boolean member) {
 			cluster_member_attr_set { member_ID: 9 member_attributes { name: 'gone' } }
 			member_remove { ID: 9 }
 			downgrade_info_set {}
+			no_op: true
+			noted_build: '1 1 1 0.1.0'
 			format_level: 1
 			cluster_version_set { ver: '3.7.0' }
 			""";

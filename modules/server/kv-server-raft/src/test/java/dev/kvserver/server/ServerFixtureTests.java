@@ -62,9 +62,12 @@ class ServerFixtureTests {
 
 	@Test
 	void newFixturesHaveEachKindOfEntry() {
-		List<String> neverLogged = List.of("header", "ID", "range", "auth_status", "auth_user_get", "auth_user_list",
-				"auth_role_get", "auth_role_list", "downgrade_version_test");
+		List<String> neverLogged = List.of("header", "ID", "v2", "range", "auth_status", "auth_user_get",
+				"auth_user_list", "auth_role_get", "auth_role_list", "downgrade_version_test");
+		// The first entry of each term has an epoch. A promotion needs a second member.
+		List<String> notProposed = List.of("epoch_id", "member_promote");
 		assertThat(InternalRaftRequest.getDescriptor().getFields()).map(FieldDescriptor::getName)
+			.filteredOn((name) -> !notProposed.contains(name))
 			.hasSameElementsAs(Stream
 				.concat(neverLogged.stream(), ServerFixture.LOGGED.lines().map((line) -> line.split("[ :]", 2)[0]))
 				.toList());

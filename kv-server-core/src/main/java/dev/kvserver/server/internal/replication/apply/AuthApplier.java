@@ -1,13 +1,14 @@
 package dev.kvserver.server.internal.replication.apply;
 
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.lease.Lessor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the permissions of requests when they are applied, since users and roles can
@@ -58,13 +59,15 @@ final class AuthApplier implements Applier {
 	private static boolean isOfServer(InternalRaftRequest request) {
 		return request.hasLeaseExpire() || request.hasLeaseCheckpoint() || request.hasAuthenticate()
 				|| request.hasClusterVersionSet() || request.hasClusterMemberAttrSet() || request.hasDowngradeInfoSet()
-				|| request.hasRecovery() || request.getFormatLevel() != 0 || TermStart.isOfLeader(request);
+				|| request.hasRecovery() || request.getFormatLevel() != 0 || request.hasNotedBuild()
+				|| request.getNoOp();
 	}
 
 	/** Whether the service has checked all permissions before it proposed the request. */
 	private static boolean isCheckedBefore(InternalRaftRequest request) {
 		return request.hasLeaseGrant() || request.hasCompaction() || request.hasAlarm() || request.hasMemberAdd()
-				|| request.hasMemberRemove() || request.hasMemberUpdate();
+				|| request.hasMemberRemove() || request.hasMemberUpdate() || request.hasMemberPromote()
+				|| request.hasLeaseRenew();
 	}
 
 }

@@ -81,7 +81,7 @@ final class BackendApplier implements Applier {
 			checkCopies(txn, request);
 			TxnResponse.Builder response = this.txns.apply(txn, request.getTxn(), reply);
 			txn.end();
-			long receiptId = Receipts.id(request);
+			long receiptId = request.getTxn().getReceiptId();
 			if (receiptId != 0 && response.getSucceeded()) {
 				this.receipts.add(receiptId, response.getHeader().getRevision());
 			}
@@ -106,6 +106,11 @@ final class BackendApplier implements Applier {
 		if (request.hasLeaseCheckpoint()) {
 			return checkpoint(request.getLeaseCheckpoint());
 		}
+		if (request.hasLeaseRenew()) {
+			// The deadline is not replicated state; the log restarts it.
+			this.lessor.checkpoint(request.getLeaseRenew().getID(), 0, this.store.batch());
+			return EmptyResponse.newBuilder();
+		}
 		if (request.hasAlarm()) {
 			return AlarmResponse.newBuilder()
 				.setHeader(header())
@@ -115,7 +120,7 @@ final class BackendApplier implements Applier {
 	}
 
 	private Message.@Nullable Builder applyRare(InternalRaftRequest request, ResponseBuilder reply) {
-		if (TermStart.isOfLeader(request) || this.format.apply(request, this.store.batch())
+		if (request.getNoOp() || this.format.apply(request, this.store.batch())
 				|| this.membership.apply(request, this.store.batch())) {
 			return EmptyResponse.newBuilder();
 		}

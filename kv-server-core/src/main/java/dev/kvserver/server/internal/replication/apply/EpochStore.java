@@ -41,9 +41,6 @@ public final class EpochStore {
 		this.otherWrites = StoredEpochs.readOtherWrites(storage);
 		this.state = StoredEpochs.read(storage);
 		this.term = store.view().appliedTerm();
-		if (store.view().appliedIndex() > 0) {
-			beginUnrecorded();
-		}
 		this.published = position();
 	}
 
@@ -83,20 +80,10 @@ public final class EpochStore {
 			return;
 		}
 		this.term = entry.term();
-		long id = entry.request().getID();
+		long id = entry.request().getEpochId();
 		if (id != 0) {
 			EpochHistory ended = position().history();
 			begin((ended.id() != 0) ? ended : ended.withId(id), id, this.state.getRecoveryDue());
-		}
-		else {
-			beginUnrecorded();
-		}
-	}
-
-	/** Data written before epochs existed must get the same epoch ID on all members. */
-	private void beginUnrecorded() {
-		if (this.state.equals(EpochState.getDefaultInstance())) {
-			this.state = EpochState.newBuilder().setEnded(EpochHistory.BLANK.withId(1).then(0, 1, 1).epochs()).build();
 		}
 	}
 

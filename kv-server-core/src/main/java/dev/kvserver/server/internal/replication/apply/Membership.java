@@ -12,9 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.MemberPromoteRequest;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kvserver.proto.membershippb.Attributes;
 import dev.kvserver.proto.membershippb.ClusterMemberAttrSetRequest;
@@ -24,7 +27,6 @@ import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.metrics.MemberMetrics;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The members of the cluster (etcd-contract section 2.11). The apply thread changes them,
@@ -333,6 +335,9 @@ public final class Membership {
 		if (request.hasMemberAdd()) {
 			add(request.getMemberAdd(), batch);
 		}
+		else if (request.hasMemberPromote()) {
+			promote(request.getMemberPromote().getID(), batch);
+		}
 		else if (request.hasMemberRemove()) {
 			remove(request.getMemberRemove().getID(), batch);
 		}
@@ -357,16 +362,7 @@ public final class Membership {
 
 	/** Creates the request that promotes a learner to a voting member. */
 	public static InternalRaftRequest promotion(long id) {
-		return InternalRaftRequest.newBuilder().setMemberAdd(Member.newBuilder().setID(id)).build();
-	}
-
-	/**
-	 * Whether a request to add a member is the promotion of a learner.
-	 * @param added the member in the request
-	 * @return {@code true} if the request was created by {@link #promotion}
-	 */
-	public static boolean isPromotion(Member added) {
-		return added.getPeerURLsCount() == 0;
+		return InternalRaftRequest.newBuilder().setMemberPromote(MemberPromoteRequest.newBuilder().setID(id)).build();
 	}
 
 	private void promote(long id, WriteBatch batch) {
@@ -381,10 +377,6 @@ public final class Membership {
 	}
 
 	private void add(Member member, WriteBatch batch) {
-		if (isPromotion(member)) {
-			promote(member.getID(), batch);
-			return;
-		}
 		requireNew(member);
 		store(member, batch);
 	}

@@ -1,8 +1,7 @@
 package dev.kvserver.server.internal.replication.apply;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.api.internal.ReceiptFields.Receipt;
-import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.extensionpb.Receipt;
 
 /**
  * The ids of the latest transactions that have succeeded, for clients that have lost a
@@ -44,16 +43,6 @@ public final class Receipts {
 		return new Receipts(Clock.system());
 	}
 
-	/** Puts the id of a transaction into a field that only revocations use otherwise. */
-	public static void setId(InternalRaftRequest.Builder transaction, long id) {
-		transaction.getHeaderBuilder().setLeaseKeysHash(id);
-	}
-
-	/** Returns what {@link #setId} has set, or 0. */
-	static long id(InternalRaftRequest transaction) {
-		return transaction.getHeader().getLeaseKeysHash();
-	}
-
 	/** Notes a success, before its revision is published. The id is not 0. */
 	synchronized void add(long id, long revision) {
 		if (this.ids.length == 0) {
@@ -72,13 +61,13 @@ public final class Receipts {
 
 	/** Looks up an id other than 0. That takes some microseconds. */
 	public synchronized Receipt find(long id) {
-		long coveredNanos = this.clock.nanoTime() - this.completeSinceNanos;
+		Receipt.Builder receipt = Receipt.newBuilder().setCoveredNanos(this.clock.nanoTime() - this.completeSinceNanos);
 		for (int i = 0; i < this.ids.length; i++) {
 			if (this.ids[i] == id) {
-				return new Receipt(this.revisions[i], coveredNanos);
+				return receipt.setRevision(this.revisions[i]).build();
 			}
 		}
-		return new Receipt(0, coveredNanos);
+		return receipt.build();
 	}
 
 }

@@ -3,8 +3,6 @@ package dev.kvserver.server.internal.replication.apply;
 import java.util.ArrayList;
 import java.util.List;
 
-import com.google.protobuf.CodedOutputStream;
-
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kvserver.proto.membershippb.Attributes;
@@ -15,9 +13,9 @@ import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.options.ClusterOptions;
 
 /**
- * The entries at the beginning of a term, as in etcd's log: an empty entry of the new
- * leader, and the name of the member. In the log of a new cluster, the peer URLs of the
- * member come before them, and the version of the cluster after them.
+ * The entries at the beginning of a term, as in etcd's log: a no-op of the new leader,
+ * and the name of the member. In the log of a new cluster, the peer URLs of the member
+ * come before them, and the version of the cluster after them.
  */
 public final class TermStart {
 
@@ -41,7 +39,7 @@ public final class TermStart {
 			long epochId) {
 		long self = membership.memberId();
 		List<InternalRaftRequest.Builder> requests = new ArrayList<>();
-		requests.add(InternalRaftRequest.newBuilder());
+		requests.add(InternalRaftRequest.newBuilder().setNoOp(true));
 		requests.add(InternalRaftRequest.newBuilder()
 			.setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder()
 				.setMemberID(self)
@@ -56,19 +54,12 @@ public final class TermStart {
 				.setClusterVersionSet(
 						ClusterVersionSetRequest.newBuilder().setVer(membership.version().now().toString())));
 		}
-		requests.get(0).setID(epochId);
+		requests.get(0).setEpochId(epochId);
 		List<LogEntry> entries = new ArrayList<>();
 		for (InternalRaftRequest.Builder request : requests) {
 			entries.add(new LogEntry(log.lastIndex() + 1 + entries.size(), log.term(), request.build(), null));
 		}
 		return entries;
-	}
-
-	/** Whether a request is the empty entry of a new leader, with nothing but an id. */
-	static boolean isOfLeader(InternalRaftRequest request) {
-		long id = request.getID();
-		int idBytes = (id != 0) ? CodedOutputStream.computeUInt64Size(InternalRaftRequest.ID_FIELD_NUMBER, id) : 0;
-		return request.getSerializedSize() == idBytes;
 	}
 
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+
 import dev.kvserver.proto.etcdserverpb.EmptyResponse;
 import dev.kvserver.proto.etcdserverpb.HashKVResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -12,7 +13,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
-import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.MayStartRequest;
 
 /**
  * The calls that only the leader can process, and that need no entry in the log. Other
@@ -47,7 +48,7 @@ public enum LeaderCall {
 	 * it has run before, and has thus lost its log. A member that is not the leader
 	 * returns {@code true} if it has no log either.
 	 */
-	MAY_START(Member.getDefaultInstance(), BoolValue.getDefaultInstance()),
+	MAY_START(MayStartRequest.getDefaultInstance(), BoolValue.getDefaultInstance()),
 	/**
 	 * Asks any member whether it could take over from one that is stalled. The consensus
 	 * responds itself.

@@ -17,7 +17,7 @@ import static java.util.Objects.requireNonNull;
  * contain:
  *
  * <pre>
- *   journal                   eight unused bytes, index and revision of the floor
+ *   journal                   index and revision of the floor
  *   journal/ index number     revision, table, whether deleted, length of the key, key, value
  * </pre>
  */
@@ -33,12 +33,12 @@ final class JournalEntries {
 	}
 
 	static byte[] header(StorePosition floor) {
-		return ByteBuffer.allocate(3 * Long.BYTES).putLong(0).putLong(floor.index()).putLong(floor.revision()).array();
+		return ByteBuffer.allocate(2 * Long.BYTES).putLong(floor.index()).putLong(floor.revision()).array();
 	}
 
 	static StorePosition floor(byte[] header) {
 		ByteBuffer in = ByteBuffer.wrap(header);
-		return new StorePosition(in.getLong(Long.BYTES), in.getLong(2 * Long.BYTES));
+		return new StorePosition(in.getLong(), in.getLong());
 	}
 
 	static byte[] key(long index, int number) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.internal.support.proto.UnknownFields;
 
 /**
  * The format level that each kind of log entry, and each of their fields, needs. An entry
@@ -18,7 +19,7 @@ public record EntryLevels(List<Addition> additions) {
 
 	/** Whether this build knows the kind of an entry. */
 	public static boolean isKnown(InternalRaftRequest entry) {
-		return entry.getUnknownFields().isEmpty();
+		return UnknownFields.hasNone(entry);
 	}
 
 	/** Whether an entry may be proposed while a level is active. */

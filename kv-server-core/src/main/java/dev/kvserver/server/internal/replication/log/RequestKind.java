@@ -58,8 +58,8 @@ public enum RequestKind {
 	CLUSTER_MEMBER_ATTR_SET("ClusterMemberAttrSet", InternalRaftRequest::hasClusterMemberAttrSet),
 	/** A downgrade. */
 	DOWNGRADE_INFO_SET("DowngradeInfoSet", InternalRaftRequest::hasDowngradeInfoSet),
-	/** A change of the members, which etcd logs in another form and does not count. */
-	MEMBERS("", (request) -> true);
+	/** An entry that etcd lacks or does not count, such as a change of the members. */
+	OTHER("", (request) -> true);
 
 	private static final RequestKind[] ALL = values();
 
@@ -113,7 +113,7 @@ public enum RequestKind {
 
 	/** Whether requests of this kind are counted. */
 	public boolean isCounted() {
-		return this != MEMBERS;
+		return this != OTHER;
 	}
 
 	/** Etcd's names, in the order of the kinds. */

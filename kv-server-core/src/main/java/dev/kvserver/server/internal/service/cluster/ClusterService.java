@@ -6,6 +6,8 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import io.grpc.stub.StreamObserver;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -34,7 +36,6 @@ import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.MemberMetrics;
 import dev.kvserver.server.internal.support.url.PeerUrls;
-import io.grpc.stub.StreamObserver;
 
 /**
  * {@code etcdserverpb.Cluster} (etcd-contract section 2.11).
@@ -194,8 +195,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
 	/** In etcd, only a promotion requires the leader itself, others a healthy cluster. */
 	private static Throwable error(InternalRaftRequest request, Throwable failure) {
-		boolean promotion = request.hasMemberAdd() && Membership.isPromotion(request.getMemberAdd());
-		return (failure == EtcdError.NO_LEADER.exception() && !promotion) ? EtcdError.UNHEALTHY.exception() : failure;
+		return (failure == EtcdError.NO_LEADER.exception() && !request.hasMemberPromote())
+				? EtcdError.UNHEALTHY.exception() : failure;
 	}
 
 	/** Returns the completion of a change, whose response lists the members. */

@@ -39,13 +39,10 @@ public final class MemberChecks {
 			throw EtcdError.UNHEALTHY.exception();
 		}
 		if (change.hasMemberAdd()) {
-			Member member = change.getMemberAdd();
-			if (Membership.isPromotion(member)) {
-				checkPromotion(member.getID());
-			}
-			else {
-				checkAddition(member);
-			}
+			checkAddition(change.getMemberAdd());
+		}
+		else if (change.hasMemberPromote()) {
+			checkPromotion(change.getMemberPromote().getID());
 		}
 		else if (change.hasMemberRemove() && this.strict) {
 			checkRemoval(change.getMemberRemove().getID());

@@ -5,9 +5,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.internal.ReceiptFields;
-import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -40,7 +40,6 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 import dev.kvserver.server.options.KvServerOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the KV requests of the gRPC service and of the embedded store: validates a
@@ -166,8 +165,11 @@ public final class KvRequests {
 		RequestStep.now(completion, () -> {
 			RequestChecks.check(request);
 			long begin = Histogram.begin();
-			if (ReceiptFields.id(request) != 0) {
-				this.barrier.awaitDurable(RequestStep.afterBarrier(completion, () -> read(request, begin, completion)));
+			if (asksForReceipt(request)) {
+				// This barrier can write to the log, so the permission comes first.
+				RequestStep.ifPermitted(this.barrier, completion,
+						() -> this.authorizer.checkRead(this.credentials, request), (user) -> this.barrier.awaitDurable(
+								RequestStep.afterBarrier(completion, () -> read(request, begin, completion))));
 			}
 			else if (request.getSerializable()) {
 				read(request, begin, completion);
@@ -193,12 +195,11 @@ public final class KvRequests {
 			throw ex;
 		}
 		if (found != null) {
-			if (SpaceFields.asksForReport(request)) {
-				SpaceFields.addReport(found, this.space.report(request));
+			if (request.getCountOnly() && request.getReportSpace()) {
+				found.setSpaceReport(this.space.report(request));
 			}
-			long asked = ReceiptFields.id(request);
-			if (asked != 0) {
-				ReceiptFields.addReceipt(found, this.receipts.find(asked));
+			if (asksForReceipt(request)) {
+				found.setReceipt(this.receipts.find(request.getReceiptOf()));
 			}
 			completeRange(found, info, begin, completion);
 		}
@@ -208,6 +209,10 @@ public final class KvRequests {
 			long bytes = (request.getRangeEnd().isEmpty() ? this.store.view().size(request) : size).bytes();
 			this.large.read(bytes, completion, (counted) -> readFromDisk(request, info, begin, counted));
 		}
+	}
+
+	private static boolean asksForReceipt(RangeRequest request) {
+		return request.getCountOnly() && request.getReceiptOf() != 0;
 	}
 
 	private static boolean isSmall(long keys, long bytes) {

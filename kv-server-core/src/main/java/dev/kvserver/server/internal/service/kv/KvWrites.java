@@ -3,15 +3,11 @@ package dev.kvserver.server.internal.service.kv;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-import com.google.protobuf.UnknownFieldSet;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.internal.ReceiptFields;
-import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.apply.Effect;
-import dev.kvserver.server.internal.replication.apply.Receipts;
 import dev.kvserver.server.internal.replication.apply.RequestCost;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
@@ -93,7 +89,7 @@ final class KvWrites {
 	 */
 	void admit(InternalRaftRequest.Builder request, Credentials caller, Completion completion) {
 		Effect effect = Effect.of(request);
-		boolean usesReserve = request.hasTxn() && SpaceFields.asksForReserve(request.getTxn())
+		boolean usesReserve = request.hasTxn() && request.getTxn().getWantsReserve()
 				&& this.authorizer.mayUseReserve(caller) && effect.putsOnlyWithLeases() && effect.cost().copies() == 0
 				&& this.quota.hasReserveFor(effect.cost().storedBytes());
 		this.quota.require(usesReserve ? 0 : effect.cost().storedBytes());
@@ -111,21 +107,11 @@ final class KvWrites {
 			if (usesReserve) {
 				request.getHeaderBuilder().setUsesReserve(true);
 			}
-			moveReceiptId(request);
 			if (cost.copies() > 1) {
 				request.getHeaderBuilder().setCopiedBytesMax(copiedBytesMax());
 			}
 			awaitTurn(request.build(), cost, completion);
 		});
-	}
-
-	/** The log keeps no unknown fields, and is slow to remove them. */
-	private static void moveReceiptId(InternalRaftRequest.Builder request) {
-		long id = ReceiptFields.id(request.getTxn());
-		if (id != 0) {
-			Receipts.setId(request, id);
-			request.setTxn(request.getTxn().toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()));
-		}
 	}
 
 	/**

@@ -3,10 +3,13 @@ package dev.kvserver.server.internal.service.kv;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-import dev.kvserver.api.internal.SpaceFields;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.BudgetBounds;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.spacepb.SpaceLimit;
-import dev.kvserver.proto.spacepb.SpaceReport;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
+import dev.kvserver.proto.extensionpb.SpaceReport;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.HistorySize;
@@ -17,8 +20,6 @@ import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
 import dev.kvserver.server.options.KvServerOptions;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells what takes the space of the store. Our client gets a {@link SpaceReport}, from
@@ -61,7 +62,7 @@ final class SpaceReporter {
 		HeapQuota heap = this.quota.heap();
 		SpaceReport.Builder report = SpaceReport.newBuilder();
 		report.addLimitsBuilder()
-			.setName("heap")
+			.setResource(SpaceLimit.Resource.HEAP)
 			.setCapacityBytes(heap.bytesMax())
 			.setUsedBytes(heap.bytes() - (this.compactsEarly ? history.obsoleteHeapBytes() : 0))
 			.setRangeBytes(keys * cost.heapBytes() + (cost.storedInHeap() ? bytes : 0))
@@ -72,7 +73,7 @@ final class SpaceReporter {
 			.setBytesPerKey((int) cost.storedBytes())
 			.setHoldsValues(true);
 		if (this.quota.bytesMax() != Long.MAX_VALUE) {
-			report.addLimits(stored.setName("quota")
+			report.addLimits(stored.setResource(SpaceLimit.Resource.QUOTA)
 				.setCapacityBytes(this.quota.bytesMax())
 				.setUsedBytes(this.quota.sizeBytes())
 				.build());
@@ -80,13 +81,15 @@ final class SpaceReporter {
 		long diskRoom = this.quota.diskRoomBytes();
 		if (diskRoom < Long.MAX_VALUE / 2) {
 			long size = history.liveBytes() + history.obsoleteBytes();
-			report.addLimits(
-					stored.setName("disk").setCapacityBytes(Math.max(1, size + diskRoom)).setUsedBytes(size).build());
+			report.addLimits(stored.setResource(SpaceLimit.Resource.DISK)
+				.setCapacityBytes(Math.max(1, size + diskRoom))
+				.setUsedBytes(size)
+				.build());
 		}
 		// From there on, the client refuses new sessions.
 		if (report.getLimitsList()
 			.stream()
-			.anyMatch((limit) -> limit.getUsedBytes() >= SpaceFields.BUDGETED_SHARE * limit.getCapacityBytes())) {
+			.anyMatch((limit) -> limit.getUsedBytes() >= BudgetBounds.BUDGETED_SHARE * limit.getCapacityBytes())) {
 			warn();
 		}
 		return report.build();

@@ -7,7 +7,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import dev.kvserver.api.internal.SpaceFields;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
@@ -36,8 +38,6 @@ import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 
 /**
  * {@code etcdserverpb.Lease}. Changes go through the log; reads and renewals use the
@@ -132,7 +132,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		RequestStep.now(completion, () -> {
 			InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder();
 			long bytes = RequestCost.LEASE.storedBytes();
-			if (SpaceFields.asksForReserve(request) && mayUseReserve.getAsBoolean() && quota.hasReserveFor(bytes)) {
+			if (request.getWantsReserve() && mayUseReserve.getAsBoolean() && quota.hasReserveFor(bytes)) {
 				entry.getHeaderBuilder().setUsesReserve(true);
 			}
 			else {

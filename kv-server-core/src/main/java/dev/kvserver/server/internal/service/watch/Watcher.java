@@ -2,9 +2,9 @@ package dev.kvserver.server.internal.service.watch;
 
 import java.util.Arrays;
 
-import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest.FilterType;
+import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
@@ -78,7 +78,8 @@ final class Watcher {
 		this.noPuts = request.getFiltersList().contains(FilterType.NOPUT);
 		this.noDeletes = request.getFiltersList().contains(FilterType.NODELETE);
 		this.previous = request.getPrevKv();
-		this.unused = UnusedValues.of(request);
+		this.unused = (request.getUnusedValues() != UnusedValues.UNRECOGNIZED) ? request.getUnusedValues()
+				: UnusedValues.NONE;
 		this.fragment = request.getFragment();
 		this.progress = request.getProgressNotify();
 	}

@@ -71,11 +71,8 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private static final int PROGRESS_ENTRIES_MIN = 10_000;
 
-	/** The field of a request of the API v2. */
-	private static final int V2_FIELD = 2;
-
 	/** Fields that are no operation, and reads that etcd sends through its log. */
-	private static final Set<String> READ_FIELDS = Set.of("header", "ID", "range", "auth_status", "auth_user_get",
+	private static final Set<String> READ_FIELDS = Set.of("header", "ID", "v2", "range", "auth_status", "auth_user_get",
 			"auth_user_list", "auth_role_get", "auth_role_list", "downgrade_version_test");
 
 	private final Path path;
@@ -218,7 +215,7 @@ public final class DatabaseImport implements AutoCloseable {
 	private static @Nullable InternalRaftRequest request(ByteString entry, Path log) {
 		try {
 			InternalRaftRequest request = InternalRaftRequest.parseFrom(entry);
-			if (request.getUnknownFields().asMap().keySet().stream().anyMatch((field) -> field != V2_FIELD)) {
+			if (!UnknownFields.hasNone(request)) {
 				throw new RestoreException(
 						"Cannot restore: the log of etcd, %s, contains unknown requests".formatted(log), null);
 			}

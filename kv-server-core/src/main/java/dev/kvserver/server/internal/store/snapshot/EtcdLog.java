@@ -10,13 +10,18 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.walpb.WalEntry;
+import dev.kvserver.proto.walpb.WalMetadata;
+import dev.kvserver.proto.walpb.WalRecord;
+import dev.kvserver.proto.walpb.WalState;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the entries of etcd's write-ahead log that its database lacks. etcd acknowledges
@@ -34,14 +39,6 @@ final class EtcdLog {
 
 	private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.wal");
 
-	private static final int METADATA = 1;
-
-	private static final int ENTRY = 2;
-
-	private static final int STATE = 3;
-
-	private static final int CHECKSUM = 4;
-
 	private static final int SECTOR_BYTES = 512;
 
 	private static final int[] CRC32C = new int[256];
@@ -58,7 +55,7 @@ final class EtcdLog {
 
 	private final long afterIndex;
 
-	private final List<UnknownFieldSet> entries = new ArrayList<>();
+	private final List<WalEntry> entries = new ArrayList<>();
 
 	private long committedIndex;
 
@@ -100,8 +97,8 @@ final class EtcdLog {
 		long committed = alone ? Long.MAX_VALUE : this.committedIndex;
 		// Entries of other types change the members, which are not imported.
 		return this.entries.stream()
-			.filter((entry) -> number(entry, 3) <= committed && number(entry, 1) == 0)
-			.map((entry) -> data(entry, 4))
+			.filter((entry) -> entry.getIndex() <= committed && entry.getType() == WalEntry.Type.NORMAL)
+			.map(WalEntry::getData)
 			.toList();
 	}
 
@@ -182,10 +179,10 @@ final class EtcdLog {
 	/** Adds a record. Returns false if it is invalid. */
 	private boolean addRecord(ByteString content, Path file) {
 		try {
-			UnknownFieldSet record = UnknownFieldSet.parseFrom(content);
-			int stored = (int) number(record, 2);
-			ByteString data = data(record, 3);
-			if (number(record, 1) == CHECKSUM) {
+			WalRecord record = WalRecord.parseFrom(content);
+			int stored = record.getChecksum();
+			ByteString data = record.getData();
+			if (record.getType() == WalRecord.Type.CHECKSUM) {
 				boolean follows = this.checksum == 0 || this.checksum == stored;
 				this.checksum = stored;
 				return follows;
@@ -194,15 +191,15 @@ final class EtcdLog {
 			if (this.checksum != stored) {
 				return false;
 			}
-			if (number(record, 1) == ENTRY) {
-				addEntry(UnknownFieldSet.parseFrom(data), file);
+			if (record.getType() == WalRecord.Type.ENTRY) {
+				addEntry(WalEntry.parseFrom(data), file);
 			}
-			else if (number(record, 1) == METADATA) {
-				UnknownFieldSet ids = UnknownFieldSet.parseFrom(data);
-				this.identity = new MemberIdentity(number(ids, 2), number(ids, 1));
+			else if (record.getType() == WalRecord.Type.METADATA) {
+				WalMetadata ids = WalMetadata.parseFrom(data);
+				this.identity = new MemberIdentity(ids.getClusterId(), ids.getMemberId());
 			}
-			else if (number(record, 1) == STATE) {
-				this.committedIndex = number(UnknownFieldSet.parseFrom(data), 3);
+			else if (record.getType() == WalRecord.Type.STATE) {
+				this.committedIndex = WalState.parseFrom(data).getCommittedIndex();
 			}
 			return true;
 		}
@@ -211,8 +208,8 @@ final class EtcdLog {
 		}
 	}
 
-	private void addEntry(UnknownFieldSet entry, Path file) {
-		long position = number(entry, 3) - this.afterIndex - 1;
+	private void addEntry(WalEntry entry, Path file) {
+		long position = entry.getIndex() - this.afterIndex - 1;
 		if (position > this.entries.size()) {
 			throw new RestoreException("Cannot restore: the log of etcd, %s, has no entry %d, which its database lacks"
 				.formatted(file, this.afterIndex + 1 + this.entries.size()), null);
@@ -229,16 +226,6 @@ final class EtcdLog {
 			checksum = CRC32C[(checksum ^ data.byteAt(i)) & 0xff] ^ (checksum >>> Byte.SIZE);
 		}
 		return ~checksum;
-	}
-
-	private static long number(UnknownFieldSet message, int field) {
-		List<Long> values = message.getField(field).getVarintList();
-		return values.isEmpty() ? 0 : values.get(values.size() - 1);
-	}
-
-	private static ByteString data(UnknownFieldSet message, int field) {
-		List<ByteString> values = message.getField(field).getLengthDelimitedList();
-		return values.isEmpty() ? ByteString.EMPTY : values.get(values.size() - 1);
 	}
 
 }

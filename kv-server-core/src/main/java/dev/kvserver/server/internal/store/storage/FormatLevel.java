@@ -13,7 +13,6 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.proto.membershippb.ClusterMemberAttrSetRequest;
 
 /**
  * The active format level, which says in which formats the members write. It is a part of
@@ -116,11 +115,8 @@ public final class FormatLevel {
 		Build least = Collections.min(members, Comparator.comparingInt(Build::maxLevel));
 		// A note is kept until its level is active, unless a rollback makes it untrue.
 		if ((before.maxLevel() > this.stored) ? least.maxLevel() < before.maxLevel() : least.maxLevel() > this.stored) {
-			// No member has the id 0, so a build that takes no notes skips this entry.
 			String note = (fresh ? new Build(NO_VERSION, 0, 0, least.maxLevel()) : least).encode();
-			ClusterMemberAttrSetRequest.Builder request = ClusterMemberAttrSetRequest.newBuilder();
-			request.getMemberAttributesBuilder().setName(note);
-			return InternalRaftRequest.newBuilder().setClusterMemberAttrSet(request).build();
+			return InternalRaftRequest.newBuilder().setNotedBuild(note).build();
 		}
 		if (wanted > this.stored && !this.reported && logger.isWarnEnabled()) {
 			this.reported = true;
@@ -154,8 +150,8 @@ public final class FormatLevel {
 
 	/** Applies an entry of {@link #due}. Returns {@code false} for any other. */
 	public boolean apply(InternalRaftRequest request, WriteBatch batch) {
-		if (request.hasClusterMemberAttrSet() && request.getClusterMemberAttrSet().getMemberID() == 0) {
-			byte[] note = request.getClusterMemberAttrSet().getMemberAttributes().getNameBytes().toByteArray();
+		if (request.hasNotedBuild()) {
+			byte[] note = request.getNotedBuildBytes().toByteArray();
 			batch.put(Bucket.META, NOTED_KEY, note);
 			this.noted = decode(note);
 			return true;

@@ -128,7 +128,8 @@ public final class UnknownFields {
 				&& range.getSortTarget() != RangeRequest.SortTarget.UNRECOGNIZED;
 	}
 
-	private static boolean hasNone(Message message) {
+	/** Whether this build knows all fields of a message, apart from nested ones. */
+	public static boolean hasNone(Message message) {
 		return message.getUnknownFields().isEmpty();
 	}
 

@@ -3,11 +3,13 @@ package dev.kvserver.server.internal.transport.gateway;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.Strictness;
 import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
@@ -22,11 +24,14 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.internal.support.proto.ExtensionFields;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Parses requests in JSON. {@link JsonFormat} also accepts input that etcd rejects, for
- * example a number as a key, so each request is checked before it is parsed.
+ * example a number as a key, so each request is checked before it is parsed. Like etcd,
+ * the gateway ignores our {@link ExtensionFields}.
  */
 final class JsonRequest {
 
@@ -42,6 +47,8 @@ final class JsonRequest {
 		.compile("-?(0|[1-9][0-9]{0,99})(\\.[0-9]{1,99})?([eE][+-]?[0-9]{1,9})?");
 
 	private final JsonReader json;
+
+	private boolean hasExtensions;
 
 	private JsonRequest(String text) {
 		this.json = new JsonReader(new StringReader(text));
@@ -61,6 +68,11 @@ final class JsonRequest {
 		try {
 			require(json.isValidUtf8());
 			request.check(prototype.getDescriptorForType());
+			if (request.hasExtensions) {
+				JsonElement tree = ANY.fromJson(text);
+				removeExtensions(tree, prototype.getDescriptorForType());
+				text = tree.toString();
+			}
 			Message.Builder builder = prototype.newBuilderForType();
 			PARSER.merge(text, builder);
 			return builder.build();
@@ -70,6 +82,24 @@ final class JsonRequest {
 		}
 		catch (IOException | IllegalArgumentException | IllegalStateException ex) {
 			throw refused(" at " + request.json.getPath());
+		}
+	}
+
+	/** Takes a message, a list of messages, or JSON's null. */
+	private static void removeExtensions(JsonElement value, Descriptor type) {
+		if (value.isJsonArray()) {
+			value.getAsJsonArray().forEach((element) -> removeExtensions(element, type));
+		}
+		else if (value instanceof JsonObject message) {
+			for (String name : List.copyOf(message.keySet())) {
+				FieldDescriptor field = field(type, name);
+				if (field != null && ExtensionFields.contains(field)) {
+					message.remove(name);
+				}
+				else if (field != null && field.getType() == FieldDescriptor.Type.MESSAGE) {
+					removeExtensions(message.get(name), field.getMessageType());
+				}
+			}
 		}
 	}
 
@@ -93,6 +123,10 @@ final class JsonRequest {
 		this.json.beginObject();
 		while (this.json.hasNext()) {
 			FieldDescriptor field = field(type, this.json.nextName());
+			if (field != null && ExtensionFields.contains(field)) {
+				this.hasExtensions = true;
+				field = null;
+			}
 			require(field == null || seen.add(field));
 			if (field == null || this.json.peek() == JsonToken.NULL) {
 				requireText(ANY.read(this.json).toString());

@@ -7,15 +7,16 @@ import java.util.Arrays;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.server.internal.transport.http2.HpackEncoder;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Stream;
 import dev.kvserver.server.internal.transport.http2.Payload;
 import dev.kvserver.server.internal.transport.http2.RepeatedField;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -99,8 +100,8 @@ abstract class GrpcStream extends Http2Stream {
 
 	/** Creates the payload for a message that has to wait. */
 	private static Payload payload(MessageLite message, int bytes) {
-		return (message instanceof RangeResponse list && list.getUnknownFields().getSerializedSize() == 0)
-				? new RangePayload(list, bytes) : new MessagePayload(message, bytes);
+		return (message instanceof RangeResponse list) ? new RangePayload(list, bytes)
+				: new MessagePayload(message, bytes);
 	}
 
 	/** Encodes a message with its prefix. */

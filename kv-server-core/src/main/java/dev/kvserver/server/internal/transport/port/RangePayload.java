@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
+
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.transport.http2.Payload;
@@ -39,7 +39,7 @@ final class RangePayload extends Payload {
 
 	/**
 	 * Creates the payload.
-	 * @param response the response, without unknown fields
+	 * @param response the response
 	 * @param messageBytes its encoded size
 	 */
 	RangePayload(RangeResponse response, int messageBytes) {
@@ -90,11 +90,18 @@ final class RangePayload extends Payload {
 
 	/** Encodes what precedes the bytes of the value. */
 	private void encodeLarge(KeyValue kv) {
-		KeyValue after = KeyValue.newBuilder().setLease(kv.getLease()).setUnknownFields(kv.getUnknownFields()).build();
-		KeyValue before = kv.toBuilder()
+		KeyValue before = KeyValue.newBuilder()
+			.setKey(kv.getKey())
+			.setCreateRevision(kv.getCreateRevision())
+			.setModRevision(kv.getModRevision())
+			.setVersion(kv.getVersion())
+			.build();
+		KeyValue after = kv.toBuilder()
+			.clearKey()
+			.clearCreateRevision()
+			.clearModRevision()
+			.clearVersion()
 			.clearValue()
-			.clearLease()
-			.setUnknownFields(UnknownFieldSet.getDefaultInstance())
 			.build();
 		this.large = kv.getValue().concat(after.toByteString());
 		CodedOutputStream out = newPart(
@@ -132,8 +139,7 @@ final class RangePayload extends Payload {
 		}
 		boolean end = last == keys;
 		// The fields after the keys are encoded like a response that only has those.
-		RangeResponse rest = end
-				? RangeResponse.newBuilder().setMore(this.response.getMore()).setCount(this.response.getCount()).build()
+		RangeResponse rest = end ? this.response.toBuilder().clearHeader().clearKvs().build()
 				: RangeResponse.getDefaultInstance();
 		try {
 			encode(newPart(bytes + rest.getSerializedSize()), last, rest);

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 import org.junit.jupiter.api.Test;
 
-import dev.kvserver.api.internal.ReceiptFields.Receipt;
+import dev.kvserver.proto.extensionpb.Receipt;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,10 +23,14 @@ class ReceiptsTests {
 		for (int id = 1; id < Receipts.COUNT_MAX; id++) {
 			this.receipts.add(id, 7 + id);
 		}
-		assertThat(this.receipts.find(-1)).isEqualTo(new Receipt(7, 15));
-		assertThat(this.receipts.find(-2)).isEqualTo(new Receipt(0, 15));
+		assertThat(this.receipts.find(-1)).isEqualTo(receipt(7, 15));
+		assertThat(this.receipts.find(-2)).isEqualTo(receipt(0, 15));
 		this.receipts.add(-2, 1 << 20);
-		assertThat(this.receipts.find(-1)).isEqualTo(new Receipt(0, 5));
+		assertThat(this.receipts.find(-1)).isEqualTo(receipt(0, 5));
+	}
+
+	private static Receipt receipt(long revision, long coveredNanos) {
+		return Receipt.newBuilder().setRevision(revision).setCoveredNanos(coveredNanos).build();
 	}
 
 }

@@ -12,10 +12,6 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.v3electionpb.CampaignRequest;
-import dev.kvserver.proto.v3lockpb.LockRequest;
-import dev.kvserver.server.options.PortTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.v3electionpb.CampaignRequest;
+import dev.kvserver.proto.v3lockpb.LockRequest;
+import dev.kvserver.server.options.PortTransport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -90,6 +91,14 @@ class GatewayTests {
 		assertThat(header.getAsJsonObject().keySet()).containsExactly("cluster_id", "member_id", "revision",
 				"raft_term");
 		assertThat(header.getAsJsonObject().get("revision").getAsJsonPrimitive().isString()).isTrue();
+	}
+
+	@Test
+	void extensionsDoNotChangeAResponse() {
+		String count = "{\"key\":\"YQ==\",\"count_only\":true";
+		assertThat(this.server.post("/v3/kv/range", count + ",\"report_space\":true,\"receipt_of\":7}").body())
+			.isEqualTo(this.server.post("/v3/kv/range", count + "}").body())
+			.doesNotContain("space", "receipt");
 	}
 
 	@Test

@@ -7,17 +7,23 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import io.grpc.StatusRuntimeException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RpcProto;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.v3electionpb.ElectionProto;
 import dev.kvserver.proto.v3lockpb.LockProto;
-import io.grpc.StatusRuntimeException;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import dev.kvserver.server.internal.support.proto.ExtensionFields;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -135,10 +141,28 @@ class JsonRequestTests {
 			for (FieldDescriptor field : type.getFields()) {
 				ByteString json = ByteString
 					.copyFromUtf8("{\"" + field.getName() + "\":" + (field.isRepeated() ? "[[]]}" : "[]}"));
-				assertThatThrownBy(() -> JsonRequest.read(json, DynamicMessage.getDefaultInstance(type)))
-					.isInstanceOf(StatusRuntimeException.class);
+				Message empty = DynamicMessage.getDefaultInstance(type);
+				if (ExtensionFields.contains(field)) {
+					assertThat(JsonRequest.read(json, empty)).isEqualTo(empty);
+				}
+				else {
+					assertThatThrownBy(() -> JsonRequest.read(json, empty)).isInstanceOf(StatusRuntimeException.class);
+				}
 			}
 		}
+	}
+
+	@Test
+	void extensionsAreIgnoredAtAnyDepth() {
+		ByteString txn = ByteString.copyFromUtf8("""
+				{"receiptId": 7, "receipt_id": "x", "wants_reserve": true, "failure": null,
+				"success": [{"request_range": {"limit": 9007199254740993, "report_space": true}}]}""");
+		assertThat(JsonRequest.read(txn, TxnRequest.getDefaultInstance())).isEqualTo(TxnRequest.newBuilder()
+			.addSuccess(Requests.op(RangeRequest.newBuilder().setLimit(9007199254740993L).build()))
+			.build());
+		ByteString watch = ByteString.copyFromUtf8("{\"create_request\": {\"unused_values\": \"ALL\"}}");
+		assertThat(JsonRequest.read(watch, WatchRequest.getDefaultInstance()))
+			.isEqualTo(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.getDefaultInstance()).build());
 	}
 
 	private static RangeRequest range(String json) {

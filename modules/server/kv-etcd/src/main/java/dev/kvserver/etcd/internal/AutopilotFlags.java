@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
@@ -13,7 +15,6 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The flags of a cluster with autopilot. Unlike in etcd, {@code --initial-cluster} counts
@@ -31,10 +32,6 @@ final class AutopilotFlags {
 	 */
 	static void check(FlagValues values) throws FlagException {
 		requireWith(values, EtcdFlag.CLUSTER_SIZE, EtcdFlag.AUTOPILOT);
-		if (values.isSet(EtcdFlag.VOTER)) {
-			throw new FlagException("--voter is not supported; run a third instance of the application in place of "
-					+ "this command, or keep the store in a database with kv-spring-boot-starter-jdbc");
-		}
 		if (!values.isDefault(EtcdFlag.RESTORE_FROM) && !values.bool(EtcdFlag.AUTOPILOT)
 				&& !DatabaseFlags.isUsed(values)) {
 			throw new FlagException("--restore-from requires --autopilot or --database-url");

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The flags that etcd does not have. No server starts. */
 class AutopilotFlagsTests {
@@ -101,17 +100,10 @@ class AutopilotFlagsTests {
 		assertThat(options("--name=a", Map.of()).cluster().authAllowed()).isTrue();
 	}
 
-	@Test
-	void voterIsAlsoRefusedAsAVariable() {
-		assertThatThrownBy(() -> options(AUTOPILOT, Map.of("ETCD_VOTER", "true")))
-			.hasMessageContaining("--voter is not supported");
-	}
-
 	/** In the arguments, {@code +} stands for valid flags of an autopilot. */
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			--cluster-size=3 | --cluster-size requires --autopilot
-			+ --voter | run a third instance of the application
 			--restore-from=a.db | --restore-from requires --autopilot
 			+ --restore-bump-revision=1 | --restore-bump-revision requires --restore-from
 			--autopilot=false --force-new-cluster=a | --force-new-cluster with a name requires --autopilot

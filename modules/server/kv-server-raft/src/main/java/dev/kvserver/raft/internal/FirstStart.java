@@ -12,6 +12,8 @@ import java.util.function.LongSupplier;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.raft.internal.peer.PeerService;
@@ -19,7 +21,6 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when an initial member without a log may start its Raft node. It may have lost
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * a member without it.
  */
 final class FirstStart implements Agent {
-
-	/** The name in the requests of a member with restored data. */
-	static final String RESTORED = "restored";
 
 	private static final long REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

@@ -15,6 +15,9 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.raft.internal.peer.MemberNames;
 import dev.kvserver.raft.internal.peer.Peers;
 import dev.kvserver.server.failure.StorageException;
@@ -24,8 +27,6 @@ import dev.kvserver.server.internal.replication.consensus.PendingProposals;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.support.loop.StallDetector;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes committed entries to the state machine, and reports changes of the leader.
@@ -120,7 +121,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	/** All members derive the same random id for the epoch that begins here. */
 	private static LogEntry firstOfTerm(LogEntry entry, ByteBuffer data) {
 		long id = LoggedRequest.epochId(data);
-		return new LogEntry(entry.index(), entry.term(), entry.request().toBuilder().setID(id).build(),
+		return new LogEntry(entry.index(), entry.term(), entry.request().toBuilder().setEpochId(id).build(),
 				entry.completion());
 	}
 

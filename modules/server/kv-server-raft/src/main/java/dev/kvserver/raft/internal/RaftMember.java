@@ -19,6 +19,7 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.MayStartRequest;
 import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.raft.internal.log.RaftLog;
 import dev.kvserver.raft.internal.peer.ClusterMember;
@@ -186,7 +187,10 @@ final class RaftMember implements RaftConsensus {
 	}
 
 	private FirstStart newFirstStart() {
-		Member self = Member.newBuilder().setID(this.memberId).setName(isRestored() ? FirstStart.RESTORED : "").build();
+		MayStartRequest self = MayStartRequest.newBuilder()
+			.setMemberId(this.memberId)
+			.setRestored(isRestored())
+			.build();
 		return new FirstStart(MemberFiles.others(this.state, this.memberId).stream().map(Member::getID).toList(),
 				this.options, System::nanoTime,
 				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response), this::failure,
@@ -554,7 +558,7 @@ final class RaftMember implements RaftConsensus {
 			else if (call != LeaderCall.MAY_START) {
 				response.failed(EtcdError.NO_LEADER.exception());
 			}
-			else if (hasLog() || (isRestored() && !((Member) request).getName().equals(FirstStart.RESTORED))) {
+			else if (hasLog() || (isRestored() && !((MayStartRequest) request).getRestored())) {
 				// The caller only knows the initial members, and the leader may be
 				// another one.
 				callLeader(call, request, FirstStart.forwarded(response));

@@ -17,6 +17,10 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.google.protobuf.Empty;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
@@ -27,9 +31,6 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the configuration of Raft and the members of the state together, in the order of
@@ -112,7 +113,7 @@ final class Voters implements Agent {
 	 * @param request the request in the entry
 	 */
 	void log(InternalRaftRequest request, ByteBuffer entry, long term, Runnable notTaken) {
-		boolean ofVoters = request.hasMemberAdd() || request.hasMemberRemove();
+		boolean ofVoters = request.hasMemberAdd() || request.hasMemberPromote() || request.hasMemberRemove();
 		if (!ofVoters && !this.node.isFull()) {
 			this.node.log(entry, term, notTaken);
 		}
@@ -317,6 +318,9 @@ final class Voters implements Agent {
 			Set<Long> changed = new HashSet<>(listed);
 			if (this.request.hasMemberRemove()) {
 				changed.remove(this.request.getMemberRemove().getID());
+			}
+			else if (this.request.hasMemberPromote()) {
+				changed.add(this.request.getMemberPromote().getID());
 			}
 			else if (!this.request.getMemberAdd().getIsLearner()) {
 				changed.add(this.request.getMemberAdd().getID());

@@ -6,15 +6,6 @@ import java.util.Iterator;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.UnusedValues;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.proto.etcdserverpb.WatchGrpc;
-import dev.kvserver.proto.etcdserverpb.WatchRequest;
-import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.proto.mvccpb.Event;
-import dev.kvserver.proto.mvccpb.KeyValue;
-import dev.kvserver.server.KvServer;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -23,6 +14,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.extensionpb.UnusedValues;
+import dev.kvserver.proto.mvccpb.Event;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.KvServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +43,7 @@ class ForwardedWatchTests {
 			WatchCreateRequest.Builder whole = WatchCreateRequest.newBuilder()
 				.setKey(Keys.of("key"))
 				.setStartRevision(1);
-			WatchCreateRequest without = UnusedValues.ALL.addTo(whole.clone()).build();
+			WatchCreateRequest without = whole.clone().setUnusedValues(UnusedValues.ALL).build();
 			KvServer replica = cluster.get(CLIENT);
 			assertThat(embedded(replica, whole.build()).getValue()).isNotEmpty();
 			assertThat(embedded(replica, without).getValue()).isEmpty();

@@ -13,21 +13,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 
-import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Int64Value;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
-import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.raft.internal.peer.PeerRequests;
-import dev.kvserver.server.internal.replication.consensus.LeaderCall;
-import dev.kvserver.server.report.KvServerStatus;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -38,6 +29,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.replicapb.LeaderRequest;
+import dev.kvserver.raft.internal.peer.PeerRequests;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.report.KvServerStatus;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -161,7 +162,8 @@ class InvalidProposalTests {
 		SplittableRandom random = new SplittableRandom(1);
 		// Voters that do not exist would rightly end the majority.
 		List<FieldDescriptor> kinds = new ArrayList<>(InternalRaftRequest.getDescriptor().getFields());
-		kinds.removeIf((kind) -> kind.getNumber() == InternalRaftRequest.MEMBER_ADD_FIELD_NUMBER);
+		kinds.removeIf((kind) -> kind.getNumber() == InternalRaftRequest.MEMBER_ADD_FIELD_NUMBER
+				|| kind.getNumber() == InternalRaftRequest.MEMBER_PROMOTE_FIELD_NUMBER);
 		for (int i = 0; i < 2_000; i++) {
 			InternalRaftRequest.Builder request = InternalRaftRequest.newBuilder();
 			do {
@@ -175,9 +177,9 @@ class InvalidProposalTests {
 			for (int i = 0; i < 20; i++) {
 				Message request = fill(kind.request(new byte[0]).toBuilder(), random, 3);
 				send(ASK,
-						Any.newBuilder()
-							.setTypeUrl(kind.name())
-							.setValue(request.toByteString())
+						LeaderRequest.newBuilder()
+							.setCall(kind.name())
+							.setContent(request.toByteString())
 							.build()
 							.toByteArray());
 			}

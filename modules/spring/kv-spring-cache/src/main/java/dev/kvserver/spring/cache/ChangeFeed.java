@@ -13,18 +13,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.Recoverable;
+import dev.kvserver.client.internal.context.Recoverable.Progress;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -229,7 +231,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 			.setRangeEnd(Keys.prefixEnd(this.values))
 			.setStartRevision(revision + 1)
 			.setFragment(true);
-		begun.watch = this.store.watch(UnusedValues.AFTER_FIRST_KEY.addTo(request).build(), begun);
+		begun.watch = this.store.watch(request.setUnusedValues(UnusedValues.AFTER_FIRST_KEY).build(), begun);
 	}
 
 	private synchronized void checked(Check check, @Nullable Throwable failure) {

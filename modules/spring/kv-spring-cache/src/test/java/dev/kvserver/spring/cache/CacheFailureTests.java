@@ -9,13 +9,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
+import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.ForwardingKvStore;
-import dev.kvserver.api.internal.ReceiptFields;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -23,11 +28,6 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
-import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.LoggingCacheErrorHandler;
 import org.springframework.transaction.TransactionDefinition;
@@ -91,8 +91,7 @@ class CacheFailureTests {
 
 			@Override
 			public CompletableFuture<RangeResponse> range(RangeRequest request) {
-				return store.range((receipts || ReceiptFields.id(request) == 0) ? request
-						: request.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build());
+				return store.range(receipts ? request : request.toBuilder().clearReceiptOf().build());
 			}
 
 			@Override

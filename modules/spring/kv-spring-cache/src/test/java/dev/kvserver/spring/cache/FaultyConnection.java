@@ -19,7 +19,6 @@ import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -90,7 +89,7 @@ final class FaultyConnection extends ForwardingKvStore {
 	@Override
 	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
-		if (!(request instanceof RangeRequest range && SpaceFields.asksForReport(range))) {
+		if (!(request instanceof RangeRequest range && range.getReportSpace())) {
 			this.requests.incrementAndGet();
 		}
 		return switch (this.state) {

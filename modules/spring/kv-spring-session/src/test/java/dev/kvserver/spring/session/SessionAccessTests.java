@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.proto.spacepb.SpaceLimit;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
@@ -30,7 +30,6 @@ import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKvExtension;
-
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;

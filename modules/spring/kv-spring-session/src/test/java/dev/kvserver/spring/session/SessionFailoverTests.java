@@ -7,7 +7,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,7 +27,6 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.TestKvExtension;
-
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -120,8 +118,7 @@ class SessionFailoverTests {
 
 			@Override
 			public CompletableFuture<RangeResponse> range(RangeRequest request) {
-				return store.range(receipts ? request
-						: request.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build());
+				return store.range(receipts ? request : request.toBuilder().clearReceiptOf().build());
 			}
 
 			@Override

@@ -10,6 +10,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 
+import dev.kvserver.server.internal.support.proto.ExtensionFields;
+
 /**
  * Requests that client libraries do not send. Each field in turn has an extreme value, an
  * empty one, an unknown enum value, invalid UTF-8, or another type.
@@ -43,6 +45,9 @@ final class OddRequests {
 		Message base = usual(type);
 		List<Message> odd = new ArrayList<>(List.of(base));
 		for (FieldDescriptor field : type.getDescriptorForType().getFields()) {
+			if (ExtensionFields.contains(field)) {
+				continue;
+			}
 			for (Object value : values(type, field, depth)) {
 				odd.add(field.isRepeated() ? base.toBuilder().addRepeatedField(field, value).build()
 						: base.toBuilder().setField(field, value).build());

@@ -15,7 +15,6 @@ import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
@@ -89,10 +88,6 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	@Override
 	public void onMessage(WatchRequest request) {
 		WatchRequest known = UnknownFields.without(request);
-		UnusedValues unused = UnusedValues.of(request.getCreateRequest());
-		if (unused != UnusedValues.NONE) {
-			known = known.toBuilder().setCreateRequest(unused.addTo(known.getCreateRequest().toBuilder())).build();
-		}
 		boolean more = this.waiting.add(known.getSerializedSize());
 		this.stream.request(known);
 		if (more) {

@@ -5,17 +5,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
 
 import com.google.protobuf.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.PagedRead;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
-import dev.kvserver.proto.spacepb.SpaceLimit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
 
 /**
  * Measures the keys with a prefix, and the limits of the store. Our server reports both
@@ -87,13 +88,13 @@ final class SpaceGauge {
 	SpaceGauge(ClientContext client, String prefix, LongUnaryOperator limit) {
 		this.limit = limit;
 		this.client = client;
-		this.request = SpaceFields.countWithReport(ByteString.copyFromUtf8(prefix));
+		this.request = Requests.prefix(ByteString.copyFromUtf8(prefix)).setCountOnly(true).setReportSpace(true).build();
 	}
 
 	/** Returns the limit of an empty store of a size. */
 	static SpaceLimit.Builder quota(long bytes) {
 		return SpaceLimit.newBuilder()
-			.setName("quota")
+			.setResource(SpaceLimit.Resource.QUOTA)
 			.setCapacityBytes(bytes)
 			.setBytesPerKey(BYTES_PER_KEY)
 			.setHoldsValues(true);
@@ -111,7 +112,7 @@ final class SpaceGauge {
 
 	CompletableFuture<Usage> measure() {
 		return this.client.withTimeout(this.client.store().range(this.request)).thenCompose((counted) -> {
-			List<SpaceLimit> reported = SpaceFields.report(counted).getLimitsList();
+			List<SpaceLimit> reported = counted.getSpaceReport().getLimitsList();
 			long bytes = estimate(counted.getCount());
 			CompletableFuture<List<SpaceLimit>> resources = reported.isEmpty()
 					? status().thenCompose((known) -> corrected(known, bytes))

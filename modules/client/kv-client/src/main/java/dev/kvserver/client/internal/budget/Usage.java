@@ -2,12 +2,14 @@ package dev.kvserver.client.internal.budget;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
-import dev.kvserver.api.internal.SpaceFields;
-import dev.kvserver.proto.spacepb.SpaceLimit;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.BudgetBounds;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
 
 /**
  * One measurement of a budget. The limit applies to the heap and to the quota of the
@@ -26,7 +28,7 @@ record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
 	private static final double REWRITES_UP_TO = 0.95;
 
 	private Stream<SpaceLimit> divided() {
-		return this.resources.stream().filter((resource) -> !resource.getName().equals("disk"));
+		return this.resources.stream().filter((resource) -> resource.getResource() != SpaceLimit.Resource.DISK);
 	}
 
 	long limitBytes(SpaceLimit resource) {
@@ -76,7 +78,7 @@ record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
 	 */
 	@Nullable SpaceLimit nearlyFull(WriteCost write) {
 		for (SpaceLimit resource : this.resources) {
-			double upTo = (growth(resource, write) > 0) ? SpaceFields.BUDGETED_SHARE : REWRITES_UP_TO;
+			double upTo = (growth(resource, write) > 0) ? BudgetBounds.BUDGETED_SHARE : REWRITES_UP_TO;
 			if (resource.getUsedBytes() >= upTo * resource.getCapacityBytes()) {
 				return resource;
 			}
@@ -92,7 +94,7 @@ record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
 
 	/** Whether the store would be nearly full before an eviction begins. */
 	boolean isCrowded(SpaceLimit resource) {
-		return othersBytes(resource) + EVICTED_FROM * limitBytes(resource) > SpaceFields.BUDGETED_SHARE
+		return othersBytes(resource) + EVICTED_FROM * limitBytes(resource) > BudgetBounds.BUDGETED_SHARE
 				* resource.getCapacityBytes();
 	}
 
@@ -102,13 +104,15 @@ record Usage(List<SpaceLimit> resources, long keys, LongUnaryOperator limit) {
 
 	/** Returns sentences with the figures of a resource and the remedy. */
 	String describe(BudgetKind kind, SpaceLimit resource) {
-		if (resource.getName().equals("disk")) {
+		if (resource.getResource() == SpaceLimit.Resource.DISK) {
 			return "The server's disk is nearly full. Delete keys and compact the history, or enlarge the disk";
 		}
-		String enlarge = resource.getName().equals("heap") ? "the server's heap (-Xmx) or 'kv.server.memory'"
+		String enlarge = (resource.getResource() == SpaceLimit.Resource.HEAP)
+				? "the server's heap (-Xmx) or 'kv.server.memory'"
 				: "'kv.server.store.quota' (etcd: --quota-backend-bytes)";
-		String own = "They take %d KB of the store's %s, and their budget is %d KB. "
-			.formatted(resource.getRangeBytes() >> 10, resource.getName(), limitBytes(resource) >> 10);
+		String own = "They take %d KB of the store's %s, and their budget is %d KB. ".formatted(
+				resource.getRangeBytes() >> 10, resource.getResource().name().toLowerCase(Locale.ROOT),
+				limitBytes(resource) >> 10);
 		if (isCrowded(resource)) {
 			return own + "Other keys and history take " + 100 * othersBytes(resource) / resource.getCapacityBytes()
 					+ " % of the store. Delete keys and compact the history, lower 'kv.client.limits', or raise "

@@ -5,7 +5,6 @@ import java.util.function.Function;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -23,13 +22,13 @@ public final class Reserve {
 	public static CompletableFuture<TxnResponse> txn(TxnRequest request,
 			Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
 		return Futures.recover(send.apply(request), EtcdError.NO_SPACE,
-				() -> send.apply(SpaceFields.fromReserve(request)));
+				() -> send.apply(request.toBuilder().setWantsReserve(true).build()));
 	}
 
 	public static CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request,
 			Function<LeaseGrantRequest, CompletableFuture<LeaseGrantResponse>> send) {
 		return Futures.recover(send.apply(request), EtcdError.NO_SPACE,
-				() -> send.apply(SpaceFields.fromReserve(request)));
+				() -> send.apply(request.toBuilder().setWantsReserve(true).build()));
 	}
 
 }

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.UnusedValues;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.HeapLimit;
@@ -28,6 +28,7 @@ import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.Event;
 
 import static java.util.Objects.requireNonNull;
@@ -276,7 +277,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		if (!this.request.withDeletes()) {
 			create.addFilters(WatchCreateRequest.FilterType.NODELETE);
 		}
-		return this.unused.addTo(create).build();
+		return create.setUnusedValues(this.unused).build();
 	}
 
 	private static KvEvent convert(Event event) {

@@ -15,8 +15,6 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.ReceiptFields;
-import dev.kvserver.api.internal.ReceiptFields.Receipt;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.proto.etcdserverpb.Compare;
@@ -25,6 +23,7 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.extensionpb.Receipt;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -104,7 +103,7 @@ final class SingleWrite {
 	}
 
 	private CompletableFuture<TxnResponse> sendWithId(TxnRequest txn) {
-		return this.client.txnAsync(ReceiptFields.withId(txn, this.id));
+		return this.client.txnAsync(txn.toBuilder().setReceiptId(this.id).build());
 	}
 
 	private CompletableFuture<TxnResponse> sendWithFence() {
@@ -189,12 +188,16 @@ final class SingleWrite {
 					ops.stream().filter(RequestOp::hasRequestDeleteRange))
 			.findFirst()
 			.orElseThrow(() -> loss);
-		RangeRequest question = ReceiptFields.countWithReceipt(KeyHistory.keyOf(write), this.id);
+		RangeRequest question = RangeRequest.newBuilder()
+			.setKey(KeyHistory.keyOf(write))
+			.setCountOnly(true)
+			.setReceiptOf(this.id)
+			.build();
 		return this.attempts.repeat(() -> this.client.withTimeout(this.client.store().range(question)))
 			.thenCompose((answer) -> {
-				Receipt receipt = ReceiptFields.receipt(answer);
-				return (receipt.revision() > 0 || receipt.coveredNanos() > System.nanoTime() - this.sentNanos)
-						? completedFuture(receipt.revision())
+				Receipt receipt = answer.getReceipt();
+				return (receipt.getRevision() > 0 || receipt.getCoveredNanos() > System.nanoTime() - this.sentNanos)
+						? completedFuture(receipt.getRevision())
 						: new KeyHistory(this.client, this.attempts, write, this.evidence)
 							.search(answer.getHeader().getRevision());
 			})

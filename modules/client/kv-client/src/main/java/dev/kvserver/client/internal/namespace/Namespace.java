@@ -1,6 +1,7 @@
 package dev.kvserver.client.internal.namespace;
 
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -44,7 +45,7 @@ record Namespace(ByteString prefix) {
 	}
 
 	TxnRequest addPrefix(TxnRequest request) {
-		TxnRequest.Builder changed = TxnRequest.newBuilder().setUnknownFields(request.getUnknownFields());
+		TxnRequest.Builder changed = request.toBuilder().clearCompare().clearSuccess().clearFailure();
 		request.getCompareList().forEach((compare) -> changed.addCompare(addPrefix(compare)));
 		request.getSuccessList().forEach((operation) -> changed.addSuccess(addPrefix(operation)));
 		request.getFailureList().forEach((operation) -> changed.addFailure(addPrefix(operation)));

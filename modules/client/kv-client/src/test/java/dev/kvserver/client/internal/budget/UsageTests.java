@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.api.internal.BudgetBounds;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -20,7 +20,7 @@ class UsageTests {
 	@EnumSource
 	void noBudgetActsInAnAmpleStore(BudgetKind kind) {
 		long data = 10 << 20;
-		long size = SpaceFields.AMPLE_FACTOR * data;
+		long size = BudgetBounds.AMPLE_FACTOR * data;
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
 				KvClient client = KvClient.builder(server.store()).build()) {
 			Budgets budgets = Budgets.of(KvClient.contextOf(client));

@@ -188,9 +188,6 @@ public enum EtcdFlag {
 	CLUSTER_SIZE(OWN, UINT, "0",
 			"With --autopilot, how many of --initial-cluster vote, from the first one; 0 for all. Others are clients."),
 
-	/** Only known so that it is refused, also as a variable or in a file. */
-	VOTER(COMMAND, BOOLEAN, "false", "Not supported."),
-
 	DATABASE_URL(OWN, TEXT, "",
 			"JDBC URL of a database with the data, which any number of instances share without a directory or peers."),
 

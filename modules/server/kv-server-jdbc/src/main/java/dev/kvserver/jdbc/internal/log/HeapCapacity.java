@@ -2,7 +2,7 @@ package dev.kvserver.jdbc.internal.log;
 
 import java.util.function.LongUnaryOperator;
 
-import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.api.internal.BudgetBounds;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
@@ -38,7 +38,7 @@ public final class HeapCapacity {
 
 	/** Returns the lowest size at which data is as safe from eviction as it is now. */
 	public static long ampleBytes(long dataBytes, long sizeBytes) {
-		return Math.min(sizeBytes, SpaceFields.AMPLE_FACTOR * dataBytes);
+		return Math.min(sizeBytes, BudgetBounds.AMPLE_FACTOR * dataBytes);
 	}
 
 	/** Returns the share of the heap for keys, leases and watchers. */

@@ -6,11 +6,11 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseCheckpoint;
 import dev.kvserver.proto.etcdserverpb.LeaseCheckpointRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseExpireRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 
 /**
  * The entries about the time of leases. A renewal is an entry too, so that it needs no
- * leader: the checkpoint that gives one lease its full time to live. It makes no
- * revision.
+ * leader. It makes no revision.
  */
 final class LeaseEntries {
 
@@ -18,20 +18,7 @@ final class LeaseEntries {
 	}
 
 	static InternalRaftRequest renewal(long lease) {
-		return InternalRaftRequest.newBuilder()
-			.setLeaseCheckpoint(
-					LeaseCheckpointRequest.newBuilder().addCheckpoints(LeaseCheckpoint.newBuilder().setID(lease)))
-			.build();
-	}
-
-	/** Whether a request that is no decision of the leader is a renewal. */
-	static boolean isRenewal(InternalRaftRequest request) {
-		return request.hasLeaseCheckpoint();
-	}
-
-	/** Returns the id of the lease in a renewal. */
-	static long renewed(InternalRaftRequest renewal) {
-		return renewal.getLeaseCheckpoint().getCheckpoints(0).getID();
+		return InternalRaftRequest.newBuilder().setLeaseRenew(LeaseKeepAliveRequest.newBuilder().setID(lease)).build();
 	}
 
 	/** Returns a decision without the leases about which it is wrong. */

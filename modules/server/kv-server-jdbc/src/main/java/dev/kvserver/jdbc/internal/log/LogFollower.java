@@ -23,6 +23,7 @@ import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.LeaseCheckpoints;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.support.proto.UnknownFields;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +91,7 @@ final class LogFollower {
 		boolean changed = false;
 		this.consistent = false;
 		for (LogTable.Row row : rows) {
-			if (!row.batch().getUnknownFields().isEmpty()) {
+			if (!UnknownFields.hasNone(row.batch())) {
 				throw new UnsupportedFormatException(
 						"The log has a row for which " + this.parts.state().format().build() + " is too old.",
 						"The data is intact. Upgrade this instance.");
@@ -128,7 +129,7 @@ final class LogFollower {
 
 	private boolean take(Batch row) {
 		if (row.getClaim() != 0) {
-			add(InternalRaftRequest.newBuilder().setID(row.getNonce()).build(), false);
+			add(InternalRaftRequest.newBuilder().setNoOp(true).setEpochId(row.getNonce()).build(), false);
 		}
 		if (row.getMinRevision() != 0) {
 			raiseRevision(row);
@@ -137,10 +138,10 @@ final class LogFollower {
 		boolean changed = row.getDecisionsCount() + row.getQuestionsCount() > 0;
 		for (InternalRaftRequest request : row.getRequestsList()) {
 			add(request, own);
-			if (LeaseEntries.isRenewal(request)) {
-				this.renewals.add(LeaseEntries.renewed(request));
+			if (request.hasLeaseRenew()) {
+				this.renewals.add(request.getLeaseRenew().getID());
 			}
-			else {
+			else if (!request.getNoOp()) {
 				changed = true;
 			}
 		}

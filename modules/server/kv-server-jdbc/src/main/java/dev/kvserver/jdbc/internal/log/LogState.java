@@ -146,8 +146,8 @@ final class LogState {
 			if (request.hasLeaseGrant()) {
 				this.renewed.add(request.getLeaseGrant().getID());
 			}
-			else if (LeaseEntries.isRenewal(request)) {
-				this.renewed.add(LeaseEntries.renewed(request));
+			else if (request.hasLeaseRenew()) {
+				this.renewed.add(request.getLeaseRenew().getID());
 			}
 		}
 		counting.addAllRequests(row.getRequestsList()).putAllQuestions(row.getQuestionsMap());
@@ -170,8 +170,7 @@ final class LogState {
 	private InternalRaftRequest limit(InternalRaftRequest decision) {
 		int level = decision.getFormatLevel();
 		if (level != 0 && this.instances.values().stream().anyMatch((each) -> build(each).defaultLevel() < level)) {
-			// No level is lower, so the entry has no effect.
-			return decision.toBuilder().setFormatLevel(Build.FIRST_LEVEL).build();
+			return decision.toBuilder().clearFormatLevel().setNoOp(true).build();
 		}
 		return LeaseEntries.retain(decision, (lease, seconds) -> !this.renewed.contains(lease));
 	}

@@ -28,8 +28,6 @@ final class ProposalOutbox {
 	 */
 	private static final int ROW_BYTES = 1 << 20;
 
-	private static final long NO_LEASE = 0;
-
 	private final ConsensusParts parts;
 
 	private final PendingProposals pending;
@@ -54,7 +52,7 @@ final class ProposalOutbox {
 	 * Runs a read as the answer to a proposal without an effect, which is then durable.
 	 */
 	void afterNextCommit(ReadBarrier.Reader reader) {
-		this.pending.propose(LeaseEntries.renewal(NO_LEASE),
+		this.pending.propose(InternalRaftRequest.newBuilder().setNoOp(true).build(),
 				Completion.of((applied) -> reader.ready(), reader::failed));
 	}
 

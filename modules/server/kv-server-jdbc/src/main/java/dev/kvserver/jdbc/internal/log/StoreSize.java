@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.api.internal.SpaceFields;
+import dev.kvserver.api.internal.BudgetBounds;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.databasepb.Instance;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
@@ -23,8 +23,8 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
  * size, and evict long before the store is full, so it is not enough that the data fits.
  * The size therefore follows the smallest heap, but never falls below what the data
  * <em>needs</em>, and an instance that cannot hold that size does not join. The data
- * needs {@link SpaceFields#AMPLE_FACTOR} times its bytes without the history, and at most
- * the current size.
+ * needs {@link BudgetBounds#AMPLE_FACTOR} times its bytes without the history, and at
+ * most the current size.
  * <p>
  * A running instance that returns from a pause only has to hold the present data. It
  * lowers the size no further than any other, and fails if the data outgrows it.

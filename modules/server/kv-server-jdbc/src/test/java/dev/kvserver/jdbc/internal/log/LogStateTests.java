@@ -123,7 +123,8 @@ class LogStateTests {
 		Batch.Builder decided = row(1).addDecisions(rise);
 		append(row(3).setJoin(instance(3, 1)));
 
-		assertThat(append(decided).getDecisions(0).getFormatLevel()).isEqualTo(1);
+		assertThat(append(decided).getDecisionsList())
+			.containsExactly(InternalRaftRequest.newBuilder().setNoOp(true).build());
 		append(row(3).addLeave(3));
 		assertThat(append(row(1).addDecisions(rise)).getDecisionsList()).containsExactly(rise);
 	}

@@ -17,7 +17,11 @@ import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
-import com.google.protobuf.Any;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.proto.replicapb.RaftLogChange;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.RecordReader;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
@@ -25,9 +29,6 @@ import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * SOFAJRaft's log in the files of a {@link SegmentLog}, with its checks. An interrupted
@@ -45,7 +46,7 @@ public final class RaftLog implements LogStorage {
 
 	private final SegmentLog records;
 
-	private final RecordReader<Any> reader;
+	private final RecordReader<RaftLogChange> reader;
 
 	private final Executor executor;
 
@@ -83,9 +84,9 @@ public final class RaftLog implements LogStorage {
 	private RaftLog(SegmentLog records, long cachedBytes, Executor executor) {
 		this.recent = new RecentEntries(cachedBytes);
 		this.records = records;
-		this.reader = records.reader(Any.parser());
+		this.reader = records.reader(RaftLogChange.parser());
 		this.executor = executor;
-		records.replayRecords(Any.parser(), (record, term, content) -> found(record, content));
+		records.replayRecords(RaftLogChange.parser(), (record, term, content) -> found(record, content));
 	}
 
 	/**
@@ -143,7 +144,7 @@ public final class RaftLog implements LogStorage {
 	}
 
 	private void appendOwner() {
-		this.records.appendRecords(mark(RaftRecord.OWNER, this.owner));
+		this.records.appendRecords(mark(RaftLogChange.newBuilder().setOwner(this.owner)));
 		this.ownerRecord = this.records.lastIndex();
 	}
 
@@ -163,27 +164,29 @@ public final class RaftLog implements LogStorage {
 		this.admission = action;
 	}
 
-	private void found(long record, Any content) {
-		switch (content.getTypeUrl()) {
-			case RaftRecord.CUT -> {
-				long lastKept = RaftRecord.marked(content);
+	private void found(long record, RaftLogChange content) {
+		switch (content.getKindCase()) {
+			case CUT_AFTER -> {
+				long lastKept = content.getCutAfter();
 				this.positions.cut(lastKept);
 				this.voters.tailMap(lastKept, false).clear();
 			}
-			case RaftRecord.RESET -> {
-				this.positions.reset(RaftRecord.marked(content));
+			case RESET_TO -> {
+				this.positions.reset(content.getResetTo());
 				this.voters.clear();
 			}
-			case RaftRecord.OWNER -> {
-				this.owner = RaftRecord.marked(content);
+			case OWNER -> {
+				this.owner = content.getOwner();
 				this.ownerRecord = record;
 			}
-			default -> {
+			case KIND_NOT_SET ->
+				throw new StorageException("the log of the cluster has a record that cannot be read", null);
+			case ENTRY, VOTERS_ENTRY -> {
 				boolean known = !this.positions.isEmpty() || this.positions.lastIndex() > 0;
-				LogEntry entry = (known && content.getTypeUrl().isEmpty()) ? null : decode(content);
+				LogEntry entry = (known && content.hasEntry()) ? null : decode(content);
 				long index = known ? this.positions.lastIndex() + 1 : entry(entry).getId().getIndex();
 				this.positions.add(index, record);
-				if (entry != null && content.getTypeUrl().equals(RaftRecord.VOTERS)) {
+				if (entry != null && content.hasVotersEntry()) {
 					this.voters.put(index, entry);
 				}
 			}
@@ -197,8 +200,9 @@ public final class RaftLog implements LogStorage {
 		return decoded;
 	}
 
-	private static LogEntry decode(Any content) {
-		return entry(CODEC.decoder().decode(content.getValue().toByteArray()));
+	private static LogEntry decode(RaftLogChange content) {
+		return entry(CODEC.decoder()
+			.decode((content.hasEntry() ? content.getEntry() : content.getVotersEntry()).toByteArray()));
 	}
 
 	/**
@@ -364,13 +368,12 @@ public final class RaftLog implements LogStorage {
 		}
 	}
 
-	private boolean cut(String kind, long index) {
-		return write(this.listener::beforeTruncate) && append(mark(kind, index));
+	private boolean cut(RaftLogChange.Builder change) {
+		return write(this.listener::beforeTruncate) && append(mark(change));
 	}
 
-	private List<RaftRecord> mark(String kind, long number) {
-		return List
-			.of(new RaftRecord(this.records.lastIndex() + 1, this.records.term(), RaftRecord.mark(kind, number)));
+	private List<RaftRecord> mark(RaftLogChange.Builder change) {
+		return List.of(new RaftRecord(this.records.lastIndex() + 1, this.records.term(), change.build()));
 	}
 
 	/**
@@ -401,7 +404,7 @@ public final class RaftLog implements LogStorage {
 
 	@Override
 	public boolean truncateSuffix(long lastIndexKept) {
-		if (!cut(RaftRecord.CUT, lastIndexKept)) {
+		if (!cut(RaftLogChange.newBuilder().setCutAfter(lastIndexKept))) {
 			return false;
 		}
 		synchronized (this) {
@@ -413,7 +416,7 @@ public final class RaftLog implements LogStorage {
 
 	@Override
 	public boolean reset(long nextLogIndex) {
-		if (!cut(RaftRecord.RESET, nextLogIndex)) {
+		if (!cut(RaftLogChange.newBuilder().setResetTo(nextLogIndex))) {
 			return false;
 		}
 		synchronized (this) {

@@ -34,14 +34,18 @@ public final class ProposalChecks {
 		require(NestingLimit.fits(request.getTxn()), "is nested too deeply");
 		require(UnknownFields.withoutInEntry(request).equals(request), "has unknown fields");
 		require(request.getFormatLevel() == 0, "raises the format level, which only the leader does");
-		if (request.hasMemberAdd() || request.hasMemberRemove() || request.hasMemberUpdate()) {
+		if (request.hasMemberAdd() || request.hasMemberPromote() || request.hasMemberRemove()
+				|| request.hasMemberUpdate()) {
 			// With two requests, Raft would change its voters but the store would not.
 			require(request.getAllFields().keySet().stream().filter(ProposalChecks::isRequest).count() == 1,
 					"has several requests");
 			require(!request.hasMemberAdd() || request.getMemberAdd().getID() != 0, "adds a member without an id");
+			require(!request.hasMemberAdd() || request.getMemberAdd().getPeerURLsCount() > 0,
+					"adds a member without a URL");
+			require(!request.hasMemberPromote() || request.getMemberPromote().getID() != 0, "promotes no member");
 			return;
 		}
-		require(RequestKind.of(request) != RequestKind.MEMBERS || request.hasRecovery() || request.hasDeclarationNote(),
+		require(RequestKind.of(request) != RequestKind.OTHER || request.hasRecovery() || request.hasDeclarationNote(),
 				"has no known request");
 		request.getRecovery().getReplacedList().forEach(EpochHistory::decode);
 		// The member that received the request has already limited its operations.
@@ -57,8 +61,7 @@ public final class ProposalChecks {
 	}
 
 	private static boolean isRequest(FieldDescriptor field) {
-		return field.getNumber() != InternalRaftRequest.HEADER_FIELD_NUMBER
-				&& field.getNumber() != InternalRaftRequest.ID_FIELD_NUMBER;
+		return field.getNumber() != InternalRaftRequest.HEADER_FIELD_NUMBER;
 	}
 
 	private static void requireVersion(String version) {

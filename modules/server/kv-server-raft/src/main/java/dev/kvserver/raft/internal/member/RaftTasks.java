@@ -13,6 +13,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.HashKVResponse;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.MayStartRequest;
 import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
@@ -89,7 +90,7 @@ public final class RaftTasks implements MemberTasks {
 			}
 			case AWAIT_VOTERS -> this.consensus.awaitVoters(response);
 			case MAY_START -> {
-				if (this.membership.hasRun(((Member) request).getID())) {
+				if (this.membership.hasRun(((MayStartRequest) request).getMemberId())) {
 					throw EtcdError.MEMBER_EXIST.exception();
 				}
 				response.done(call.emptyResponse());

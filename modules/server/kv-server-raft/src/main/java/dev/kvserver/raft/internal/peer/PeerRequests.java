@@ -21,17 +21,18 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
-import com.google.protobuf.Any;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int64Value;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.replicapb.LeaderRequest;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** Processes the messages of other members. */
 public final class PeerRequests {
@@ -91,7 +92,7 @@ public final class PeerRequests {
 				from.proposalTerm().set(PeerMessage.content(message, Int64Value.parser()).getValue());
 			}
 			else if (kind == MessageKind.ASK) {
-				handleCall(PeerMessage.content(message, Any.parser()), new Reply(from, id));
+				handleCall(PeerMessage.content(message, LeaderRequest.parser()), new Reply(from, id));
 			}
 			else {
 				RaftServerService running = this.node.get();
@@ -183,10 +184,10 @@ public final class PeerRequests {
 		});
 	}
 
-	private void handleCall(Any request, Reply reply) throws InvalidProtocolBufferException {
+	private void handleCall(LeaderRequest request, Reply reply) throws InvalidProtocolBufferException {
 		for (LeaderCall call : LeaderCall.values()) {
-			if (call.name().equals(request.getTypeUrl())) {
-				this.leading.handle(call, call.request(request.getValue().toByteArray()), reply);
+			if (call.name().equals(request.getCall())) {
+				this.leading.handle(call, call.request(request.getContent().toByteArray()), reply);
 				return;
 			}
 		}

@@ -3,12 +3,13 @@ package dev.kvserver.raft.internal.peer;
 import java.util.Arrays;
 
 import com.google.common.base.Enums;
-import com.google.protobuf.Any;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.replicapb.LeaderError;
+import dev.kvserver.proto.replicapb.LeaderRequest;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 
@@ -26,17 +27,14 @@ final class PendingLeaderCall implements PeerCallback {
 		this.completion = completion;
 	}
 
-	static Any request(LeaderCall call, Message request) {
-		return Any.newBuilder().setTypeUrl(call.name()).setValue(request.toByteString()).build();
+	static LeaderRequest request(LeaderCall call, Message request) {
+		return LeaderRequest.newBuilder().setCall(call.name()).setContent(request.toByteString()).build();
 	}
 
 	/** The message for a failed call. */
-	static Any error(Throwable failure) {
+	static LeaderError error(Throwable failure) {
 		EtcdException error = (failure instanceof EtcdException known) ? known : EtcdError.STOPPED.exception();
-		return Any.newBuilder()
-			.setTypeUrl(error.error().name())
-			.setValue(ByteString.copyFromUtf8(error.text()))
-			.build();
+		return LeaderError.newBuilder().setName(error.error().name()).setText(error.text()).build();
 	}
 
 	@Override
@@ -44,10 +42,10 @@ final class PendingLeaderCall implements PeerCallback {
 		Message response;
 		try {
 			if (PeerMessage.kind(message) != MessageKind.RESPONSE) {
-				Any error = PeerMessage.content(message, Any.parser());
+				LeaderError error = PeerMessage.content(message, LeaderError.parser());
 				// An error of a later release keeps its text, with the code UNKNOWN.
-				EtcdError known = Enums.getIfPresent(EtcdError.class, error.getTypeUrl()).or(EtcdError.UNKNOWN_METHOD);
-				this.completion.failed(known.exception(error.getValue().toStringUtf8()));
+				EtcdError known = Enums.getIfPresent(EtcdError.class, error.getName()).or(EtcdError.UNKNOWN_METHOD);
+				this.completion.failed(known.exception(error.getText()));
 				return;
 			}
 			response = this.call.response(Arrays.copyOfRange(message, PeerMessage.HEAD_BYTES, message.length));

@@ -59,7 +59,7 @@ class PeerFixtureTests {
 					+ encoded(MessageKind.ASK, PendingLeaderCall.request(call, Int64Value.of(3))));
 		}
 		for (EtcdError error : EtcdError.values()) {
-			lines.add("error " + PendingLeaderCall.error(error.exception()).getTypeUrl());
+			lines.add("error " + PendingLeaderCall.error(error.exception()).getName());
 		}
 		// Members act on these texts.
 		Stream.of(PeerService.REMOVED, PeerService.OTHER_CLUSTER, PeerService.WITHOUT_DATA, PeerService.OTHER_LEVEL)

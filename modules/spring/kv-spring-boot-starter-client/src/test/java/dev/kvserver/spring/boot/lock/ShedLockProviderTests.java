@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import com.google.protobuf.UnknownFieldSet;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -215,9 +214,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 		KvStore store = (KvStore) Proxy.newProxyInstance(KvStore.class.getClassLoader(),
 				new Class<?>[] { KvStore.class }, (proxy, method, arguments) -> {
 					if (method.getName().equals("range")) {
-						arguments[0] = ((RangeRequest) arguments[0]).toBuilder()
-							.setUnknownFields(UnknownFieldSet.getDefaultInstance())
-							.build();
+						arguments[0] = ((RangeRequest) arguments[0]).toBuilder().clearReceiptOf().build();
 					}
 					return (method.getName().equals("txn") && losing.getAndSet(false))
 							? CompletableFuture.failedFuture(new KvUnavailableException("expected", null))

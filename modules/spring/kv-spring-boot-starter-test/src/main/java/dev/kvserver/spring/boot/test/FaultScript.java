@@ -5,9 +5,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-import dev.kvserver.api.internal.SpaceFields;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 
 /** The faults for the next calls, by method. Thread-safe. */
 final class FaultScript {
@@ -29,8 +29,7 @@ final class FaultScript {
 	 * background, at times that no test controls, so those calls get no fault.
 	 */
 	@Nullable Fault next(String fullMethodName, Object request) {
-		return (request instanceof RangeRequest range && SpaceFields.asksForReport(range)) ? null
-				: next(fullMethodName);
+		return (request instanceof RangeRequest range && range.getReportSpace()) ? null : next(fullMethodName);
 	}
 
 	/** Whether the request decides if a call of a method gets a fault. */

@@ -8,10 +8,20 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.SpaceFields;
 import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
@@ -26,16 +36,6 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.v3electionpb.CampaignRequest;
 import dev.kvserver.proto.v3electionpb.CampaignResponse;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -185,7 +185,7 @@ class TestKvTests {
 
 	@Test
 	void measurementOfABudgetLeavesTheFaultToTheNextRead() throws Exception {
-		RangeRequest measurement = SpaceFields.countWithReport(VALUE);
+		RangeRequest measurement = Requests.prefix(VALUE).setCountOnly(true).setReportSpace(true).build();
 		RangeRequest read = Requests.range(VALUE);
 		this.kv.failNext(KvMethod.RANGE, Status.ABORTED.withDescription("first"));
 		this.kv.failNext(KvMethod.RANGE, Status.ABORTED.withDescription("second"));
