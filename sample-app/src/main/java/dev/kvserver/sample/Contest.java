@@ -3,8 +3,8 @@ package dev.kvserver.sample;
 import java.util.Comparator;
 import java.util.List;
 
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 
 /**
  * Who competes for a lock or in an election. Each client writes one key below the name.

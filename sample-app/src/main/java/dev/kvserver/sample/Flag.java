@@ -1,6 +1,6 @@
 package dev.kvserver.sample;
 
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 
 /**
  * A feature flag.

@@ -17,10 +17,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
 import dev.kvserver.server.options.KvServerOptions;

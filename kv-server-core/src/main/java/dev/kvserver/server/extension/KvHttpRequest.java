@@ -6,6 +6,7 @@ import java.util.Map;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvSpi;
+import dev.kvserver.server.internal.shared.extension.HttpBody;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@
  * What an application can add to the client port: HTTP handlers, gRPC services,
  * interceptors, and its own authentication.
  * <p>
- * Public: applications may use the types without {@link dev.kvserver.api.KvSpi}.
+ * Public: applications may use these types.
  */
 @NullMarked
 package dev.kvserver.server.extension;

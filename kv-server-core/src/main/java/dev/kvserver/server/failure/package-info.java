@@ -1,7 +1,7 @@
 /**
  * Exceptions for failures of the server and of its start.
  * <p>
- * Public: applications may use the types without {@link dev.kvserver.api.KvSpi}.
+ * Public: applications may use these types.
  */
 @NullMarked
 package dev.kvserver.server.failure;

@@ -1,7 +1,7 @@
 /**
  * Metrics and statistics of a server.
  * <p>
- * Public: applications may use the types without {@link dev.kvserver.api.KvSpi}.
+ * Public: applications may use these types.
  */
 @NullMarked
 package dev.kvserver.server.report;

@@ -12,13 +12,12 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.mvccpb.KeyValue;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -84,18 +83,14 @@ public final class FormatFixtures {
 	 * @param stable describes a key and its value without their random parts
 	 * @param reader checks the content of the store
 	 */
-	public static void checkKeys(String name, KvStore store, Function<KvEntry, String> stable, Reader reader)
+	public static void checkKeys(String name, KvStore store, Function<KeyValue, String> stable, Reader reader)
 			throws Exception {
-		List<KvEntry> written = store.range(Requests.prefix(ByteString.EMPTY).build())
-			.join()
-			.getKvsList()
-			.stream()
-			.map(KvEntry::of)
-			.toList();
-		Function<KvEntry, String> describe = (entry) -> stable.apply(entry) + ((entry.lease() != 0) ? " leased" : "");
+		List<KeyValue> written = store.range(Requests.prefix(ByteString.EMPTY).build()).join().getKvsList();
+		Function<KeyValue, String> describe = (entry) -> stable.apply(entry)
+				+ ((entry.getLease() != 0) ? " leased" : "");
 		Step writer = (level, file) -> Files.write(file, written.stream().map(FormatFixtures::line).toList());
 		check(name + ".tsv", writer, (level, file) -> {
-			List<KvEntry> frozen = Files.readAllLines(file).stream().map(FormatFixtures::entry).toList();
+			List<KeyValue> frozen = Files.readAllLines(file).stream().map(FormatFixtures::entry).toList();
 			if (level == Build.CURRENT.defaultLevel()) {
 				assertEquals(frozen.stream().map(describe).sorted().toList(),
 						written.stream().map(describe).sorted().toList(), "the written keys");
@@ -110,32 +105,35 @@ public final class FormatFixtures {
 		return TextFormat.escapeBytes(key) + "\t" + TextFormat.escapeBytes(value);
 	}
 
-	private static String line(KvEntry entry) {
-		return text(entry.key(), entry.value()) + "\t" + Long.toHexString(entry.lease());
+	private static String line(KeyValue entry) {
+		return text(entry.getKey(), entry.getValue()) + "\t" + Long.toHexString(entry.getLease());
 	}
 
-	private static KvEntry entry(String line) {
+	private static KeyValue entry(String line) {
 		String[] parts = line.split("\t", -1);
 		try {
-			return KvEntry.of(TextFormat.unescapeBytes(parts[0]), TextFormat.unescapeBytes(parts[1]), 1, 1, 1,
-					Long.parseLong(parts[2], 16));
+			return KeyValue.newBuilder()
+				.setKey(TextFormat.unescapeBytes(parts[0]))
+				.setValue(TextFormat.unescapeBytes(parts[1]))
+				.setLease(Long.parseLong(parts[2], 16))
+				.build();
 		}
 		catch (IOException ex) {
 			throw new IllegalArgumentException(line, ex);
 		}
 	}
 
-	private static void load(List<KvEntry> entries, KvStore store) {
+	private static void load(List<KeyValue> entries, KvStore store) {
 		store.deleteRange(Requests.deletePrefix(ByteString.EMPTY)).join();
 		TxnRequest.Builder puts = TxnRequest.newBuilder();
-		for (KvEntry entry : entries) {
-			if (entry.lease() != 0) {
+		for (KeyValue entry : entries) {
+			if (entry.getLease() != 0) {
 				// The lease may exist. After any other failure, the put fails, too.
-				store.leaseGrant(LeaseGrantRequest.newBuilder().setID(entry.lease()).setTTL(3600).build())
+				store.leaseGrant(LeaseGrantRequest.newBuilder().setID(entry.getLease()).setTTL(3600).build())
 					.handle((granted, failure) -> true)
 					.join();
 			}
-			puts.addSuccess(Requests.putOp(entry.key(), entry.value(), entry.lease()));
+			puts.addSuccess(Requests.putOp(entry.getKey(), entry.getValue(), entry.getLease()));
 		}
 		store.txn(puts.build()).join();
 	}

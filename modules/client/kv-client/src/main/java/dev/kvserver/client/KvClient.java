@@ -7,7 +7,6 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
@@ -15,6 +14,7 @@ import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.transport.GrpcKvStore;

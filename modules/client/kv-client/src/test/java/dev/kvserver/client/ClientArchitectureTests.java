@@ -42,7 +42,8 @@ class ClientArchitectureTests {
 	void packagesOnlyDependOnLowerLayers() {
 		List<String> layers = List.of(".internal.naming", ".concurrency .queue .naming", ".value .internal.session", "",
 				".internal.update .internal.budget", ".internal.context", ".transport .internal.namespace",
-				".internal.endpoint .internal.encryption", ".internal.call", ".spi", ".watch .lease");
+				".internal.endpoint .internal.encryption", ".internal.call", ".spi", ".watch .lease",
+				".data .internal.key");
 		Map<String, Integer> depths = new HashMap<>();
 		layers.forEach((layer) -> Stream.of(layer.split(" "))
 			.forEach((name) -> depths.put("dev.kvserver.client" + name, layers.indexOf(layer))));

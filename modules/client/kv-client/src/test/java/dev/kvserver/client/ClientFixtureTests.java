@@ -4,10 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.client.concurrency.KvCounter;
@@ -21,7 +17,10 @@ import dev.kvserver.client.queue.KvRetryPolicy;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.testing.FormatFixtures;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -53,8 +52,9 @@ class ClientFixtureTests {
 	}
 
 	/** Leases and the ids of items end with random digits. */
-	private static String withoutRandomEnd(KvEntry entry) {
-		return entry.keyText().replaceFirst("(-[0-9a-f]{16})?(/[0-9a-f]+)?$", "") + " " + entry.text();
+	private static String withoutRandomEnd(KeyValue entry) {
+		return entry.getKey().toStringUtf8().replaceFirst("(-[0-9a-f]{16})?(/[0-9a-f]+)?$", "") + " "
+				+ entry.getValue().toStringUtf8();
 	}
 
 	private static KvQueue<String> mails(KvClient client, int attempts, Duration delay) {
@@ -116,8 +116,8 @@ class ClientFixtureTests {
 		KvValues<String> values = KvValues.of(this.client, "values/", KvCodec.text()).encrypted();
 		values.put("a", "private", DAY);
 		FormatFixtures.checkKeys("encrypted-value", this.store,
-				(entry) -> FormatFixtures.text(entry.key(), entry.value().substring(0, 2)) + " " + entry.value().size()
-						+ " " + DeadlineLeases.deadline(entry.lease()),
+				(entry) -> FormatFixtures.text(entry.getKey(), entry.getValue().substring(0, 2)) + " "
+						+ entry.getValue().size() + " " + DeadlineLeases.deadline(entry.getLease()),
 				() -> {
 					KvTypedEntry<String> found = requireNonNull(values.entry("a"));
 					assertThat(found.value()).isEqualTo("private");

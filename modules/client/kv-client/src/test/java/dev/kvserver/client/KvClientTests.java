@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.context.PagedRead;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.watch.KvEvent;

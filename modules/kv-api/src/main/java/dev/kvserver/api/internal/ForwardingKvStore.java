@@ -4,8 +4,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.CompactionResponse;
@@ -27,6 +25,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import io.grpc.MethodDescriptor;
 
 /** A store that passes all unary calls to another one in the same way. */
 public abstract class ForwardingKvStore implements KvStore {

@@ -6,13 +6,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-import io.grpc.Context;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
+import io.grpc.Context;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /** Waits for the futures of calls, and examines their failures. */
 public final class Futures {

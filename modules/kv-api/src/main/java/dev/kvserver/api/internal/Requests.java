@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.Compare.CompareTarget;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;

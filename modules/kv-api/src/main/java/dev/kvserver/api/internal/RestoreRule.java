@@ -8,11 +8,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.SkipReason;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what happens to a key when a part of a running store is rolled back. Used by

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthRoleGetRequest;

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;

@@ -12,7 +12,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.Waiting;

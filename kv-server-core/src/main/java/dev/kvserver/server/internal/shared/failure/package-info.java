@@ -1,5 +1,7 @@
 /**
  * Failures of a start that the starter and the command explain in their own terms.
+ * <p>
+ * Internal: may change in every release.
  */
 @NullMarked
 package dev.kvserver.server.internal.shared.failure;

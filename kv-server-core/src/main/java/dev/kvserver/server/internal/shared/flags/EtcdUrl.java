@@ -11,8 +11,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import dev.kvserver.api.internal.GoText;
-
 /**
  * A URL to listen on or to advertise. Invalid ones are rejected with the errors of etcd
  * and Go.

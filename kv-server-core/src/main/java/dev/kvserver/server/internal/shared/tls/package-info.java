@@ -1,5 +1,7 @@
 /**
  * The sources of certificates behind the properties and the flags.
+ * <p>
+ * Internal: may change in every release.
  */
 @NullMarked
 package dev.kvserver.server.internal.shared.tls;

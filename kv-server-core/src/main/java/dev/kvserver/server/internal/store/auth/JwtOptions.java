@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.api.internal.GoDuration;
+import dev.kvserver.server.internal.shared.flags.GoDuration;
 
 /**
  * The options of etcd's {@code --auth-token=jwt,...}.

@@ -6,10 +6,10 @@ import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.GoText;
 import dev.kvserver.proto.inspectpb.Child;
 import dev.kvserver.proto.inspectpb.ChildrenRequest;
 import dev.kvserver.proto.inspectpb.ChildrenResponse;
+import dev.kvserver.server.internal.shared.flags.GoText;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.key.KeyRanges;
 

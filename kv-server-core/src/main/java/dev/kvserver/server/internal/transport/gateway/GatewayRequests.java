@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.extension.HttpBody;
+import dev.kvserver.server.internal.shared.extension.HttpBody;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;

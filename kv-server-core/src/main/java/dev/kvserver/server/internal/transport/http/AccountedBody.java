@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.transport.http;
 
-import dev.kvserver.server.extension.HttpBody;
 import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
+import dev.kvserver.server.internal.shared.extension.HttpBody;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 /**

@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.transport.http;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpBody;
+import dev.kvserver.server.internal.shared.extension.HttpBody;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

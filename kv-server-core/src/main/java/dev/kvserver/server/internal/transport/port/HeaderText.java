@@ -2,7 +2,7 @@ package dev.kvserver.server.internal.transport.port;
 
 import java.util.regex.Pattern;
 
-import dev.kvserver.api.internal.GoText;
+import dev.kvserver.server.internal.shared.flags.GoText;
 
 /** Quotes header fields in error messages, which are the same as those of etcd. */
 final class HeaderText {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.extension.HttpBody;
+import dev.kvserver.server.internal.shared.extension.HttpBody;
 import dev.kvserver.server.options.HttpAccess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

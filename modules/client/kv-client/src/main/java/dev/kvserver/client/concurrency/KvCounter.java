@@ -7,14 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvConflictException;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.data.KvConflictException;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ExpiringLeases;
 import dev.kvserver.client.internal.context.WriteEvidence;

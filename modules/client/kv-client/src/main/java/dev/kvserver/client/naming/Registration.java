@@ -5,15 +5,11 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.Recoverable;
@@ -21,6 +17,9 @@ import dev.kvserver.client.internal.context.Recoverable.Progress;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.proto.etcdserverpb.Compare;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 

@@ -2,9 +2,9 @@ package dev.kvserver.client.queue;
 
 import java.util.List;
 
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;

@@ -4,10 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.format.KeyFormats;
+import dev.kvserver.client.internal.key.KeyFormats;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;

@@ -16,12 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.BlockingCall;
@@ -29,6 +24,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.Failovers;
@@ -51,6 +47,9 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The keys of a {@link KvQueue}. Thread-safe.

@@ -3,8 +3,7 @@ package dev.kvserver.client.value;
 import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
-
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 
 /**
  * Converts values to the bytes that are stored, and back. Implementations are

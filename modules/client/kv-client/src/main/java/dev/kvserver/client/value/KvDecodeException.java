@@ -1,7 +1,7 @@
 package dev.kvserver.client.value;
 
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.client.data.KvEntry;
 import io.grpc.Status;
 
 /** A stored value cannot be decrypted or decoded. The call has changed nothing. */

@@ -15,11 +15,11 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvConflictException;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvConflictException;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.PagedRead;

@@ -12,10 +12,10 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ExpiringLeases;
 import dev.kvserver.client.internal.context.WriteEvidence;

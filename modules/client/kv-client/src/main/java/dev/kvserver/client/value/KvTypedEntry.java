@@ -3,8 +3,8 @@ package dev.kvserver.client.value;
 import java.time.Instant;
 import java.util.NoSuchElementException;
 
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.client.data.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

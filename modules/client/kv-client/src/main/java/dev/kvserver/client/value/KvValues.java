@@ -13,8 +13,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvConflictException;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.BlockingCall;
@@ -23,6 +21,8 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvConflictException;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;

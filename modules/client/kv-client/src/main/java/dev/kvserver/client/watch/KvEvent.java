@@ -1,9 +1,8 @@
 package dev.kvserver.client.watch;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.client.data.KvEntry;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.KvEntry;
 
 /**
  * A change of a key.

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.data.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package dev.kvserver.client.watch;
 
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

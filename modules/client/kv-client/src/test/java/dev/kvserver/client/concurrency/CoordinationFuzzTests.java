@@ -3,8 +3,7 @@ package dev.kvserver.client.concurrency;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.testing.DecoderFuzzing;
 

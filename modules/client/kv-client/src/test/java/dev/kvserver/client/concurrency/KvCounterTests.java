@@ -9,8 +9,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-import dev.kvserver.api.KvConflictException;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
@@ -20,6 +18,8 @@ import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.data.KvConflictException;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;

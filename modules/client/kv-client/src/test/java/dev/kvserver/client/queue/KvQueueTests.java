@@ -15,7 +15,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
@@ -25,6 +24,7 @@ import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTxn;
 import dev.kvserver.client.value.KvTypedEntry;

@@ -5,17 +5,16 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.client.TwoInstances.LONG;
 import static dev.kvserver.testing.Waiting.await;

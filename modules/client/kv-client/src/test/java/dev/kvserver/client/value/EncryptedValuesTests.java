@@ -5,16 +5,15 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.TestServer;
+import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.proto.etcdserverpb.Compare;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-
-import dev.kvserver.api.KvEntry;
-import dev.kvserver.api.internal.Keys;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.proto.etcdserverpb.Compare;
-import dev.kvserver.client.TestServer;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

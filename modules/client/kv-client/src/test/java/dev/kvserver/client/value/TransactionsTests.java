@@ -8,7 +8,6 @@ import java.util.stream.IntStream;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.KvConflictException;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.ForwardingStore;
@@ -16,6 +15,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FeatureGates;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.GoText;
 import dev.kvserver.server.internal.shared.flags.HostNames;
 import dev.kvserver.server.internal.shared.options.DnsMembers;
 import dev.kvserver.server.options.PeerOptions;

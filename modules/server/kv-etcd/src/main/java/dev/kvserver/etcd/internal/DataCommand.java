@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.log.GoFiles;
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvDataDirectory.SetAside;
 import dev.kvserver.server.KvSnapshot;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.GoText;
 
 import static dev.kvserver.etcd.internal.BackupOutput.row;
 

@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.ConfigFile;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.etcd.internal.log.ProcessLog;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.GoText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

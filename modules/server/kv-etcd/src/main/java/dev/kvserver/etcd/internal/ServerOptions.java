@@ -7,8 +7,6 @@ import java.util.List;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Comparators;
-import dev.kvserver.api.internal.GoDuration;
-import dev.kvserver.api.internal.GoText;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FeatureGates;
@@ -17,6 +15,8 @@ import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.GoDuration;
+import dev.kvserver.server.internal.shared.flags.GoText;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.ClusterOptions;

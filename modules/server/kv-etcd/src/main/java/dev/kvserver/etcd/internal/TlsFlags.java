@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-import dev.kvserver.api.internal.GoText;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.GoText;
 import dev.kvserver.server.internal.shared.tls.PemFiles;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.tls.ClientAuthentication;

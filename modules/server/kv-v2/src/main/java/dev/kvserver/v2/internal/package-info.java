@@ -3,7 +3,7 @@
  * the stored keys. In this package, paths, keys and values are strings with one character
  * for each byte, so they have the order of the store.
  * <p>
- * Public: applications may use these types.
+ * Internal: may change in every release.
  */
 @NullMarked
 package dev.kvserver.v2.internal;

@@ -14,7 +14,7 @@ class V2FixtureTests {
 			v2.run("PUT /file?value=1", "PUT /file?value=2&prevValue=1&ttl=60", "PUT /jobs?dir=true&ttl=120",
 					"POST /jobs?value=first", "PUT /jobs/gone?value=x", "DELETE /jobs/gone?prevValue=x");
 			FormatFixtures.checkKeys("v2", v2.server.store(),
-					(entry) -> FormatFixtures.text(entry.key(), entry.value()), () -> {
+					(entry) -> FormatFixtures.text(entry.getKey(), entry.getValue()), () -> {
 						assertThat(v2.send("GET /file").body()).contains("\"value\":\"2\"", "\"ttl\":60",
 								"\"createdIndex\":2");
 						assertThat(v2.node("GET /jobs").get("expiration").getAsString())

@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.Test;
-import org.springframework.cache.Cache;
-import org.springframework.cache.interceptor.SimpleKey;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.FormatFixtures;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.SimpleKey;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,7 +55,7 @@ class CacheFixtureTests {
 				cache.evict(7);
 				assertThat(cache.get("missing")).isNull();
 			}
-			FormatFixtures.checkKeys("cache", server.store(), (entry) -> describe(entry, client), () -> {
+			FormatFixtures.checkKeys("cache", server.store(), (entry) -> describe(KvEntry.of(entry), client), () -> {
 				try (KvCacheManager manager = new KvCacheManager(client, properties)) {
 					Cache cache = manager.getCache(NAME);
 					assertThat(KEYS).allMatch((key) -> "Emma".equals(cache.get(key, String.class)));

@@ -11,9 +11,8 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import dev.kvserver.client.internal.key.KeyFormats;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.internal.format.KeyFormats;
 
 /**
  * The value of a session's small key. It has what a request without changes writes, and

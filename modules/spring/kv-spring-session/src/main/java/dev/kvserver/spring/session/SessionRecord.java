@@ -13,9 +13,8 @@ import java.util.Set;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import dev.kvserver.client.internal.key.KeyFormats;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.internal.format.KeyFormats;
 
 import static java.util.function.Predicate.not;
 

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -41,7 +41,7 @@ class SessionFixtureTests {
 			written.setAttribute("visits", 3);
 			sessions.save(written);
 
-			FormatFixtures.checkKeys("session", server.store(), (entry) -> describe(entry, store), () -> {
+			FormatFixtures.checkKeys("session", server.store(), (entry) -> describe(KvEntry.of(entry), store), () -> {
 				KvSession found = requireNonNull(sessions.findById("id"));
 				assertThat(found.<Integer>getAttribute("visits")).isEqualTo(3);
 				assertThat(found.getCreationTime()).isEqualTo(NOW);

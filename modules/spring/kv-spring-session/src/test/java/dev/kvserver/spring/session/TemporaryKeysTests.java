@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;

@@ -1,7 +1,7 @@
 package dev.kvserver.client.internal.call;
 
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
+import dev.kvserver.client.data.KvEntry;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 

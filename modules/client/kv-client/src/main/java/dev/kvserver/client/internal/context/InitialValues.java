@@ -9,16 +9,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.extensionpb.UnusedValues;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings the listener of a watch to the state of one revision, from which the watch then

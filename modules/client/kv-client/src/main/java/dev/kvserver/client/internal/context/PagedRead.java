@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;

@@ -9,14 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.HeapLimit;
@@ -30,6 +26,9 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.Event;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 

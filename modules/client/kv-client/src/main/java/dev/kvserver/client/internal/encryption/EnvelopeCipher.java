@@ -16,9 +16,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.kvserver.client.internal.key.KeyFormats;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.internal.format.KeyFormats;
 
 /**
  * Envelope encryption with AES-256-GCM and HKDF-SHA256 (RFC 5869). Thread-safe.

@@ -10,17 +10,16 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchListener;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The encryption of a client. A value is bound to its key and the client's namespace, so

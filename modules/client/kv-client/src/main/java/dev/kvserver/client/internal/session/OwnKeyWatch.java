@@ -5,17 +5,16 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports what the server has under a key that the client has written and relies on. A

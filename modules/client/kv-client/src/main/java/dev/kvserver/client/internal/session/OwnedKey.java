@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.WriteEvidence;

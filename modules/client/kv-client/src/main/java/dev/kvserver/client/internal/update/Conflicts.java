@@ -5,9 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.client.data.KvConflictException;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.KvConflictException;
 
 /**
  * Limits the time for which a write is repeated after conflicts. Its longest attempt does

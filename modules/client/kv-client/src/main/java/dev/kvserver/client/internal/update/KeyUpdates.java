@@ -7,12 +7,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.context.ClientContext;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 

@@ -10,17 +10,16 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares and sets one key, and remembers its value for the next write. Not thread-safe:

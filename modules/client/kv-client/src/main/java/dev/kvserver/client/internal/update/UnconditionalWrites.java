@@ -1,9 +1,9 @@
 package dev.kvserver.client.internal.update;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.Compare;

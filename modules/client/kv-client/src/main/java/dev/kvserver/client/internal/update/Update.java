@@ -8,11 +8,10 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.KvConflictException;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.data.KvConflictException;
+import dev.kvserver.client.data.KvEntry;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call of {@link KeyUpdates}, with the outcome of the last call of its function.

@@ -6,15 +6,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.Test;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.TwoInstances;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -5,11 +5,11 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.EventLog;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;

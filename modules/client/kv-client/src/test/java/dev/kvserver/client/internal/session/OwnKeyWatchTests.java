@@ -11,7 +11,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.EventLog;
 import dev.kvserver.client.ForwardingStore;
@@ -21,6 +20,7 @@ import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.naming.KvRegistration;
 import dev.kvserver.client.naming.KvServiceInstance;

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-import dev.kvserver.api.internal.GoText;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.GoText;
 import dev.kvserver.v2.internal.KvV2Api;
 import org.jspecify.annotations.Nullable;
 

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 
-import dev.kvserver.api.internal.GoDuration;
-import dev.kvserver.api.internal.GoText;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.flags.GoDuration;
+import dev.kvserver.server.internal.shared.flags.GoText;
 
 /**
  * The types of flags: the syntax of the value, which is that of Go, and the Java type.

@@ -5,12 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvStm;
 import dev.kvserver.client.value.KvTxn;
@@ -20,6 +16,10 @@ import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.extensionpb.UnusedValues;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.integration.metadata.ListenableMetadataStore;
 import org.springframework.integration.metadata.MetadataStoreListener;
 import org.springframework.util.Assert;

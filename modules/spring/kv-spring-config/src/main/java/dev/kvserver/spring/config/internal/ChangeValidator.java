@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;

@@ -10,7 +10,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;

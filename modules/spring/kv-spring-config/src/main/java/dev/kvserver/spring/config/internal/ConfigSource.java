@@ -3,8 +3,8 @@ package dev.kvserver.spring.config.internal;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.config.KvConfigProperties.Format;
 import org.jspecify.annotations.Nullable;

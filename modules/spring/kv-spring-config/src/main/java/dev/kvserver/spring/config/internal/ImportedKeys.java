@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

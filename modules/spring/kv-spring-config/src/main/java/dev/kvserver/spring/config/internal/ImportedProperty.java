@@ -1,6 +1,6 @@
 package dev.kvserver.spring.config.internal;
 
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
 
 import org.springframework.boot.origin.OriginTrackedValue;

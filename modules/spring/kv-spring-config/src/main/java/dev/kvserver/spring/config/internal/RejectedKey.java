@@ -1,7 +1,7 @@
 package dev.kvserver.spring.config.internal;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
 import org.jspecify.annotations.Nullable;
 

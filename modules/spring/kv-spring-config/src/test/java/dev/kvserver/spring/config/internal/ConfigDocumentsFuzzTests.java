@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.spring.config.KvConfigProperties.Format;
 import dev.kvserver.testing.DecoderFuzzing;
 import org.junit.jupiter.api.Test;

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.format.KeyFormats;
 import dev.kvserver.client.internal.budget.WriteCost;
+import dev.kvserver.client.internal.key.KeyFormats;
 import dev.kvserver.client.internal.update.Change;
 import org.jspecify.annotations.Nullable;
 

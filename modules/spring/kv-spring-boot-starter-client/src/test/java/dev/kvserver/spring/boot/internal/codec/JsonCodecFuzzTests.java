@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.testing.DecoderFuzzing;

@@ -1,9 +1,9 @@
 package dev.kvserver.spring.boot.internal.coordination;
 
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
@@ -13,6 +13,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 

@@ -12,8 +12,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.client.watch.KvEvent;
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;

@@ -17,7 +17,6 @@ import java.util.zip.CRC32C;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.api.Clock;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
@@ -25,6 +24,7 @@ import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
@@ -498,7 +498,7 @@ class BucketTests {
 			Bucket bucket = bucket(new KvProxyManager(frozen, new KvRateLimitProperties()), "a");
 			assertThat(bucket.tryConsume(3)).isTrue();
 			FormatFixtures.checkKeys("rate-limit", frozen.store(),
-					(entry) -> FormatFixtures.text(entry.key(), entry.value()),
+					(entry) -> FormatFixtures.text(entry.getKey(), entry.getValue()),
 					() -> assertThat(bucket.getAvailableTokens()).isEqualTo(7));
 		}
 	}

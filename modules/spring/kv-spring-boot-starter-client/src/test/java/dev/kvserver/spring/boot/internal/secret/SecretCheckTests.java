@@ -9,7 +9,6 @@ import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.KvStore.WatchListener;
@@ -17,6 +16,7 @@ import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;

@@ -1,4 +1,4 @@
-package dev.kvserver.api;
+package dev.kvserver.client.data;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;

@@ -1,4 +1,4 @@
-package dev.kvserver.api.internal;
+package dev.kvserver.server.internal.shared.flags;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;

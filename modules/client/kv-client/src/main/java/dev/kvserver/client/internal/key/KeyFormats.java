@@ -1,7 +1,9 @@
-package dev.kvserver.api.internal.format;
+package dev.kvserver.client.internal.key;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.api.internal.format.UnsupportedFormatException;
 
 /**
  * The formats that clients store in keys. Each states the level that introduced it, not

@@ -1,14 +1,12 @@
-package dev.kvserver.server.extension;
+package dev.kvserver.server.internal.shared.extension;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvSpi;
 
 /**
  * The body of a request, read in parts while it arrives. Any thread may call it, but only
  * one at a time.
  */
 @FunctionalInterface
-@KvSpi
 public interface HttpBody {
 
 	/**

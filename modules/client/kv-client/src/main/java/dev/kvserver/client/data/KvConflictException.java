@@ -1,5 +1,6 @@
-package dev.kvserver.api;
+package dev.kvserver.client.data;
 
+import dev.kvserver.api.KvException;
 import io.grpc.Status;
 
 /**
