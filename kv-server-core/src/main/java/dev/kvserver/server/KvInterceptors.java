@@ -5,19 +5,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.engine.serving.TlsRequirement;
 import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.guard.GuardInterceptor;
-import dev.kvserver.server.internal.service.interceptor.FailedLogins;
 import dev.kvserver.server.internal.service.interceptor.RateLimit;
-import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
-import dev.kvserver.server.tls.TlsOptions;
-import io.grpc.ServerInterceptor;
 
 /**
  * The built-in interceptors, for {@link KvServerExtensions#interceptors()}. They are
@@ -29,18 +23,6 @@ public final class KvInterceptors {
 	private static final String ALL_METHODS = "/*";
 
 	private KvInterceptors() {
-	}
-
-	/**
-	 * Refuses calls of the {@linkplain KvServer#grpcServices services for other gRPC
-	 * servers} with PERMISSION_DENIED if they lack the TLS or the certificate that the
-	 * client port demands.
-	 * @param demanded the options of the client port
-	 * @return the interceptor
-	 */
-	@KvSpi
-	public static ServerInterceptor requireTls(TlsOptions demanded) {
-		return new TlsRequirement(demanded);
 	}
 
 	/**
@@ -119,28 +101,6 @@ public final class KvInterceptors {
 	 * @throws IllegalArgumentException if a number is out of range
 	 */
 	public static KvServerInterceptor rateLimit(double callsPerSecond, int burst, boolean perUser, Clock clock) {
-		return limit(callsPerSecond, burst, perUser, clock);
-	}
-
-	/**
-	 * Limits guesses at the credentials that the application checks, and refuses further
-	 * calls of their address with {@code etcdserver: too many requests}.
-	 * @param failuresPerSecond the sustained rate, from 0.000001 on
-	 * @param burst how many calls can fail at once after a pause, at least 1
-	 * @param clock measures the time
-	 * @return the limit, whose interceptors share their counts
-	 * @throws IllegalArgumentException if a number is out of range
-	 */
-	@KvSpi
-	public static KvLoginLimit loginLimit(double failuresPerSecond, int burst, Clock clock) {
-		return new FailedLogins(limit(failuresPerSecond, burst, false, clock));
-	}
-
-	private static RateLimit limit(double callsPerSecond, int burst, boolean perUser, Clock clock) {
-		if (!(callsPerSecond >= 1e-6) || burst < 1) {
-			throw new IllegalArgumentException("callsPerSecond: %s, burst: %d (expected: at least 0.000001 and 1)"
-				.formatted(callsPerSecond, burst));
-		}
 		return new RateLimit(callsPerSecond, burst, perUser, clock);
 	}
 

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 import com.google.protobuf.UnknownFieldSet;
@@ -19,11 +20,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.server.internal.service.kv.KvRequests;
 import dev.kvserver.server.internal.support.proto.UnknownFields;
+import io.grpc.Internal;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
@@ -181,7 +182,7 @@ class ArchitectureTests {
 	/** Includes gRPC's server with Netty, which is not used. */
 	private static boolean isInternalToGrpc(JavaClass type) {
 		return type.getPackageName().startsWith("io.grpc.internal") || type.getPackageName().startsWith("io.grpc.netty")
-				|| (type.getPackageName().startsWith("io.grpc") && type.getSimpleName().startsWith("Internal"));
+				|| type.isAnnotatedWith(Internal.class);
 	}
 
 	private static ArchCondition<JavaClass> useOnlyLowerPackages() {
@@ -222,7 +223,7 @@ class ArchitectureTests {
 	private static boolean isClockOrRandom(JavaAccess<?> access) {
 		JavaClass owner = access.getTargetOwner();
 		boolean ofTheJdk = owner.getPackageName().startsWith("java.");
-		return ofTheJdk && (owner.getSimpleName().endsWith("Random") || CLOCK_METHODS.contains(access.getName()));
+		return ofTheJdk && (owner.isAssignableTo(RandomGenerator.class) || CLOCK_METHODS.contains(access.getName()));
 	}
 
 	private static boolean isOurs(JavaClass type) {
@@ -231,7 +232,7 @@ class ArchitectureTests {
 
 	/**
 	 * The package below the root and {@code internal}, or the empty name for the root
-	 * itself.
+	 * itself. A shared package counts as the package of the API that it completes.
 	 */
 	private static String layer(JavaClass type) {
 		String name = type.getPackageName();

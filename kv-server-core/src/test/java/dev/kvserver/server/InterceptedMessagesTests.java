@@ -20,6 +20,7 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.access.KvGrpcServices;
+import dev.kvserver.server.internal.access.SecurityInterceptors;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -107,7 +108,7 @@ class InterceptedMessagesTests {
 	void builtInInterceptorsPassARevisionOfAnySize() throws Exception {
 		assertThat(largeRevision(false, KvInterceptors.audit(), KvInterceptors.readOnly(),
 				KvInterceptors.guard((effect) -> true), KvInterceptors.rateLimit(100, 100, false, Clock.system()),
-				KvInterceptors.loginLimit(100, 100, Clock.system()).before())
+				SecurityInterceptors.loginLimit(100, 100, Clock.system()).before())
 			.getEventsCount()).isEqualTo(60);
 	}
 

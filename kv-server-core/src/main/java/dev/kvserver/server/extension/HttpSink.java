@@ -1,12 +1,10 @@
 package dev.kvserver.server.extension;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvSpi;
 
 /**
  * Sends the body of a response in parts. Any thread may call it, but only one at a time.
  */
-@KvSpi
 public interface HttpSink {
 
 	/**

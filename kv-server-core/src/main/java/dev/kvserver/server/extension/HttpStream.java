@@ -1,12 +1,9 @@
 package dev.kvserver.server.extension;
 
-import dev.kvserver.api.KvSpi;
-
 /**
  * Provides the body of a response in parts. Its methods are called one at a time. Only
  * the stream of a {@link KvHttpHandler} may block.
  */
-@KvSpi
 public interface HttpStream {
 
 	/**

@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvSpi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,13 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param body the body, may be empty; not sent in response to HEAD
  * @param stream sends the body in parts; {@code null} to send {@code body}
  */
-public record KvHttpResponse(int status, Map<String, String> headers, ByteString body,
-		@KvSpi @Nullable HttpStream stream) {
-
-	/** Is not API, so that a response can get further components. */
-	@KvSpi
-	public KvHttpResponse {
-	}
+public record KvHttpResponse(int status, Map<String, String> headers, ByteString body, @Nullable HttpStream stream) {
 
 	private static final String PLAIN = "text/plain; charset=utf-8";
 

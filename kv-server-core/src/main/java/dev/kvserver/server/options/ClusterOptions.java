@@ -6,7 +6,6 @@ import java.util.List;
 
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvOptions;
-import dev.kvserver.api.KvSpi;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +90,6 @@ public final class ClusterOptions extends KvOptions<ClusterOptions.Builder> {
 	}
 
 	/** Whether other servers can reach this one, now or once they have joined. */
-	@KvSpi
 	public boolean hasPeers() {
 		return peers() != null || growth() != null || !port().listenAddresses().isEmpty();
 	}

@@ -257,8 +257,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 	}
 
 	/**
-	 * The heap that the server may use, which its {@link MemoryPlan} divides; by default
-	 * half of the heap.
+	 * The heap that the server may use, which it divides into shares; by default half of
+	 * the heap.
 	 */
 	public long memoryBytes() {
 		return this.values.memoryBytes;

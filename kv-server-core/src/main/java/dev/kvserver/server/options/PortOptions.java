@@ -9,7 +9,6 @@ import java.util.List;
 
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.tls.ClientAuthentication;
@@ -110,9 +109,8 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 	}
 
 	/**
-	 * Memory for responses in transit, in place of the share that the {@link MemoryPlan}
-	 * gives them; the share of the data changes accordingly. 0, the default, leaves it to
-	 * the plan.
+	 * Memory for responses in transit, in place of the share that the server gives them;
+	 * the share of the data changes accordingly. 0, the default, leaves it to the plan.
 	 */
 	public long maxBufferedBytes() {
 		return this.values.maxBufferedBytes;

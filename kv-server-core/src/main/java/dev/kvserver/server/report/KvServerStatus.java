@@ -4,10 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import dev.kvserver.api.KvSpi;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.internal.shared.report.WatchStats;
 
 /**
  * The status of a server at one moment. Immutable.
@@ -72,14 +70,30 @@ public interface KvServerStatus {
 	Space space();
 
 	/** Statistics about watches. */
-	@KvSpi
-	WatchStats watches();
+	Watches watches();
 
 	/**
 	 * The number of revisions that were not sent to watchers yet, 0 if there are no
 	 * watchers.
 	 */
 	long pendingRevisions();
+
+	/** Statistics about watches. */
+	interface Watches {
+
+		/** The number of open streams. */
+		int streams();
+
+		/** The number of watchers. */
+		int watchers();
+
+		/** The number of watchers that are behind. */
+		int slowWatchers();
+
+		/** The number of events sent since the start, counted for each watcher. */
+		long eventsSent();
+
+	}
 
 	/**
 	 * The size of the data in bytes.

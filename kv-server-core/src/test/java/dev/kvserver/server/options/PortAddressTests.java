@@ -8,6 +8,7 @@ import java.util.List;
 
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.options.PortAddresses;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class PortAddressTests {
 		for (String url : urls) {
 			parsed.add(EtcdUrl.parse(url));
 		}
-		return PortAddress.of(parsed, Serves.ALL);
+		return PortAddresses.of(parsed, Serves.ALL);
 	}
 
 	@Test

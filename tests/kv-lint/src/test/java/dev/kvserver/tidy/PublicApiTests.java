@@ -28,15 +28,14 @@ import com.sun.source.util.JavacTask;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The API of all published modules: their public types, including nested ones, except for
- * internal packages, what has {@code @KvSpi}, auto-configurations, properties and the
- * generated protocol. It is read from the sources, since no class path has all modules.
+ * internal packages, auto-configurations, properties and the generated protocol. It is
+ * read from the sources, since no class path has all modules.
  */
 class PublicApiTests {
 
@@ -44,12 +43,16 @@ class PublicApiTests {
 
 	private static final Pattern NAME = Pattern.compile("[\\w.]+");
 
+	private static final Pattern LAYER = Pattern
+		.compile("dev\\.kvserver\\.server\\.internal\\.(?!shared\\.|access\\.)");
+
 	private static Map<String, Declaration> declared;
 
 	@BeforeAll
 	static void parseSources() throws IOException {
 		declared = parse(published().stream()
-			.filter((file) -> !file.path().matches(".*(/internal/.*|(AutoConfiguration|Properties)\\.java)"))
+			.filter((file) -> !file.path()
+				.matches(".*(/internal/.*|/server/properties/.*|(AutoConfiguration|Properties)\\.java)"))
 			.filter((file) -> file.text().contains("\npublic "))
 			.toList());
 	}
@@ -65,13 +68,13 @@ class PublicApiTests {
 	void onlyTheListedTypesAreRecords() throws IOException {
 		assertThat(api().filter(Declaration::isRecord).map(Declaration::name))
 			.as("public-records.txt: another component removes the constructor of a record, so it is only for values "
-					+ "that cannot grow, or whose canonical constructor has @KvSpi")
+					+ "that cannot grow")
 			.containsExactlyInAnyOrderElementsOf(Files.readAllLines(Path.of("public-records.txt")));
 	}
 
 	@Test
-	void apiExposesNeitherInternalTypesNorTheSpi() {
-		assertThat(leaks(declared)).as("signatures that need @KvSpi, or other types").isEmpty();
+	void apiExposesNoInternalTypes() {
+		assertThat(leaks(declared)).isEmpty();
 	}
 
 	@ParameterizedTest
@@ -83,23 +86,6 @@ class PublicApiTests {
 		assertThat(leaks(parse(List.of(file)))).singleElement().asString().contains(" exposes dev.kvserver.internal.B");
 	}
 
-	@ParameterizedTest
-	@CsvSource(delimiter = '|', textBlock = """
-			interface A { B m(); }                        | a.A exposes a.B
-			interface A { void m(List<B.C> c); }          | a.A exposes a.B.C
-			interface A { C m(); @KvSpi interface C {} }  | a.A exposes a.A.C
-			record A(@KvSpi B b) {}                       | a.A exposes a.B
-			record A(B b) { @KvSpi public A {} }          | a.A exposes a.B
-			record A(@KvSpi B b) { @KvSpi public A {} }   |
-			interface A { @KvSpi B m(); }                 |
-			@KvSpi interface A { interface C { B m(); } } |
-			""")
-	void spiMayOnlyBeExposedByTheSpi(String declaration, String leak) throws IOException {
-		List<SourceFile> files = List.of(new SourceFile("A.java", "package a; public " + declaration),
-				new SourceFile("B.java", "package a; @KvSpi public interface B { interface C {} }"));
-		assertThat(leaks(parse(files))).containsExactlyElementsOf(Stream.ofNullable(leak).toList());
-	}
-
 	@Test
 	void noPackageIsInTwoModules() throws IOException {
 		assertThat(published().stream().map((file) -> file.path().replaceAll("/[^/]+$", "")).distinct())
@@ -109,8 +95,8 @@ class PublicApiTests {
 	}
 
 	@Test
-	void onlyTheLogsAndTheConsoleUseInternalPackagesOfTheCore() throws IOException {
-		assertThat(published()).filteredOn((file) -> file.text().contains("dev.kvserver.server.internal."))
+	void onlyTheLogsAndTheConsoleUseTheLayersOfTheCore() throws IOException {
+		assertThat(published()).filteredOn((file) -> LAYER.matcher(file.text()).find())
 			.extracting((file) -> file.path().substring(0, file.path().indexOf(SOURCES)))
 			.containsOnly("kv-server-core", "modules/server/kv-server-raft", "modules/server/kv-server-jdbc",
 					"modules/server/kv-console");
@@ -133,16 +119,15 @@ class PublicApiTests {
 	}
 
 	private static Stream<Declaration> api() {
-		return declared.values().stream().filter((type) -> !type.spi());
+		return declared.values().stream();
 	}
 
 	private static List<String> leaks(Map<String, Declaration> types) {
 		return types.values()
 			.stream()
-			.filter((type) -> !type.spi())
 			.flatMap((type) -> type.exposed()
 				.stream()
-				.filter((used) -> used.contains(".internal.") || (types.containsKey(used) && types.get(used).spi()))
+				.filter((used) -> used.contains(".internal."))
 				.map((used) -> type.name() + " exposes " + used))
 			.toList();
 	}
@@ -158,29 +143,26 @@ class PublicApiTests {
 				.filter((each) -> !each.isStatic())
 				.map((each) -> each.getQualifiedIdentifier().toString())
 				.collect(Collectors.toMap((name) -> name.replaceAll(".*\\.", ""), (name) -> name));
-			collect(String.valueOf(unit.getPackageName()), (ClassTree) unit.getTypeDecls().get(0), false, imports, api);
+			collect(String.valueOf(unit.getPackageName()), (ClassTree) unit.getTypeDecls().get(0), imports, api);
 		}
 		return api;
 	}
 
-	private static void collect(String parent, ClassTree type, boolean inSpi, Map<String, String> imports,
+	private static void collect(String parent, ClassTree type, Map<String, String> imports,
 			Map<String, Declaration> api) {
 		String name = parent + "." + type.getSimpleName();
-		boolean spi = inSpi || isSpi(type.getModifiers());
 		List<Tree> signatures = new ArrayList<>(type.getImplementsClause());
 		signatures.add(type.getExtendsClause());
 		signatures.addAll(type.getTypeParameters());
 		for (Tree member : type.getMembers()) {
 			if (member instanceof ClassTree nested && isVisible(type, nested.getModifiers())) {
-				collect(name, nested, spi, imports, api);
+				collect(name, nested, imports, api);
 			}
 			else if (member instanceof VariableTree field
-					&& (isVisible(type, field.getModifiers()) || isComponent(type, field))
-					&& !(isSpi(field.getModifiers()) && hasSpiConstructor(type))) {
+					&& (isVisible(type, field.getModifiers()) || isComponent(type, field))) {
 				signatures.add(field.getType());
 			}
-			else if (member instanceof MethodTree method && isVisible(type, method.getModifiers())
-					&& !isSpi(method.getModifiers())) {
+			else if (member instanceof MethodTree method && isVisible(type, method.getModifiers())) {
 				signatures.add(method.getReturnType());
 				signatures.addAll(method.getTypeParameters());
 				signatures.addAll(method.getParameters());
@@ -189,35 +171,15 @@ class PublicApiTests {
 		}
 		Set<String> exposed = NAME.matcher(signatures.toString())
 			.results()
-			.flatMap((used) -> meanings(used.group(), name, imports))
+			.map((used) -> qualified(used.group(), imports))
 			.collect(Collectors.toSet());
-		api.put(name, new Declaration(name, type.getKind() == Tree.Kind.RECORD, spi, exposed));
+		api.put(name, new Declaration(name, type.getKind() == Tree.Kind.RECORD, exposed));
 	}
 
-	/** The qualified names for which a name can stand within a type. */
-	private static Stream<String> meanings(String used, String type, Map<String, String> imports) {
+	/** Resolves a name by the imports. One from the same package stays as it is. */
+	private static String qualified(String used, Map<String, String> imports) {
 		String first = used.replaceAll("\\..*", "");
-		if (imports.containsKey(first)) {
-			return Stream.of(imports.get(first) + used.substring(first.length()));
-		}
-		if (used.startsWith("dev.")) {
-			return Stream.of(used);
-		}
-		return Stream.iterate(type + ".", (scope) -> !scope.isEmpty(), (scope) -> scope.replaceAll("\\w+\\.$", ""))
-			.map((scope) -> scope + used);
-	}
-
-	private static boolean isSpi(ModifiersTree modifiers) {
-		return modifiers.getAnnotations()
-			.stream()
-			.anyMatch((each) -> each.getAnnotationType().toString().equals("KvSpi"));
-	}
-
-	private static boolean hasSpiConstructor(ClassTree type) {
-		return type.getMembers()
-			.stream()
-			.anyMatch((member) -> member instanceof MethodTree method && method.getReturnType() == null
-					&& isSpi(method.getModifiers()));
+		return imports.getOrDefault(first, first) + used.substring(first.length());
 	}
 
 	private static boolean isVisible(ClassTree owner, ModifiersTree modifiers) {
@@ -242,8 +204,8 @@ class PublicApiTests {
 		};
 	}
 
-	/** A public type, with the types that its signatures without {@code @KvSpi} name. */
-	private record Declaration(String name, boolean isRecord, boolean spi, Set<String> exposed) {
+	/** A public type, with the types that its signatures name. */
+	private record Declaration(String name, boolean isRecord, Set<String> exposed) {
 	}
 
 }

@@ -7,10 +7,8 @@ import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import dev.kvserver.api.KvSpi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,11 +27,11 @@ class ClientArchitectureTests {
 		.importPackages("dev.kvserver.client");
 
 	@Test
-	void clientDoesNotUseInternalPackagesOfTheServer() {
+	void clientUsesNeitherTheServerNorSpring() {
 		assertThat(CLASSES).hasSizeGreaterThan(20);
 		noClasses().should()
 			.dependOnClassesThat()
-			.resideInAnyPackage("dev.kvserver.server.internal..", "dev.kvserver.spring..", "org.springframework..")
+			.resideInAnyPackage("dev.kvserver.server..", "dev.kvserver.spring..", "org.springframework..")
 			.check(CLASSES);
 	}
 
@@ -61,20 +59,6 @@ class ClientArchitectureTests {
 	}
 
 	@Test
-	void publicSignaturesShowNoInternalTypes() {
-		assertThat(CLASSES.stream()
-			.filter((type) -> !type.getName().contains(".internal.")
-					&& type.getModifiers().contains(JavaModifier.PUBLIC))
-			.flatMap((type) -> type.getMembers().stream())
-			.filter((member) -> member.getModifiers().contains(JavaModifier.PUBLIC))
-			.filter((member) -> !member.isAnnotatedWith(KvSpi.class)))
-			.isNotEmpty()
-			.noneMatch((member) -> member.getAllInvolvedRawTypes()
-				.stream()
-				.anyMatch((type) -> type.getName().contains(".internal.")));
-	}
-
-	@Test
 	void internalPackagesOfGrpcAreNotUsed() {
 		noClasses().should().dependOnClassesThat().resideInAnyPackage("io.grpc.internal..").check(CLASSES);
 	}
@@ -86,14 +70,6 @@ class ClientArchitectureTests {
 			.beFreeOfCycles()
 			.check(new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
 				.importPackages("dev.kvserver.client", "dev.kvserver.api"));
-	}
-
-	@Test
-	void serverIsNotUsed() {
-		noClasses().should()
-			.dependOnClassesThat()
-			.haveFullyQualifiedName("dev.kvserver.server.KvServer")
-			.check(CLASSES);
 	}
 
 }

@@ -48,6 +48,10 @@ public final class RateLimit implements KvServerInterceptor, KvBuiltInIntercepto
 
 	/** The arguments are those of {@code KvInterceptors.rateLimit}. */
 	public RateLimit(double callsPerSecond, int burst, boolean perUser, Clock clock) {
+		if (!(callsPerSecond >= 1e-6) || burst < 1) {
+			throw new IllegalArgumentException("callsPerSecond: %s, burst: %d (expected: at least 0.000001 and 1)"
+				.formatted(callsPerSecond, burst));
+		}
 		this.intervalNanos = Math.max(1, Math.round(1e9 / callsPerSecond));
 		this.burstNanos = (long) Math.min(Long.MAX_VALUE / 4.0, (double) this.intervalNanos * burst);
 		this.perUser = perUser;

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.shared.report;
 
+import dev.kvserver.server.report.KvServerStatus;
+
 /**
  * Statistics about watches.
  *
@@ -14,7 +16,7 @@ package dev.kvserver.server.internal.shared.report;
  * @param position the last revision that was processed by the watch thread
  */
 public record WatchStats(int streams, int watchers, int slowWatchers, long eventsSent, long responsesSent,
-		long gapRevisions, long position) {
+		long gapRevisions, long position) implements KvServerStatus.Watches {
 
 	/** The statistics at the start. */
 	public static final WatchStats NONE = new WatchStats(0, 0, 0, 0, 0, 0, 0);

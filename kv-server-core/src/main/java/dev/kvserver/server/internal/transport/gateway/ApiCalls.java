@@ -22,10 +22,10 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
 import dev.kvserver.server.internal.shared.extension.HttpBody;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.shared.extension.ServiceCalls;
 import dev.kvserver.server.internal.shared.extension.ServiceCalls.Part;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
@@ -62,7 +62,7 @@ final class ApiCalls implements ServiceCalls {
 
 	private final Executor threads;
 
-	private final KvHttpRequest query;
+	private final ReceivedRequest query;
 
 	/** The request headers, which each call converts to its metadata. */
 	private final Map<String, List<String>> headers;
@@ -80,14 +80,14 @@ final class ApiCalls implements ServiceCalls {
 
 	private volatile boolean cancelled;
 
-	ApiCalls(Map<String, GatewayMethod<?, ?>> methods, KvHttpRequest query, MemoryBudget memory, Executor threads) {
+	ApiCalls(Map<String, GatewayMethod<?, ?>> methods, ReceivedRequest query, MemoryBudget memory, Executor threads) {
 		this.threads = threads;
 		this.requestBytes = query.body().size();
 		this.methods = methods;
 		this.account = ((AccountedBody) query.content()).account();
 		this.memory = memory;
 		this.headers = new LinkedHashMap<>(query.headers());
-		this.query = new KvHttpRequest(query.method(), query.path(), Map.of(), this.headers, ByteString.EMPTY,
+		this.query = new ReceivedRequest(query.method(), query.path(), Map.of(), this.headers, ByteString.EMPTY,
 				HttpBody.of(ByteString.EMPTY), query.client(), query.target());
 	}
 

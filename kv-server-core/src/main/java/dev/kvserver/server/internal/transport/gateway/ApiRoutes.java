@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
 import com.google.common.primitives.Longs;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.shared.extension.KvHttpApi;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.Exchange;
@@ -95,7 +95,7 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 		return this.route;
 	}
 
-	private CompletionStage<KvHttpResponse> handle(KvHttpRequest request) {
+	private CompletionStage<KvHttpResponse> handle(ReceivedRequest request) {
 		ApiCalls calls = new ApiCalls(this.methods, request, this.responses, this.threads);
 		long bytesMax = this.requests.bytesMax();
 		long bytes = Longs.constrainToRange(REQUEST_BYTES + COPIES * Exchange.sizeBytes(request),

@@ -11,6 +11,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.service.rpc.CallMemory;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.RequestMemory;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import dev.kvserver.server.internal.transport.http.Exchange;
+import dev.kvserver.server.internal.transport.http.PendingReply;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Grpc;
@@ -22,21 +36,6 @@ import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.extension.KvHttpRequest;
-import dev.kvserver.server.extension.KvHttpResponse;
-import dev.kvserver.server.internal.service.rpc.CallMemory;
-import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
-import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
-import dev.kvserver.server.internal.support.memory.MemoryAccount;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.support.memory.RequestMemory;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
-import dev.kvserver.server.internal.support.metrics.FailureLog;
-import dev.kvserver.server.internal.transport.http.Exchange;
-import dev.kvserver.server.internal.transport.http.PendingReply;
 
 import static java.util.Objects.requireNonNull;
 
@@ -77,7 +76,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private final GatewayRequests requests;
 
-	private final KvHttpRequest query;
+	private final ReceivedRequest query;
 
 	private final @Nullable MemoryAccount account;
 
@@ -112,7 +111,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	 * @param query the HTTP request
 	 * @param account counts what is kept for the call, {@code null} for none
 	 */
-	GatewayCall(GatewayMethod<Q, S> method, KvHttpRequest query, @Nullable MemoryAccount account) {
+	GatewayCall(GatewayMethod<Q, S> method, ReceivedRequest query, @Nullable MemoryAccount account) {
 		this.method = method;
 		this.query = query;
 		this.account = account;

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.AccountedBody;
@@ -96,8 +96,8 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	}
 
 	@Override
-	public CompletionStage<KvHttpResponse> handle(KvHttpRequest sent) {
-		KvHttpRequest query = sent;
+	public CompletionStage<KvHttpResponse> handle(ReceivedRequest sent) {
+		ReceivedRequest query = sent;
 		String otherMethod = query.header("x-http-method-override");
 		if (!otherMethod.isEmpty() && query.header("content-type").equals(FORM)) {
 			if (!otherMethod.equalsIgnoreCase("POST")) {
@@ -120,7 +120,7 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	}
 
 	/** Creates the reader for the requests in a body. */
-	GatewayRequests requests(KvHttpRequest query, @Nullable MemoryAccount account) {
+	GatewayRequests requests(ReceivedRequest query, @Nullable MemoryAccount account) {
 		var marshaller = (PrototypeMarshaller<Q>) this.definition.getMethodDescriptor().getRequestMarshaller();
 		Message prototype = (Message) requireNonNull(marshaller.getMessagePrototype());
 		return new GatewayRequests(query.content(), prototype, this.maxBodyBytes, this.descriptor.isClientStreaming(),

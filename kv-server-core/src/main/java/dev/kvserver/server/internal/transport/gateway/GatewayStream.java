@@ -6,18 +6,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ServerCall;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call with streaming of requests or responses. Each message is sent immediately as a
@@ -65,7 +64,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 
 	private boolean closed;
 
-	GatewayStream(GatewayMethod<Q, S> method, KvHttpRequest request, @Nullable MemoryAccount account) {
+	GatewayStream(GatewayMethod<Q, S> method, ReceivedRequest request, @Nullable MemoryAccount account) {
 		super(method, request, account);
 	}
 

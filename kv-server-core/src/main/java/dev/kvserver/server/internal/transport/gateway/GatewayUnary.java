@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 
 	private volatile @Nullable Message response;
 
-	GatewayUnary(GatewayMethod<Q, S> method, KvHttpRequest request, @Nullable MemoryAccount account) {
+	GatewayUnary(GatewayMethod<Q, S> method, ReceivedRequest request, @Nullable MemoryAccount account) {
 		super(method, request, account);
 	}
 

@@ -10,6 +10,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpMethod;
@@ -17,12 +23,6 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.extension.KvHttpRequest;
-import dev.kvserver.server.extension.KvHttpResponse;
-import dev.kvserver.server.internal.support.memory.MemoryAccount;
-import dev.kvserver.server.internal.support.metrics.FailureLog;
 
 import static java.util.Objects.requireNonNull;
 
@@ -195,7 +195,7 @@ public final class Exchange {
 			ByteString collected = request.body().collected();
 			return request.route()
 				.handler()
-				.handle(new KvHttpRequest(this.head.method().name(), request.target().path(),
+				.handle(new ReceivedRequest(this.head.method().name(), request.target().path(),
 						request.target().parameters(), headers(), collected, request.body().content(collected),
 						this.channel.remoteAddress(), request.target().text()));
 		}

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
 
 /**
@@ -30,7 +30,7 @@ public final class HealthRoute {
 		}));
 	}
 
-	private static CompletionStage<KvHttpResponse> respond(HealthCheck check, KvHttpRequest request) {
+	private static CompletionStage<KvHttpResponse> respond(HealthCheck check, ReceivedRequest request) {
 		List<String> excluded = request.all("exclude");
 		for (AlarmType alarm : check.alarms()) {
 			if (!excluded.contains(alarm.name())) {

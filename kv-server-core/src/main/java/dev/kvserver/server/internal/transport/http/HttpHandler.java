@@ -2,8 +2,8 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.concurrent.CompletionStage;
 
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 
 /**
  * Handles the requests of a route.
@@ -12,6 +12,6 @@ import dev.kvserver.server.extension.KvHttpResponse;
 public interface HttpHandler {
 
 	/** Must not block. The result can complete on any thread; a failure is status 500. */
-	CompletionStage<KvHttpResponse> handle(KvHttpRequest request);
+	CompletionStage<KvHttpResponse> handle(ReceivedRequest request);
 
 }

@@ -11,8 +11,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.zip.GZIPOutputStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
 import dev.kvserver.server.internal.support.metrics.TextFormat;
@@ -50,7 +50,7 @@ public final class MetricsRoute {
 		return HttpRoute.any("/metrics", new MetricsRoute(registry, scrapes, openMetrics, executor)::respond);
 	}
 
-	private CompletionStage<KvHttpResponse> respond(KvHttpRequest request) {
+	private CompletionStage<KvHttpResponse> respond(ReceivedRequest request) {
 		this.scrapes.inFlight().increment();
 		try {
 			return CompletableFuture.supplyAsync(() -> gather(request), this.executor).whenComplete(this::ended);
@@ -67,7 +67,7 @@ public final class MetricsRoute {
 		((failure == null) ? this.scrapes.answered() : this.scrapes.failed()).increment();
 	}
 
-	private KvHttpResponse gather(KvHttpRequest request) {
+	private KvHttpResponse gather(ReceivedRequest request) {
 		boolean open = this.openMetrics && request.header("accept").contains("application/openmetrics-text");
 		TextFormat format = open ? TextFormat.OPEN_METRICS : TextFormat.PROMETHEUS;
 		ByteString text = ByteString.copyFromUtf8(format.write(this.registry.gather()));

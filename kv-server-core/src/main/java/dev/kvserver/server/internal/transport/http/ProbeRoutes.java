@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
 
 /**
@@ -83,7 +83,7 @@ public final class ProbeRoutes {
 		return routes;
 	}
 
-	private CompletionStage<KvHttpResponse> respond(Map<String, Check> checks, KvHttpRequest request) {
+	private CompletionStage<KvHttpResponse> respond(Map<String, Check> checks, ReceivedRequest request) {
 		boolean verbose = request.parameters().containsKey("verbose");
 		CompletionStage<Outcome> outcome = CompletableFuture.completedFuture(new Outcome("", false));
 		for (Map.Entry<String, Check> check : checks.entrySet()) {

@@ -20,8 +20,8 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 
@@ -87,7 +87,7 @@ public final class ProfileRoutes {
 	}
 
 	/** Includes garbage, unless it is collected first. */
-	private CompletionStage<KvHttpResponse> heap(KvHttpRequest request) {
+	private CompletionStage<KvHttpResponse> heap(ReceivedRequest request) {
 		boolean collect = request.first("gc").equals("1");
 		return collect ? diagnose("gcClassHistogram") : diagnose("gcClassHistogram", "-all");
 	}
@@ -109,7 +109,7 @@ public final class ProfileRoutes {
 		}
 	}
 
-	private CompletionStage<KvHttpResponse> profile(KvHttpRequest request) {
+	private CompletionStage<KvHttpResponse> profile(ReceivedRequest request) {
 		int seconds = seconds(request.first("seconds"));
 		if (seconds < 0) {
 			return completedFuture(

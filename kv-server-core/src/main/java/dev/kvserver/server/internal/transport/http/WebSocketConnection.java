@@ -5,6 +5,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpSink;
+import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -32,13 +38,6 @@ import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.server.extension.HttpSink;
-import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.extension.KvHttpRequest;
-import dev.kvserver.server.extension.KvHttpResponse;
-import dev.kvserver.server.internal.support.memory.MemoryAccount;
-import dev.kvserver.server.internal.support.metrics.FailureLog;
 
 import static java.util.Objects.requireNonNull;
 
@@ -136,7 +135,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		pipeline.remove(HttpResponseEncoder.class);
 		pipeline.remove(RequestDecoder.class);
 		connection.handle(route,
-				new KvHttpRequest(route.method(), target.path(), target.parameters(), upgrade.headers(),
+				new ReceivedRequest(route.method(), target.path(), target.parameters(), upgrade.headers(),
 						ByteString.EMPTY, new AccountedBody(connection.body, account), http.channel().remoteAddress(),
 						target.text()));
 	}
@@ -156,7 +155,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		}
 	}
 
-	private void handle(HttpRoute route, KvHttpRequest request) {
+	private void handle(HttpRoute route, ReceivedRequest request) {
 		CompletionStage<KvHttpResponse> result = route.handler().handle(request);
 		this.onDisconnect = (result instanceof PendingReply pending) ? pending::abandon : null;
 		result.whenComplete((reply, failure) -> {

@@ -10,6 +10,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.auth.AuthInterceptor;
+import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.rpc.LocalServer;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.SimpleTokens;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
+import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -26,28 +47,6 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
-import dev.kvserver.api.EtcdException;
-import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.server.extension.KvHttpRequest;
-import dev.kvserver.server.extension.KvHttpResponse;
-import dev.kvserver.server.internal.replication.consensus.Leadership;
-import dev.kvserver.server.internal.replication.consensus.StartGate;
-import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.service.auth.AuthInterceptor;
-import dev.kvserver.server.internal.service.auth.Authorizer;
-import dev.kvserver.server.internal.service.rpc.LocalServer;
-import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.store.auth.AuthStore;
-import dev.kvserver.server.internal.store.auth.SimpleTokens;
-import dev.kvserver.server.internal.store.storage.MemoryStorage;
-import dev.kvserver.server.internal.store.storage.WriteBatch;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
-import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -107,7 +106,7 @@ class CatchUpInterceptorTests {
 				new GatewayJobs(Runnable::run, new MemoryBudget(100), 1 << 30, 1 << 20))
 			.find("POST", "/v3/kv/range")
 			.handler()
-			.handle(new KvHttpRequest("POST", "/v3/kv/range", Map.of(),
+			.handle(new ReceivedRequest("POST", "/v3/kv/range", Map.of(),
 					Map.of("authorization", List.of("abcdefghijklmnop." + (APPLIED + 1))), ByteString.EMPTY));
 		assertThat(reply).isNotDone();
 		waiting.get(0).ready();

@@ -20,8 +20,8 @@ import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3electionpb.LeaderResponse;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.HttpHandler;
 import dev.kvserver.testing.Waiting;
@@ -68,7 +68,8 @@ class GatewayCallTests {
 				new GatewayJobs(Runnable::run, new MemoryBudget(80_000), 1 << 30, 30_000))
 			.find("POST", "/v3/kv/put")
 			.handler();
-		KvHttpRequest query = new KvHttpRequest("POST", "/v3/kv/put", Map.of(), Map.of("grpc-timeout", List.of("20m")),
+		ReceivedRequest query = new ReceivedRequest("POST", "/v3/kv/put", Map.of(),
+				Map.of("grpc-timeout", List.of("20m")),
 				ByteString.copyFromUtf8("{\"key\":\"" + "A".repeat(20_000) + "\"}"));
 
 		Waiting.await("a refusal")
@@ -167,7 +168,7 @@ class GatewayCallTests {
 				1 << 20, new GatewayJobs(jobs, new MemoryBudget(1 << 30), 1 << 30, 1 << 20));
 		return routes.find("POST", path)
 			.handler()
-			.handle(new KvHttpRequest("POST", path, Map.of(), Map.of(), ByteString.copyFromUtf8(body)))
+			.handle(new ReceivedRequest("POST", path, Map.of(), Map.of(), ByteString.copyFromUtf8(body)))
 			.toCompletableFuture()
 			.get(60, TimeUnit.SECONDS);
 	}

@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.zip.GZIPInputStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
 import org.junit.jupiter.api.Test;
@@ -93,7 +93,7 @@ class MetricsRouteTests {
 
 	private KvHttpResponse ask(boolean openMetrics, Map<String, List<String>> headers) {
 		return route(openMetrics).handler()
-			.handle(new KvHttpRequest("GET", "/metrics", Map.of(), headers, ByteString.EMPTY))
+			.handle(new ReceivedRequest("GET", "/metrics", Map.of(), headers, ByteString.EMPTY))
 			.toCompletableFuture()
 			.join();
 	}

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.shared.extension.ReceivedRequest;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,7 +79,7 @@ class ProfileRoutesTests {
 		String path = "/debug/pprof/" + profile;
 		HttpRoute route = routes.stream().filter((each) -> each.path().equals(path)).findFirst().orElseThrow();
 		return route.handler()
-			.handle(new KvHttpRequest("GET", path, parameters, Map.of(), ByteString.EMPTY))
+			.handle(new ReceivedRequest("GET", path, parameters, Map.of(), ByteString.EMPTY))
 			.toCompletableFuture();
 	}
 

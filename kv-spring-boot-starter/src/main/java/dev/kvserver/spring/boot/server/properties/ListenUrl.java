@@ -5,6 +5,7 @@ import java.util.List;
 
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.options.PortAddresses;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
@@ -39,11 +40,11 @@ final class ListenUrl {
 			urls.add(OptionsMapper.convert(property + "[" + urls.size() + "]", text, () -> {
 				EtcdUrl url = parse(text, tls, tlsProperties);
 				// Reports an unknown host with the property.
-				PortAddress.of(List.of(url), serves);
+				PortAddresses.of(List.of(url), serves);
 				return url;
 			}));
 		}
-		return PortAddress.of(urls, serves);
+		return PortAddresses.of(urls, serves);
 	}
 
 	private static EtcdUrl parse(String text, boolean tls, String tlsProperties) {

@@ -10,7 +10,17 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.context.annotation.Condition;
+
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -27,8 +37,11 @@ class StarterArchitectureTests {
 	}
 
 	@Test
-	void internalPackagesOfTheServerAreNotUsed() {
-		noClasses().should().dependOnClassesThat().resideInAPackage("dev.kvserver.server.internal..").check(CLASSES);
+	void layersOfTheServerAreNotUsed() {
+		noClasses().should()
+			.dependOnClassesThat(resideInAPackage("dev.kvserver.server.internal..")
+				.and(resideOutsideOfPackages("..internal.shared..", "..internal.access")))
+			.check(CLASSES);
 	}
 
 	@Test
@@ -46,20 +59,24 @@ class StarterArchitectureTests {
 		noClasses().that()
 			.resideOutsideOfPackages("..autoconfigure", "..internal..")
 			.should()
-			.dependOnClassesThat()
-			.haveNameMatching("dev.kvserver.spring.*internal.(?!support).*")
+			.dependOnClassesThat(resideInAPackage("dev.kvserver.spring..internal..")
+				.and(resideOutsideOfPackages("..internal.support")))
 			.check(CLASSES);
 	}
 
 	@Test
 	void autoconfigurePackagesOnlyConfigure() {
-		noClasses().that()
+		classes().that()
 			.resideInAPackage("..autoconfigure..")
 			.and()
 			.areTopLevelClasses()
+			.and()
+			.areNotInterfaces()
 			.should()
-			.haveNameNotMatching(
-					".*(AutoConfiguration|Condition|ImportFilter|FailureAnalyzer|RuntimeHints|package-info)")
+			.beAnnotatedWith(AutoConfiguration.class)
+			.orShould()
+			.beAssignableTo(belongToAnyOf(Condition.class, AutoConfigurationImportFilter.class, FailureAnalyzer.class,
+					RuntimeHintsRegistrar.class))
 			.check(CLASSES);
 	}
 

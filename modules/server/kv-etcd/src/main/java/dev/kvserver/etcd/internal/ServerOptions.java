@@ -18,6 +18,7 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.flags.GoDuration;
 import dev.kvserver.server.internal.shared.flags.GoText;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
+import dev.kvserver.server.internal.shared.options.PortAddresses;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionPolicy;
@@ -292,9 +293,9 @@ final class ServerOptions {
 		long streams = this.values.number(EtcdFlag.MAX_CONCURRENT_STREAMS);
 		List<String> origins = EtcdUrl.texts(this.values.urls(EtcdFlag.CORS));
 		List<PortAddress> addresses = new ArrayList<>(
-				PortAddress.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS), Serves.ALL));
-		addresses.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS), Serves.HTTP));
-		addresses.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_METRICS_URLS), Serves.METRICS));
+				PortAddresses.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS), Serves.ALL));
+		addresses.addAll(PortAddresses.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS), Serves.HTTP));
+		addresses.addAll(PortAddresses.of(this.values.urls(EtcdFlag.LISTEN_METRICS_URLS), Serves.METRICS));
 		return PortOptions.builder()
 			.listenAddresses(addresses)
 			.reusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT))
@@ -312,7 +313,7 @@ final class ServerOptions {
 	}
 
 	private PortOptions peerPort(Path directory) throws FlagException {
-		List<PortAddress> addresses = PortAddress.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL);
+		List<PortAddress> addresses = PortAddresses.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL);
 		TlsOptions secret = SecretFlags.tls(this.values);
 		if (secret != null) {
 			addresses = addresses.stream()

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -26,19 +27,22 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void internalPackagesOfTheServerAreNotUsed() {
+	void layersOfTheServerAreNotUsed() {
 		noClasses().should()
 			.dependOnClassesThat()
 			.resideInAnyPackage("org.springframework..", "org.rocksdb..")
 			.check(CLASSES);
 		noClasses().that()
-			.doNotHaveSimpleName("ClientTlsFiles")
+			.doNotBelongToAnyOf(ClientTlsFiles.class)
 			.should()
 			.dependOnClassesThat()
 			.resideInAPackage("io.grpc..")
 			.because("its classes are only loaded if the command is a client")
 			.check(CLASSES);
-		noClasses().should().dependOnClassesThat(resideInAPackage("dev.kvserver.server.internal..")).check(CLASSES);
+		noClasses().should()
+			.dependOnClassesThat(resideInAPackage("dev.kvserver.server.internal..")
+				.and(resideOutsideOfPackages("..internal.shared..", "..internal.access")))
+			.check(CLASSES);
 	}
 
 }

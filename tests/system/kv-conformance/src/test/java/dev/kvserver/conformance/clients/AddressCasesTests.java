@@ -13,6 +13,7 @@ import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import dev.kvserver.server.internal.shared.options.PortAddresses;
 import dev.kvserver.server.internal.shared.tls.PemFiles;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
@@ -50,8 +51,8 @@ class AddressCasesTests {
 	private static KvServer start(TlsFiles files) throws FlagException {
 		PemFiles pem = new PemFiles(files.server().certificate(), files.server().key(), files.authority());
 		List<PortAddress> addresses = new ArrayList<>(
-				PortAddress.of(List.of(EtcdUrl.parse("https://127.0.0.1:0")), Serves.ALL));
-		addresses.addAll(PortAddress.of(List.of(EtcdUrl.parse("http://127.0.0.1:0")), Serves.METRICS));
+				PortAddresses.of(List.of(EtcdUrl.parse("https://127.0.0.1:0")), Serves.ALL));
+		addresses.addAll(PortAddresses.of(List.of(EtcdUrl.parse("http://127.0.0.1:0")), Serves.METRICS));
 		KvServer server = KvServer.open(KvServerOptions.builder()
 			.port(PortOptions.builder()
 				.listenAddresses(addresses)

@@ -6,6 +6,7 @@ import java.util.Map;
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.internal.access.SecurityInterceptors;
 import dev.kvserver.server.internal.shared.extension.KvLoginLimit;
 import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
@@ -114,7 +115,7 @@ public final class BuiltInInterceptors {
 
 	/** Creates the limit of guesses that belongs to a valid rate limit. */
 	static KvLoginLimit loginLimit(InterceptorProperties.RateLimit properties) {
-		return KvInterceptors.loginLimit(requireNonNull(properties.getCallsPerSecond()), burst(properties),
+		return SecurityInterceptors.loginLimit(requireNonNull(properties.getCallsPerSecond()), burst(properties),
 				Clock.system());
 	}
 

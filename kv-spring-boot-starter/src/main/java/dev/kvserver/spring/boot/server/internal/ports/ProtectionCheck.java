@@ -4,12 +4,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
 
-import io.grpc.ServerInterceptor;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.internal.access.SecurityInterceptors;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -19,6 +14,10 @@ import dev.kvserver.server.tls.TlsVersion;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.internal.options.Authorities;
 import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
+import io.grpc.ServerInterceptor;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fails the start if a client that the TLS settings keep from the client port could reach
@@ -91,7 +90,7 @@ public final class ProtectionCheck {
 	public List<ServerInterceptor> connectionChecks() {
 		TlsOptions demanded = demandedTls();
 		return (demanded == null || this.lessProtectedAllowed) ? List.of()
-				: List.of(KvInterceptors.requireTls(demanded));
+				: List.of(SecurityInterceptors.requireTls(demanded));
 	}
 
 	/** The settings also count while the client port is closed, and has no address. */

@@ -5,6 +5,16 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.context.annotation.Condition;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -35,20 +45,24 @@ class ClientStarterArchitectureTests {
 		noClasses().that()
 			.resideOutsideOfPackages("..autoconfigure", "..internal..")
 			.should()
-			.dependOnClassesThat()
-			.haveNameMatching("dev.kvserver.spring.*internal.(?!support).*")
+			.dependOnClassesThat(resideInAPackage("dev.kvserver.spring..internal..")
+				.and(resideOutsideOfPackages("..internal.support")))
 			.check(CLASSES);
 	}
 
 	@Test
 	void autoconfigurePackagesOnlyConfigure() {
-		noClasses().that()
+		classes().that()
 			.resideInAPackage("..autoconfigure..")
 			.and()
 			.areTopLevelClasses()
+			.and()
+			.areNotInterfaces()
 			.should()
-			.haveNameNotMatching(
-					".*(AutoConfiguration|Condition|ImportFilter|FailureAnalyzer|RuntimeHints|package-info)")
+			.beAnnotatedWith(AutoConfiguration.class)
+			.orShould()
+			.beAssignableTo(belongToAnyOf(Condition.class, AutoConfigurationImportFilter.class, FailureAnalyzer.class,
+					RuntimeHintsRegistrar.class))
 			.check(CLASSES);
 	}
 

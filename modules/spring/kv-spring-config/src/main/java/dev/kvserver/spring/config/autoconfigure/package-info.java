@@ -1,4 +1,8 @@
-/** Auto-configuration for imported configuration. */
+/**
+ * Auto-configuration for imported configuration.
+ * <p>
+ * Public: applications may name these types to order or exclude them.
+ */
 @NullMarked
 package dev.kvserver.spring.config.autoconfigure;
 
