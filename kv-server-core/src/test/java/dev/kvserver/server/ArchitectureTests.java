@@ -182,7 +182,7 @@ class ArchitectureTests {
 	/** Includes gRPC's server with Netty, which is not used. */
 	private static boolean isInternalToGrpc(JavaClass type) {
 		return type.getPackageName().startsWith("io.grpc.internal") || type.getPackageName().startsWith("io.grpc.netty")
-				|| type.isAnnotatedWith(Internal.class);
+				|| (type.getPackageName().startsWith("io.grpc") && type.getSimpleName().startsWith("Internal"));
 	}
 
 	private static ArchCondition<JavaClass> useOnlyLowerPackages() {
@@ -223,7 +223,8 @@ class ArchitectureTests {
 	private static boolean isClockOrRandom(JavaAccess<?> access) {
 		JavaClass owner = access.getTargetOwner();
 		boolean ofTheJdk = owner.getPackageName().startsWith("java.");
-		return ofTheJdk && (owner.isAssignableTo(RandomGenerator.class) || CLOCK_METHODS.contains(access.getName()));
+		return ofTheJdk && (RandomGenerator.class.isAssignableFrom(owner.reflect())
+				|| CLOCK_METHODS.contains(access.getName()));
 	}
 
 	private static boolean isOurs(JavaClass type) {

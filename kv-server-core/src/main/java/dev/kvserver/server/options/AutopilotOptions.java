@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.api.KvOptions;
-import dev.kvserver.api.internal.Checks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +63,7 @@ public final class AutopilotOptions extends KvOptions<AutopilotOptions.Builder> 
 
 		/** Sets {@link AutopilotOptions#spares()}. */
 		public Builder spares(Map<String, List<String>> value) {
-			this.spares = Checks.copy(value);
+			this.spares = OptionValues.copy(value);
 			return this;
 		}
 

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 
 import dev.kvserver.api.KvOptions;
-import dev.kvserver.api.internal.Checks;
 
 /**
  * Pings on HTTP/2 connections, in both directions. Times are at most 100 years.
@@ -23,9 +22,9 @@ public final class KeepaliveOptions extends KvOptions<KeepaliveOptions.Builder> 
 
 	private KeepaliveOptions(Builder builder) {
 		super(builder);
-		Checks.notNegative(minTime(), "keepalive.minTime");
-		Checks.notNegative(interval(), "keepalive.interval");
-		Checks.positive(timeout(), "keepalive.timeout");
+		OptionValues.notNegative(minTime(), "keepalive.minTime");
+		OptionValues.notNegative(interval(), "keepalive.interval");
+		OptionValues.positive(timeout(), "keepalive.timeout");
 	}
 
 	/** Returns a builder with the defaults. */

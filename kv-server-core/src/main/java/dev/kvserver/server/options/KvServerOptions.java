@@ -49,8 +49,8 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 		Checks.require(memoryBytes() > 0, "memoryBytes", memoryBytes(), "above 0");
 		Checks.notNegative(maxFormatLevel(), "maxFormatLevel");
 		Checks.require(maxTxnOps() > 0, "maxTxnOps", maxTxnOps(), "above 0");
-		Checks.positive(watchProgressNotifyInterval(), "watchProgressNotifyInterval");
-		Checks.notNegative(shutdownGrace(), "shutdownGrace");
+		OptionValues.positive(watchProgressNotifyInterval(), "watchProgressNotifyInterval");
+		OptionValues.notNegative(shutdownGrace(), "shutdownGrace");
 		Checks.require(logEntriesMax() >= 0, "entriesMax", logEntriesMax(), ">= 0");
 		Checks.require(logFilesMax() >= 0, "filesMax", logFilesMax(), ">= 0");
 		Checks.require(compactionBatchLimit() > 0, "compaction.batchLimit", compactionBatchLimit(), "above 0");
@@ -58,9 +58,9 @@ public final class KvServerOptions extends KvOptions<KvServerOptions.Builder> {
 				"compaction.pause", compactionPause(), "0 to an hour");
 		Checks.require(leaseCheckpoint() || !leaseCheckpointPersist(), "checkpointPersist", true,
 				"only together with checkpoint");
-		Checks.positive(recoveryTimeout(), "recoveryTimeout");
-		Checks.positive(slowApply(), "slowApply");
-		Checks.positive(slowCall(), "slowCall");
+		OptionValues.positive(recoveryTimeout(), "recoveryTimeout");
+		OptionValues.positive(slowApply(), "slowApply");
+		OptionValues.positive(slowCall(), "slowCall");
 	}
 
 	/** Returns a builder with the defaults. */

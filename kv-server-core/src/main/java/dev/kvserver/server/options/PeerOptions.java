@@ -164,12 +164,12 @@ public final class PeerOptions extends KvOptions<PeerOptions.Builder> {
 		private @Nullable AutopilotOptions autopilot;
 
 		private Builder(Map<String, List<String>> initialMembers) {
-			this.initialMembers = Checks.copy(initialMembers);
+			this.initialMembers = OptionValues.copy(initialMembers);
 		}
 
 		/** Sets {@link PeerOptions#initialMembers()}. */
 		public Builder initialMembers(Map<String, List<String>> value) {
-			this.initialMembers = Checks.copy(value);
+			this.initialMembers = OptionValues.copy(value);
 			return this;
 		}
 

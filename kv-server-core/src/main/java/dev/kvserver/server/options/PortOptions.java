@@ -29,8 +29,8 @@ public final class PortOptions extends KvOptions<PortOptions.Builder> {
 
 	private PortOptions(Builder builder) {
 		super(builder);
-		Checks.positive(handshakeTimeout(), "handshakeTimeout");
-		Checks.positive(httpIdleTimeout(), "httpIdleTimeout");
+		OptionValues.positive(handshakeTimeout(), "handshakeTimeout");
+		OptionValues.positive(httpIdleTimeout(), "httpIdleTimeout");
 		int requestBytesMax = Integer.MAX_VALUE - MESSAGE_OVERHEAD_BYTES;
 		Checks.require(maxRequestBytes() > 0 && maxRequestBytes() <= requestBytesMax, "maxRequestBytes",
 				maxRequestBytes(), "1 to " + requestBytesMax);

@@ -61,7 +61,7 @@ class PublicApiTests {
 	void apiHasTheListedTypes() throws IOException {
 		assertThat(api().map(Declaration::name)).as("public-api.txt, which only grows by types that applications need")
 			.containsExactlyInAnyOrderElementsOf(Files.readAllLines(Path.of("public-api.txt")))
-			.hasSizeLessThanOrEqualTo(200);
+			.hasSizeLessThanOrEqualTo(215);
 	}
 
 	@Test

@@ -18,14 +18,6 @@ public final class Keys {
 		return ByteString.copyFromUtf8(key);
 	}
 
-	/** Returns the name of a lock, a counter or a queue, which must not be empty. */
-	public static String checkName(String name) {
-		if (name.isEmpty()) {
-			throw new IllegalArgumentException("name: '' (expected: not empty)");
-		}
-		return name;
-	}
-
 	/** The start of the range of all keys with a prefix. */
 	public static ByteString prefixStart(ByteString prefix) {
 		return prefix.isEmpty() ? OPEN_END : prefix;
@@ -48,11 +40,6 @@ public final class Keys {
 	/** The next possible key. */
 	public static ByteString after(ByteString key) {
 		return key.concat(OPEN_END);
-	}
-
-	/** Escapes slashes, so that the keys of 'a/b' are not among those of 'a'. */
-	public static String escape(String name) {
-		return name.replace("%", "%25").replace("/", "%2F");
 	}
 
 }

@@ -8,8 +8,6 @@ import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import io.grpc.NameResolver;
-import io.grpc.Status;
 
 /**
  * Fails a start if the application has a library that is too old.
@@ -29,11 +27,6 @@ public final class Libraries {
 	/** Requires a protobuf that accepts the generated classes. */
 	public static void requireProtobuf() {
 		require("protobuf-java 4.34.2", ByteString.class, () -> KeyValue.getDefaultInstance());
-	}
-
-	/** Requires a gRPC that has what service discovery needs. */
-	public static void requireGrpcForDiscovery() {
-		require("grpc-java 1.70.0", Status.class, () -> NameResolver.Args.Key.class);
 	}
 
 	/**

@@ -1,9 +1,12 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.AccessTarget.MethodCallTarget;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -17,9 +20,9 @@ import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.context.annotation.Condition;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -74,9 +77,7 @@ class StarterArchitectureTests {
 			.areNotInterfaces()
 			.should()
 			.beAnnotatedWith(AutoConfiguration.class)
-			.orShould()
-			.beAssignableTo(belongToAnyOf(Condition.class, AutoConfigurationImportFilter.class, FailureAnalyzer.class,
-					RuntimeHintsRegistrar.class))
+			.orShould(be(describe("a hook of Spring Boot", StarterArchitectureTests::isHook)))
 			.check(CLASSES);
 	}
 
@@ -97,8 +98,16 @@ class StarterArchitectureTests {
 
 	private static boolean lacksExecutor(MethodCallTarget method) {
 		return method.getName().matches(".*Async|delayedExecutor")
-				&& method.getOwner().isAssignableTo(CompletionStage.class)
+				&& (method.getOwner().isAssignableTo(CompletionStage.class)
+						|| method.getOwner().isAssignableTo(CompletableFuture.class))
 				&& method.getRawParameterTypes().stream().noneMatch((type) -> type.isEquivalentTo(Executor.class));
+	}
+
+	private static boolean isHook(JavaClass type) {
+		return Stream
+			.of(Condition.class, AutoConfigurationImportFilter.class, FailureAnalyzer.class,
+					RuntimeHintsRegistrar.class)
+			.anyMatch((hook) -> hook.isAssignableFrom(type.reflect()));
 	}
 
 }

@@ -1,8 +1,8 @@
 package dev.kvserver.client.concurrency;
 
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.key.KeyNames;
 
 /** The counters below a prefix. Thread-safe, and cheap to create. */
 public final class KvCounters {
@@ -43,7 +43,7 @@ public final class KvCounters {
 					+ "' (expected: no /cell- followed by a digit, which the cells of a counter have)");
 		}
 		this.client.features().use("counters");
-		return new KvCounter(this.client, this.prefix + Keys.checkName(name));
+		return new KvCounter(this.client, this.prefix + KeyNames.checkName(name));
 	}
 
 }

@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
@@ -20,6 +19,7 @@ import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.internal.context.Recoverable.Progress;
+import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.lease.KvOwnership;
@@ -145,7 +145,7 @@ public final class KvElection implements AutoCloseable {
 	 */
 	public static KvElection join(KvClient client, String prefix, String name, String identity, Duration timeToLive,
 			Duration handOverTimeout, KvElectionListener listener) {
-		String key = prefix + Keys.escape(Keys.checkName(name));
+		String key = prefix + KeyNames.escape(KeyNames.checkName(name));
 		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, key, key, ByteString.copyFromUtf8(identity), 1);
 		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
 		election.start(KvClient.contextOf(client));

@@ -19,12 +19,12 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.ProcessIdentity;
+import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.lease.KvOwnership;
@@ -215,7 +215,8 @@ public final class KvLocks implements AutoCloseable {
 
 	private LockSpec spec(LockSpec.Kind kind, String name, int permits) {
 		String value = (kind == LockSpec.Kind.PERMIT) ? permits + " " + this.holder : this.holder;
-		return new LockSpec(kind, Keys.checkName(name), this.prefix + name, ByteString.copyFromUtf8(value), permits);
+		return new LockSpec(kind, KeyNames.checkName(name), this.prefix + name, ByteString.copyFromUtf8(value),
+				permits);
 	}
 
 	KvOwnership acquire(LockSpec spec) throws InterruptedException {

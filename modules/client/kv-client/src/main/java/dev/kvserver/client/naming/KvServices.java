@@ -7,15 +7,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-import dev.kvserver.api.internal.Libraries;
-import io.grpc.NameResolver;
-
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.endpoint.DiscoveryLibraries;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.watch.KvWatch;
+import io.grpc.NameResolver;
 
 /**
  * Registration and discovery of services. The keys and values are those of the package
@@ -38,7 +37,7 @@ import dev.kvserver.client.watch.KvWatch;
 public final class KvServices {
 
 	static {
-		Libraries.requireGrpcForDiscovery();
+		DiscoveryLibraries.requireGrpcForDiscovery();
 	}
 
 	/**

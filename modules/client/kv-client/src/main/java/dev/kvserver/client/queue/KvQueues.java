@@ -12,8 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.common.cache.CacheBuilder;
-
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
@@ -21,6 +19,7 @@ import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.internal.context.ProcessIdentity;
+import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.value.KvCodec;
 
@@ -140,7 +139,7 @@ public final class KvQueues implements AutoCloseable {
 	 * @return the queue; all workers of an instance should use the same object
 	 */
 	public <T> KvQueue<T> queue(String name, KvCodec<T> codec, KvRetryPolicy policy) {
-		String escaped = Keys.escape(Keys.checkName(name));
+		String escaped = KeyNames.escape(KeyNames.checkName(name));
 		this.context.features().add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
 		Budget budget = Budgets.of(this.context).get(BudgetKind.QUEUES, this.prefix);
 		QueueItems items = new QueueItems(this.context, budget, this.sessions, this.unreadableSince, name,

@@ -8,10 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.key.KeyNames;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
@@ -68,7 +67,7 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 	/** No escaped text is a single percent sign. */
 	private static String name(Object lockKey) {
 		String text = lockKey.toString();
-		return text.isEmpty() ? "%" : Keys.escape(text);
+		return text.isEmpty() ? "%" : KeyNames.escape(text);
 	}
 
 	/** Has no effect, since the garbage collector removes unused locks. */

@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
@@ -24,6 +23,7 @@ import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.Reserve;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
@@ -91,7 +91,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	/** Does not write anything if the lock is taken. */
 	private Optional<SimpleLock> acquire(LockConfiguration configuration) {
 		this.client.features().use("ShedLock");
-		ByteString name = ByteString.copyFromUtf8(this.prefix + Keys.escape(configuration.getName()));
+		ByteString name = ByteString.copyFromUtf8(this.prefix + KeyNames.escape(configuration.getName()));
 		ByteString queue = LockKeys.prefix(name);
 		if (isTaken(queue)) {
 			return Optional.empty();

@@ -1,5 +1,8 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.util.stream.Stream;
+
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -11,9 +14,10 @@ import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.context.annotation.Condition;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -60,10 +64,15 @@ class ClientStarterArchitectureTests {
 			.areNotInterfaces()
 			.should()
 			.beAnnotatedWith(AutoConfiguration.class)
-			.orShould()
-			.beAssignableTo(belongToAnyOf(Condition.class, AutoConfigurationImportFilter.class, FailureAnalyzer.class,
-					RuntimeHintsRegistrar.class))
+			.orShould(be(describe("a hook of Spring Boot", ClientStarterArchitectureTests::isHook)))
 			.check(CLASSES);
+	}
+
+	private static boolean isHook(JavaClass type) {
+		return Stream
+			.of(Condition.class, AutoConfigurationImportFilter.class, FailureAnalyzer.class,
+					RuntimeHintsRegistrar.class)
+			.anyMatch((hook) -> hook.isAssignableFrom(type.reflect()));
 	}
 
 }

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
@@ -80,7 +80,7 @@ final class QueueListenerMethod {
 		this.type = GenericTypeResolver.resolveType(method.getGenericParameterTypes()[0],
 				AopProxyUtils.ultimateTargetClass(bean));
 		try {
-			this.queue = Keys.checkName(resolver.apply(annotation.value()));
+			this.queue = KeyNames.checkName(resolver.apply(annotation.value()));
 			this.concurrency = concurrency(resolver.apply(annotation.concurrency()));
 			this.policy = policy(annotation, resolver);
 		}

@@ -9,10 +9,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
@@ -23,11 +19,15 @@ import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.encryption.SecretGate;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import io.grpc.Status;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 
 /**
  * Compares the secrets of a client with the fingerprints in the store. An instance stores
@@ -80,7 +80,7 @@ final class FingerprintGate implements SecretGate {
 
 	FingerprintGate(ClientContext client, String name, List<String> discarded, Consumer<RuntimeException> onRefusal) {
 		this.client = client;
-		this.key = ValueEncryption.FINGERPRINTS.concat(Keys.of(Keys.escape(name)));
+		this.key = ValueEncryption.FINGERPRINTS.concat(Keys.of(KeyNames.escape(name)));
 		this.discarded = List.copyOf(discarded);
 		this.onRefusal = onRefusal;
 	}

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.internal.support;
 
 import dev.kvserver.api.internal.Libraries;
+import dev.kvserver.client.internal.endpoint.DiscoveryLibraries;
 
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
@@ -29,7 +30,7 @@ final class BootVersionCheck implements ApplicationListener<ApplicationStartingE
 		}
 		// Spring loads classes of these libraries before it creates a server or a client.
 		Libraries.requireProtobuf();
-		Libraries.requireGrpcForDiscovery();
+		DiscoveryLibraries.requireGrpcForDiscovery();
 	}
 
 }

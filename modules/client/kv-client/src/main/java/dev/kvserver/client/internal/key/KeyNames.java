@@ -1,0 +1,22 @@
+package dev.kvserver.client.internal.key;
+
+/** The names of locks, counters and queues, which become parts of keys. */
+public final class KeyNames {
+
+	private KeyNames() {
+	}
+
+	/** Returns the name of a lock, a counter or a queue, which must not be empty. */
+	public static String checkName(String name) {
+		if (name.isEmpty()) {
+			throw new IllegalArgumentException("name: '' (expected: not empty)");
+		}
+		return name;
+	}
+
+	/** Escapes slashes, so that the keys of 'a/b' are not among those of 'a'. */
+	public static String escape(String name) {
+		return name.replace("%", "%25").replace("/", "%2F");
+	}
+
+}
