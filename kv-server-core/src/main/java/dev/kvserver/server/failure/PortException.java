@@ -12,18 +12,21 @@ public final class PortException extends RuntimeException {
 
 	private final boolean forMembers;
 
+	private final boolean inUse;
+
 	/**
 	 * Creates an exception.
 	 * @param message the address and the reason
 	 * @param cause the cause, {@code null} for none
 	 */
 	public PortException(String message, @Nullable Throwable cause) {
-		this(message, cause, false);
+		this(message, cause, false, false);
 	}
 
-	private PortException(String message, @Nullable Throwable cause, boolean forMembers) {
+	private PortException(String message, @Nullable Throwable cause, boolean forMembers, boolean inUse) {
 		super(message, cause);
 		this.forMembers = forMembers;
+		this.inUse = inUse;
 	}
 
 	/**
@@ -34,7 +37,8 @@ public final class PortException extends RuntimeException {
 	 */
 	public static PortException forMembers(String name, PortException failure) {
 		return new PortException(
-				"Member '%s' cannot listen for other members: %s".formatted(name, failure.getMessage()), failure, true);
+				"Member '%s' cannot listen for other members: %s".formatted(name, failure.getMessage()), failure, true,
+				failure.inUse);
 	}
 
 	/**
@@ -46,7 +50,25 @@ public final class PortException extends RuntimeException {
 	public static PortException of(String message, Throwable failure) {
 		Throwable cause = Throwables.getRootCause(failure);
 		String reason = (cause.getMessage() != null) ? cause.getMessage() : cause.getClass().getSimpleName();
-		return new PortException(message + ": " + reason, failure);
+		// Java has one exception for all errors of bind(2), with the system's text.
+		return new PortException(message + ": " + reason, failure, false, reason.contains("in use"));
+	}
+
+	/**
+	 * Creates the exception for an address on which another socket listens.
+	 * @param message the address
+	 * @return the exception
+	 */
+	public static PortException inUse(String message) {
+		return new PortException(message + ": Address already in use", null, false, true);
+	}
+
+	/**
+	 * Whether another socket is known to listen on the address.
+	 * @return {@code false} for any other reason
+	 */
+	public boolean isInUse() {
+		return this.inUse;
 	}
 
 	/**

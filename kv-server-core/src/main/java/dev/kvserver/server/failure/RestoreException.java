@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown when data cannot be restored from a file, or into a directory. Nothing was
  * changed unless the message says so.
  */
-public final class RestoreException extends StorageException {
+public class RestoreException extends StorageException {
 
 	private static final long serialVersionUID = 1L;
 

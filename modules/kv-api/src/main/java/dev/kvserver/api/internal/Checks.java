@@ -11,7 +11,7 @@ public final class Checks {
 	/** Throws an exception that names the option and its value, unless it is valid. */
 	public static void require(boolean valid, String option, @Nullable Object value, String expected) {
 		if (!valid) {
-			throw new IllegalArgumentException(option + ": " + value + " (expected: " + expected + ")");
+			throw new InvalidOptionException(option, option + ": " + value, expected, null);
 		}
 	}
 

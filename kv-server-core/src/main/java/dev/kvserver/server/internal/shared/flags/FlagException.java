@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.shared.flags;
 /**
  * Thrown if etcd rejects a value. The message is that of etcd.
  */
-public final class FlagException extends Exception {
+public class FlagException extends Exception {
 
 	private static final long serialVersionUID = 1L;
 

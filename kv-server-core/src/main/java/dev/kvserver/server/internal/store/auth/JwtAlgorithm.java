@@ -41,8 +41,7 @@ enum JwtAlgorithm {
 				return algorithm;
 			}
 		}
-		throw new IllegalArgumentException(
-				"auth.token sign-method: " + name + " (expected: one of " + Arrays.toString(values()) + ")");
+		throw JwtOptions.invalid("sign-method: " + name, "one of " + Arrays.toString(values()));
 	}
 
 	/** The name in the header of a JWT. */

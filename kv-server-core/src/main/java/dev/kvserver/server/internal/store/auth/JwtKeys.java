@@ -13,8 +13,9 @@ import java.security.spec.RSAPublicKeySpec;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-import dev.kvserver.server.internal.support.crypto.PemKeys;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.support.crypto.PemKeys;
 
 /**
  * The keys that sign and verify tokens. With only a public key, tokens are verified but
@@ -46,12 +47,12 @@ record JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @
 					PemKeys.privateKey(text(privateKey), algorithm.family()));
 			JwtKeys keys = new JwtKeys(signing, (configured != null) ? configured : publicKeyOf(signing), null);
 			if (!algorithm.verify(keys, PROBE, algorithm.sign(keys, PROBE))) {
-				throw new IllegalArgumentException("auth.token pub-key (expected: the public key of priv-key)");
+				throw JwtOptions.invalid("pub-key", "the public key of priv-key");
 			}
 			return keys;
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalArgumentException(unreadable("priv-key", algorithm), ex);
+			throw JwtOptions.invalid("priv-key", keyFile(algorithm), ex);
 		}
 	}
 
@@ -61,8 +62,7 @@ record JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @
 			return KeyFactory.getInstance("RSA")
 				.generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
 		}
-		throw new IllegalArgumentException(
-				"auth.token pub-key (expected: the public key of priv-key, which only an RSA key contains)");
+		throw JwtOptions.invalid("pub-key", "the public key of priv-key, which only an RSA key contains");
 	}
 
 	private static PublicKey publicKey(JwtAlgorithm algorithm, byte[] pem) {
@@ -70,7 +70,7 @@ record JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @
 			return checked("pub-key", algorithm, PemKeys.publicKey(text(pem), algorithm.family()));
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalArgumentException(unreadable("pub-key", algorithm), ex);
+			throw JwtOptions.invalid("pub-key", keyFile(algorithm), ex);
 		}
 	}
 
@@ -78,7 +78,7 @@ record JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @
 	private static <K extends Key> K checked(String option, JwtAlgorithm algorithm, @Nullable K key) {
 		if (key == null || (key instanceof ECKey ec
 				&& ec.getParams().getCurve().getField().getFieldSize() != algorithm.bits())) {
-			throw new IllegalArgumentException(unreadable(option, algorithm));
+			throw JwtOptions.invalid(option, keyFile(algorithm));
 		}
 		return key;
 	}
@@ -87,8 +87,8 @@ record JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @
 		return new String(pem, StandardCharsets.ISO_8859_1);
 	}
 
-	private static String unreadable(String option, JwtAlgorithm algorithm) {
-		return "auth.token " + option + " (expected: a PEM file with a key for " + algorithm + ")";
+	private static String keyFile(JwtAlgorithm algorithm) {
+		return "a PEM file with a key for " + algorithm;
 	}
 
 	boolean canSign() {

@@ -9,7 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import dev.kvserver.api.internal.InvalidOptionException;
 import dev.kvserver.server.internal.shared.flags.GoDuration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of etcd's {@code --auth-token=jwt,...}.
@@ -63,8 +65,7 @@ record JwtOptions(JwtAlgorithm algorithm, JwtKeys keys, Duration ttl) {
 			return Files.readAllBytes(Path.of(file));
 		}
 		catch (IOException | InvalidPathException ex) {
-			throw new IllegalArgumentException("auth.token " + option + ": " + file + " (expected: a readable file)",
-					ex);
+			throw invalid(option + ": " + file, "a readable file", ex);
 		}
 	}
 
@@ -84,8 +85,12 @@ record JwtOptions(JwtAlgorithm algorithm, JwtKeys keys, Duration ttl) {
 		throw invalid("ttl", "a duration such as 5m or 1h30m");
 	}
 
-	private static IllegalArgumentException invalid(String option, String expected) {
-		return new IllegalArgumentException("auth.token " + option + " (expected: " + expected + ")");
+	static InvalidOptionException invalid(String option, String expected) {
+		return invalid(option, expected, null);
+	}
+
+	static InvalidOptionException invalid(String option, String expected, @Nullable Throwable cause) {
+		return new InvalidOptionException("auth.token", "auth.token " + option, expected, cause);
 	}
 
 }

@@ -1,11 +1,11 @@
 package dev.kvserver.server.internal.store.storage;
 
 import java.nio.file.Path;
-import java.util.List;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
-import org.jspecify.annotations.Nullable;
 
 /** The errors for files that are damaged or missing, with the remedy. */
 public final class CorruptionErrors {
@@ -26,7 +26,7 @@ public final class CorruptionErrors {
 	}
 
 	static StorageException ofStore(String problem, @Nullable Throwable cause) {
-		return new StorageException(problem + ". " + OF_STORE, cause);
+		return new DamagedDataException(problem, OF_STORE, cause);
 	}
 
 	/**
@@ -34,7 +34,7 @@ public final class CorruptionErrors {
 	 * @param problem the file and what is wrong with it, without a period at the end
 	 */
 	public static StorageException ofServer(String problem) {
-		return new StorageException(problem + ". " + OF_SERVER, null);
+		return new DamagedDataException(problem, OF_SERVER, null);
 	}
 
 	/** Like {@link #ofServer}, for the damage at an offset of a file. */
@@ -49,12 +49,12 @@ public final class CorruptionErrors {
 	public static StorageException ofMember(String problem) {
 		// The cause has the problem and the remedy as separate texts.
 		MembershipException cause = new MembershipException(problem, OF_MEMBER, true);
-		return new StorageException(String.valueOf(cause.getMessage()), cause);
+		return new DamagedDataException(problem, OF_MEMBER, cause);
 	}
 
 	/** Returns the text of an error without the remedy for a server that should run. */
 	public static String problem(StorageException failure) {
-		return String.valueOf(inMember(failure).getMessage()).replace(". " + OF_MEMBER, "");
+		return (failure instanceof DamagedDataException damage) ? damage.problem : String.valueOf(failure.getMessage());
 	}
 
 	/**
@@ -62,13 +62,21 @@ public final class CorruptionErrors {
 	 * @return the error with the remedy for a member; other errors are not changed
 	 */
 	public static StorageException inMember(StorageException failure) {
-		String message = String.valueOf(failure.getMessage());
-		for (String remedy : List.of(OF_SERVER, OF_STORE)) {
-			if (message.endsWith(remedy)) {
-				return ofMember(message.replace(". " + remedy, ""));
-			}
+		return (failure instanceof DamagedDataException damage) ? ofMember(damage.problem) : failure;
+	}
+
+	/** Keeps the problem apart from the remedy, which depends on who reports it. */
+	private static final class DamagedDataException extends StorageException {
+
+		private static final long serialVersionUID = 1L;
+
+		private final String problem;
+
+		DamagedDataException(String problem, String remedy, @Nullable Throwable cause) {
+			super(problem + ". " + remedy, cause);
+			this.problem = problem;
 		}
-		return failure;
+
 	}
 
 }

@@ -9,6 +9,7 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.failure.DirectoryInUseException;
 
 /**
  * The directory with all durable data, used by one server at a time. {@link DataFile}
@@ -185,8 +186,10 @@ public final class DataDirectory implements AutoCloseable {
 		disk.createDirectories(directory);
 		Disk.Lock lock = disk.tryLock(DataFile.LOCK.in(directory));
 		if (lock == null) {
-			throw new StorageException("The %s %s is in use by another server. Stop that server, or choose another %s "
-				.formatted(name, directory, name) + "for this one", null);
+			throw new DirectoryInUseException(
+					"The %s %s is in use by another server. Stop that server, or choose another %s ".formatted(name,
+							directory, name) + "for this one",
+					null);
 		}
 		return lock;
 	}

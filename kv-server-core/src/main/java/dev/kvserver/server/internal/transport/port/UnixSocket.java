@@ -41,7 +41,7 @@ final class UnixSocket {
 				throw new PortException("Failed to bind to " + file + ": it exists and is not a socket", null);
 			}
 			if (isInUse(file)) {
-				throw new PortException("Failed to bind to " + file + ": Address already in use", null);
+				throw PortException.inUse("Failed to bind to " + file);
 			}
 			Files.delete(file);
 		}

@@ -7,6 +7,7 @@ import org.apache.commons.logging.LogFactory;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -73,9 +74,6 @@ import org.springframework.context.annotation.Lazy;
 public final class KvServerAutoConfiguration {
 
 	private static final Log logger = LogFactory.getLog(KvServerAutoConfiguration.class);
-
-	/** The wrapper with which the starter for tests injects faults. */
-	private static final String STORE_OF_TESTS = "dev.kvserver.spring.boot.test.ScopedKvStore";
 
 	@Bean
 	@ConditionalOnMissingBean
@@ -195,7 +193,8 @@ public final class KvServerAutoConfiguration {
 	@ConditionalOnMissingBean(name = "kvStoreWrapperCheck")
 	SmartInitializingSingleton kvStoreWrapperCheck(KvServer server, ApplicationContext context) {
 		return () -> context.getBeansOfType(KvStore.class, false, false).forEach((name, store) -> {
-			if (store != server.store() && !store.getClass().getName().equals(STORE_OF_TESTS)) {
+			// Our own wrappers, such as that of the starter for tests, need no advice.
+			if (store != server.store() && !(store instanceof ForwardingKvStore)) {
 				logger.warn("The KvStore bean '" + name + "' only sees the application's own calls, not those of "
 						+ "etcdctl and other clients. For these, define a KvServerInterceptor or a KvGuard bean "
 						+ "(see docs/embed/store.md). A StoreOptions bean chooses where the data is kept");

@@ -2,19 +2,22 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.util.Optional;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.shared.failure.BackupRestoreException;
+import dev.kvserver.server.internal.shared.failure.DatabaseAccessException;
+import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
+import dev.kvserver.server.internal.shared.failure.DirectoryInUseException;
 import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
 import dev.kvserver.server.internal.shared.failure.NameInUseException;
 import dev.kvserver.server.internal.shared.failure.NativeLibraryException;
-import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
@@ -27,7 +30,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 			+ "and 'kv.client.endpoints' to its address. For sessions, shared caches and encrypted values, also give "
 			+ "both instances the same 'kv.encryption.secret', such as the output of 'openssl rand -base64 32'. ";
 
-	/** Libraries are first, since their failures are also failures of the storage. */
+	/** Each type comes before its supertypes. */
 	@Override
 	protected @Nullable FailureAnalysis analyze(Throwable failure, Throwable cause) {
 		return find(failure, MissingLibraryException.class).map(ServerFailureAnalyzer::missingLibrary)
@@ -37,7 +40,10 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 			.or(() -> find(failure, HistoryConflictException.class).map(ServerFailureAnalyzer::history))
 			.or(() -> find(failure, MembershipException.class).map(ServerFailureAnalyzer::membership))
 			.or(() -> find(failure, PortException.class).map(ServerFailureAnalyzer::port))
+			.or(() -> find(failure, BackupRestoreException.class).map(ServerFailureAnalyzer::backup))
 			.or(() -> find(failure, RestoreException.class).map(ServerFailureAnalyzer::restore))
+			.or(() -> find(failure, DatabaseStoreException.class).map(ServerFailureAnalyzer::databaseStore))
+			.or(() -> find(failure, DatabaseAccessException.class).map(ServerFailureAnalyzer::databaseAccess))
 			.or(() -> find(failure, StorageException.class).map(ServerFailureAnalyzer::storage))
 			.or(() -> find(failure, TlsException.class).map(ServerFailureAnalyzer::tls))
 			.orElse(null);
@@ -87,9 +93,9 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static FailureAnalysis port(PortException cause) {
-		String message = String.valueOf(cause.getMessage());
-		return new FailureAnalysis("The KV server could not open its port: " + message + ".", cause.isForMembers()
-				? actionForMembers() : message.contains("in use") ? actionWhenInUse() : actionOtherwise(), cause);
+		String action = cause.isInUse() ? actionWhenInUse() : actionOtherwise();
+		return new FailureAnalysis("The KV server could not open its port: " + cause.getMessage() + ".",
+				cause.isForMembers() ? actionForMembers() : action, cause);
 	}
 
 	private static String actionForMembers() {
@@ -112,14 +118,15 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 				+ "The transport 'kv.server.grpc.transport=auto' is supported on every machine.";
 	}
 
+	private static FailureAnalysis backup(BackupRestoreException cause) {
+		return new FailureAnalysis(cause.getMessage() + ".",
+				"Check 'kv.backup.location', its credentials and 'kv.backup.encryption-keys', and start again. "
+						+ "If the newest backup is damaged, restore an earlier one (docs/operate/backup.md). "
+						+ "To start without the data, set another 'kv.backup.location'.",
+				cause);
+	}
+
 	private static FailureAnalysis restore(RestoreException cause) {
-		if (String.valueOf(cause.getMessage()).contains(BackupOptionsMapper.RESTORE)) {
-			return new FailureAnalysis(cause.getMessage() + ".",
-					"Check 'kv.backup.location', its credentials and 'kv.backup.encryption-keys', and start again. "
-							+ "If the newest backup is damaged, restore an earlier one (docs/operate/backup.md). "
-							+ "To start without the data, set another 'kv.backup.location'.",
-					cause);
-		}
 		return new FailureAnalysis("The KV server cannot restore its data: " + cause.getMessage() + ".",
 				"Set 'kv.server.store.restore-from' to a snapshot made by 'etcdctl snapshot save', or to the file "
 						+ "'member/snap/db' of a stopped etcd, and 'kv.server.store.data-dir' (and "
@@ -129,12 +136,8 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 	}
 
 	private static FailureAnalysis storage(StorageException cause) {
-		String message = String.valueOf(cause.getMessage());
-		if (message.contains("jdbc:") || message.contains("store in the database")) {
-			return database(message, cause);
-		}
 		// A second instance meets the lock of the directory before the busy port.
-		String shared = message.contains("in use by another server")
+		String shared = (cause instanceof DirectoryInUseException)
 				? "If another instance of this application uses the directory, " + SECOND_INSTANCE : "";
 		return new FailureAnalysis("The KV server cannot use its data: " + cause.getMessage(),
 				shared + "Fix the directory, or set 'kv.server.store.data-dir' (and 'kv.server.store.wal-dir', if it "
@@ -145,15 +148,18 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 				cause);
 	}
 
-	/** The message has its own remedy, unless it only passes on that of the driver. */
-	private static FailureAnalysis database(String message, StorageException cause) {
-		String action = !message.contains("cannot be used")
-				? "Correct this as described above, and start again (see docs/operate/database.md)." : """
-						Check that the database runs, that its driver is on the class path, and the 'url', 'username' \
-						and 'password' in 'spring.datasource' or 'kv.server.store.jdbc'. With \
-						'spring.config.import=kv:', set them beside the import or in environment variables, since the \
-						files of profiles come too late.""";
-		return new FailureAnalysis("The KV server cannot use its database: " + message, action, cause);
+	private static FailureAnalysis databaseStore(DatabaseStoreException cause) {
+		return new FailureAnalysis("The KV server cannot use its database: " + cause.getMessage(),
+				"Correct this as described above, and start again (see docs/operate/database.md).", cause);
+	}
+
+	private static FailureAnalysis databaseAccess(DatabaseAccessException cause) {
+		String action = """
+				Check that the database runs, that its driver is on the class path, and the 'url', 'username' \
+				and 'password' in 'spring.datasource' or 'kv.server.store.jdbc'. With \
+				'spring.config.import=kv:', set them beside the import or in environment variables, since the \
+				files of profiles come too late.""";
+		return new FailureAnalysis("The KV server cannot use its database: " + cause.getMessage(), action, cause);
 	}
 
 	private static FailureAnalysis tls(TlsException cause) {

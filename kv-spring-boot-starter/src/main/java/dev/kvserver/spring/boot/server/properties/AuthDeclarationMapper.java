@@ -5,15 +5,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.InvalidOptionException;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.DeclaredRole;
 import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.KnownProperties;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the declaration of users and roles from the properties. The options check the
@@ -25,8 +26,6 @@ final class AuthDeclarationMapper {
 
 	/** Spring Boot leaves a placeholder in the value if it cannot resolve it. */
 	private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{.*}");
-
-	private static final Pattern EXPECTATION = Pattern.compile("(.*?) \\(expected: (.*)\\)", Pattern.DOTALL);
 
 	/** The prefix that Spring Security's password encoder adds to a bcrypt hash. */
 	private static final Pattern ENCODER_ID = Pattern.compile("^\\{bcrypt}");
@@ -136,14 +135,9 @@ final class AuthDeclarationMapper {
 		try {
 			return option.get();
 		}
-		catch (IllegalArgumentException ex) {
-			Matcher message = EXPECTATION.matcher(String.valueOf(ex.getMessage()));
-			if (!message.matches()) {
-				throw ex;
-			}
-			throw new InvalidPropertiesException(
-					"The property '" + property + "' is invalid (" + message.group(1) + ").",
-					"Use " + message.group(2) + ".");
+		catch (InvalidOptionException ex) {
+			throw new InvalidPropertiesException("The property '" + property + "' is invalid (" + ex.problem() + ").",
+					"Use " + ex.expected() + ".");
 		}
 	}
 

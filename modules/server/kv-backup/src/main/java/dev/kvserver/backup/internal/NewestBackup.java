@@ -6,16 +6,18 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 import dev.kvserver.backup.BackupException;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.backup.BackupOwner;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
+import dev.kvserver.server.internal.shared.failure.BackupRestoreException;
 
 import static java.util.Objects.requireNonNull;
 
@@ -96,7 +98,7 @@ final class NewestBackup implements BackupDriver.Fetched {
 	}
 
 	private static RestoreException failure(BackupOptions options, String reason, Exception cause) {
-		return new RestoreException(
+		return new BackupRestoreException(
 				("The backup at %s cannot be restored, as 'kv.backup.restore' (etcd: --backup-restore) "
 						+ "asks for. %s. Nothing was changed")
 					.formatted(options.location(), reason),

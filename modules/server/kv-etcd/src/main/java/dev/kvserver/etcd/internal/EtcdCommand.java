@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-import dev.kvserver.etcd.internal.flags.ConfigFile;
+import dev.kvserver.etcd.internal.flags.ConfigUrlException;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.etcd.internal.log.LogLevelException;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.etcd.internal.log.ProcessLog;
 import dev.kvserver.server.internal.shared.flags.FlagException;
@@ -120,18 +121,18 @@ final class EtcdCommand {
 			process.awaitReady(process.start());
 			return RUNNING;
 		}
+		catch (ConfigUrlException ex) {
+			print(this.err, ex.getMessage() + "\n");
+			return FAILED;
+		}
+		catch (LogLevelException ex) {
+			print(this.err, "panic: " + ex.getMessage() + "\n");
+			return USAGE_ERROR;
+		}
 		catch (FlagException ex) {
-			if (String.valueOf(ex.getMessage()).startsWith(ConfigFile.WRONG_URL)) {
-				print(this.err, ex.getMessage() + "\n");
-				return FAILED;
-			}
-			if (String.valueOf(ex.getMessage()).startsWith(LogOutputs.WRONG_LEVEL)) {
-				print(this.err, "panic: " + ex.getMessage() + "\n");
-				return USAGE_ERROR;
-			}
 			logArguments();
 			logger.atWarn().addKeyValue("error", ex.getMessage()).log("failed to verify flags");
-			if (FlagChecks.NOTHING_ADVERTISED.equals(ex.getMessage())) {
+			if (ex instanceof NothingAdvertisedException) {
 				logger.atWarn().addKeyValue("error", ex.getMessage()).log("advertise client URLs are not set");
 			}
 			return FAILED;

@@ -22,10 +22,6 @@ final class FlagChecks {
 
 	private static final Logger logger = LoggerFactory.getLogger(FlagChecks.class);
 
-	/** etcd logs this error twice. */
-	static final String NOTHING_ADVERTISED = "--advertise-client-urls is required when --listen-client-urls is set "
-			+ "explicitly";
-
 	private static final long ELECTION_MILLIS_MAX = 50_000;
 
 	private final FlagValues values;
@@ -50,7 +46,8 @@ final class FlagChecks {
 		checks.cluster();
 		checks.times();
 		if (!fromFile && values.isSet(EtcdFlag.LISTEN_CLIENT_URLS) && !values.isSet(EtcdFlag.ADVERTISE_CLIENT_URLS)) {
-			throw new FlagException(NOTHING_ADVERTISED);
+			throw new NothingAdvertisedException(
+					"--advertise-client-urls is required when --listen-client-urls is set explicitly");
 		}
 		checks.compaction();
 		checks.features();

@@ -7,12 +7,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import com.google.common.base.Throwables;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.InvalidOptionException;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
@@ -31,11 +39,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.v2.internal.KvV2Api;
-import io.netty.util.NetUtil;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
 
 import static java.util.Objects.requireNonNull;
 
@@ -218,9 +221,10 @@ final class ServerProcess {
 				return new FatalException(withoutFile, "error", GoFiles.cannotOpen(ex.getFile(), ex));
 			}
 		}
-		String message = String.valueOf(reason.getMessage());
+		boolean ofTokens = reason instanceof InvalidOptionException invalid
+				&& Set.of("auth.token", "auth.tokenTtl").contains(invalid.option());
 		return new FatalException(otherwise, "error",
-				message.startsWith("auth.token") ? "auth: invalid auth options" : message);
+				ofTokens ? "auth: invalid auth options" : String.valueOf(reason.getMessage()));
 	}
 
 	private void listen(KvServer server) throws FatalException {

@@ -11,7 +11,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.jdbc.internal.log.HeapCapacity;
 import dev.kvserver.proto.databasepb.SnapshotPart;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
@@ -81,7 +81,7 @@ final class SnapshotContent {
 			return KeyValue.parseFrom(stored);
 		}
 		catch (InvalidProtocolBufferException ex) {
-			throw new StorageException("The snapshot in the database has a change that cannot be read", ex);
+			throw new DatabaseStoreException("The snapshot in the database has a change that cannot be read", ex);
 		}
 	}
 

@@ -10,9 +10,10 @@ import com.github.benmanes.caffeine.cache.CacheLoader;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import com.github.benmanes.caffeine.cache.Policy;
-import dev.kvserver.spring.cache.KvCacheProperties.Settings;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+
+import dev.kvserver.spring.cache.KvCacheProperties.Settings;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizers;
@@ -87,7 +88,7 @@ final class ProviderSettings {
 					|| binder.bind("spring.cache.redis", Bindable.mapOf(String.class, String.class)).isBound());
 		}
 		if (!binder.bind("kv.cache.transaction-aware", String.class).isBound()) {
-			redisBeans.ifPresent((redis) -> target.setTransactionAware(redis.isTransactionAware()));
+			redisBeans.ifPresent((redis) -> redis.warnOfTransactions());
 		}
 		logIgnoredBeans(context);
 		return (name) -> redisBeans.map((redis) -> redis.format(name)).orElse(format);

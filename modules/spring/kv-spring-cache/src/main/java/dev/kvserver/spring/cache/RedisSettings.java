@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.value.KvCodec;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.beans.DirectFieldAccessor;
+
+import dev.kvserver.client.value.KvCodec;
 import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.redis.cache.CacheKeyPrefix;
@@ -32,7 +32,10 @@ final class RedisSettings {
 
 	private final RedisCacheManagerBuilder builder = RedisCacheManager.builder();
 
-	private RedisSettings() {
+	private final boolean customized;
+
+	private RedisSettings(boolean customized) {
+		this.customized = customized;
 	}
 
 	/**
@@ -53,17 +56,18 @@ final class RedisSettings {
 				.prefixCacheNameWith(properties.namePrefix());
 			defaults = properties.allowsNull() ? defaults : defaults.disableCachingNullValues();
 		}
-		RedisSettings settings = new RedisSettings();
+		RedisSettings settings = new RedisSettings(!customizers.isEmpty());
 		settings.builder.cacheDefaults(defaults);
 		customizers.forEach((customizer) -> customizer.customize(settings.builder));
 		return Optional.of(settings);
 	}
 
-	/** The builder has no getter for this, and builds nothing without a connection. */
-	boolean isTransactionAware() {
-		DirectFieldAccessor fields = new DirectFieldAccessor(this.builder);
-		return fields.isReadableProperty("enableTransactions")
-				&& Boolean.TRUE.equals(fields.getPropertyValue("enableTransactions"));
+	/** The builder does not tell whether a customizer has made it transaction-aware. */
+	void warnOfTransactions() {
+		if (this.customized) {
+			logger.warn("A call of transactionAware() in a RedisCacheManagerBuilderCustomizer is not carried over. "
+					+ "Set 'kv.cache.transaction-aware' to true if yours has one, and otherwise to false");
+		}
 	}
 
 	/** Values that the application gave Redis as JSON need not be serializable. */

@@ -9,15 +9,16 @@ import java.util.List;
 import java.util.UUID;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
 import dev.kvserver.spring.boot.internal.sharing.DeclaredBeans;
 import dev.kvserver.spring.boot.internal.sharing.SharedFeature;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionBuilder;
@@ -29,6 +30,8 @@ import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCust
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.annotation.EnableCaching;
@@ -162,19 +165,28 @@ class KvCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void serializerAndTransactionsAreAsInRedis() {
-		RedisCacheManagerBuilderCustomizer customizer = (builder) -> builder.transactionAware()
-			.cacheDefaults(builder.cacheDefaults()
-				.serializeValuesWith(SerializationPair.fromSerializer(new GenericToStringSerializer<>(Long.class))));
+	void serializerIsAsInRedis() {
+		RedisCacheManagerBuilderCustomizer customizer = (builder) -> builder.cacheDefaults(builder.cacheDefaults()
+			.serializeValuesWith(SerializationPair.fromSerializer(new GenericToStringSerializer<>(Long.class))));
 		this.runner.withBean(RedisCacheManagerBuilderCustomizer.class, () -> customizer)
 			.withPropertyValues("spring.cache.redis.key-prefix=shop:")
 			.run((context) -> {
-				assertThat(context.getBean(KvCacheProperties.class).isTransactionAware()).isTrue();
 				assertThat(format(context).namePrefix()).isEqualTo("shop:");
 				Object kept = format(context).encode(42L);
 				assertThat(EncodedValue.sizeBytes(kept)).isEqualTo(2);
 				assertThat(EncodedValue.decode(kept)).isEqualTo(42L);
 			});
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void startSaysThatTransactionsOfRedisNeedAProperty(CapturedOutput output) {
+		RedisCacheManagerBuilderCustomizer customizer = (builder) -> builder.transactionAware();
+		var customized = this.runner.withBean(RedisCacheManagerBuilderCustomizer.class, () -> customizer);
+		customized.withPropertyValues("kv.cache.transaction-aware=true")
+			.run((context) -> assertThat(context.getBean(KvCacheProperties.class).isTransactionAware()).isTrue());
+		assertThat(output).doesNotContain("is not carried over");
+		customized.run((context) -> assertThat(output).contains("is not carried over", "kv.cache.transaction-aware"));
 	}
 
 	private static CacheFormat format(ApplicationContext context) {

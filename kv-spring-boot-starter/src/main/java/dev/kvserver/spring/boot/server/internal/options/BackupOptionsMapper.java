@@ -3,6 +3,8 @@ package dev.kvserver.spring.boot.server.internal.options;
 import java.util.Locale;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
@@ -13,8 +15,6 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
@@ -27,7 +27,7 @@ public final class BackupOptionsMapper {
 
 	public static final String BACKUP_CLASS = "dev.kvserver.backup.BackupOptions";
 
-	public static final String RESTORE = "kv.backup.restore";
+	private static final String RESTORE = "kv.backup.restore";
 
 	private BackupOptionsMapper() {
 	}

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-import dev.kvserver.server.internal.shared.flags.FlagException;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.shared.flags.FlagException;
 
 /**
  * etcd's configuration file (etcd-contract section 6.1), parsed from YAML or JSON by the
@@ -22,12 +23,6 @@ import org.jspecify.annotations.Nullable;
  * </pre> A value of the wrong type is rejected with the message of Go's JSON decoder.
  */
 public final class ConfigFile {
-
-	/**
-	 * The beginning of the error for an invalid URL. etcd prints it before it opens the
-	 * log.
-	 */
-	public static final String WRONG_URL = "unexpected error setting up ";
 
 	private static final String CLIENT = "client-transport-security";
 
@@ -209,7 +204,8 @@ public final class ConfigFile {
 			}
 			catch (FlagException ex) {
 				throw (this.content instanceof String)
-						? new FlagException(WRONG_URL + this.key + ": " + ex.getMessage()) : ex;
+						? new ConfigUrlException("unexpected error setting up " + this.key + ": " + ex.getMessage())
+						: ex;
 			}
 		}
 

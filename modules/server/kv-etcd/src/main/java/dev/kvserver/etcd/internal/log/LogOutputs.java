@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** Configures the log with etcd's flags. */
 public final class LogOutputs {
 
-	/** The start of the message for an invalid log level, for which etcd panics. */
-	public static final String WRONG_LEVEL = "unrecognized level: ";
-
 	private static final String DEFAULT = "default";
 
 	private static final String STANDARD_ERROR = "stderr";
@@ -59,7 +56,7 @@ public final class LogOutputs {
 		}
 		LogLevel level = LogLevel.of(flags.text(EtcdFlag.LOG_LEVEL));
 		if (level == null) {
-			throw new FlagException(WRONG_LEVEL + GoText.quote(flags.text(EtcdFlag.LOG_LEVEL)));
+			throw new LogLevelException("unrecognized level: " + GoText.quote(flags.text(EtcdFlag.LOG_LEVEL)));
 		}
 		ProcessLog.configure(level, format(flags.text(EtcdFlag.LOG_FORMAT)), open(names, rotation));
 	}

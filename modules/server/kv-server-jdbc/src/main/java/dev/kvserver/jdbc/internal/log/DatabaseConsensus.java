@@ -31,6 +31,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
@@ -124,8 +125,10 @@ public final class DatabaseConsensus implements Consensus {
 	public void join(long minRevision) throws SQLException {
 		this.loop.join(minRevision);
 		if (this.follower.size().lacksHistory()) {
-			throw new StorageException("This instance has no room for the history of the store, which could not be "
-					+ "compacted. Check 'etcdctl alarm list', or increase the heap (-Xmx)", null);
+			throw new DatabaseStoreException(
+					"This instance has no room for the history of the store, which could not be "
+							+ "compacted. Check 'etcdctl alarm list', or increase the heap (-Xmx)",
+					null);
 		}
 	}
 

@@ -5,6 +5,7 @@ import java.util.function.LongUnaryOperator;
 import dev.kvserver.api.internal.BudgetBounds;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.options.KvServerOptions;
@@ -90,7 +91,7 @@ public final class HeapCapacity {
 		for (long lack = sizeBytes - this.bytes; lack > 0; lack = sizeBytes - bytesWith(megabytes)) {
 			megabytes += lack / MEGABYTE + 1;
 		}
-		return new StorageException("""
+		return new DatabaseStoreException("""
 				The heap of this instance is too small for the store in the database. It has %d MB for the data, \
 				which needs %d MB so that nothing is evicted or refused. Start it with -Xmx%dm (the command: \
 				-Xmx%dm). If you set 'kv.server.memory' (the command: --memory-bytes), raise that to %dMB. %s\

@@ -14,6 +14,7 @@ import dev.kvserver.proto.databasepb.Instance;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
+import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 
 /**
@@ -150,7 +151,7 @@ final class StoreSize {
 	 */
 	Batch admit(Batch row) {
 		if (this.store.revision() < this.discardedRevision) {
-			throw new StorageException("""
+			throw new DatabaseStoreException("""
 					The heap of this instance is too small for the keys that the last write has deleted, which the \
 					store keeps until the next one. Write any key through another instance, or increase the heap \
 					(-Xmx)""", null);

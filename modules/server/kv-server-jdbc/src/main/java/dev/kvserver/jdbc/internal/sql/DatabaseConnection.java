@@ -21,6 +21,7 @@ import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.pool.DedicatedPool;
 import dev.kvserver.jdbc.internal.pool.PacedLogins;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.failure.DatabaseAccessException;
 import dev.kvserver.server.internal.support.metrics.Counter;
 
 import static java.util.Objects.requireNonNull;
@@ -325,7 +326,7 @@ public final class DatabaseConnection {
 
 	/** Returns the failure of a start whose statement has failed. */
 	public StorageException unusable(SQLException cause) {
-		return new StorageException(
+		return new DatabaseAccessException(
 				"The database %s cannot be used: %s".formatted(this.database.location(), cause.getMessage()), cause);
 	}
 

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.failure.DatabaseStoreException;
 import dev.kvserver.server.internal.support.metrics.Counter;
 
 import static java.util.Objects.requireNonNull;
@@ -113,7 +114,7 @@ public final class StoreTable {
 
 	private void requireMissing(String table, SQLException failure) throws SQLException {
 		if (Dialect.isMissingColumn(failure)) {
-			throw new StorageException("""
+			throw new DatabaseStoreException("""
 					The table %s in %s is not one of KV Server. Give the store other names with \
 					'kv.server.store.jdbc.table-prefix' (the command: --database-table-prefix)\
 					""".formatted(this.connection.withPrefix(table), this.connection.database().address()), failure);
@@ -124,7 +125,7 @@ public final class StoreTable {
 	}
 
 	private StorageException missing(String remedy, @Nullable SQLException cause) {
-		return new StorageException("The tables of the store are missing in %s. %s"
+		return new DatabaseStoreException("The tables of the store are missing in %s. %s"
 			.formatted(this.connection.database().location(), remedy), cause);
 	}
 
@@ -139,7 +140,7 @@ public final class StoreTable {
 		}
 		String owner = rows.get(0).getValue();
 		if (!owner.equals(token)) {
-			throw new StorageException("""
+			throw new DatabaseStoreException("""
 					The store in %s belongs to the application '%s', and this one is '%s'. For a store of its own, \
 					set 'kv.server.store.jdbc.table-prefix' (the command: --database-table-prefix). To share the \
 					store, or after a change of the name, set 'kv.cluster.token' (the command: \
@@ -217,7 +218,7 @@ public final class StoreTable {
 
 	/** Returns the failure for a row that is damaged or missing. */
 	public static StorageException damage(DatabaseConnection connection, String problem) {
-		return new StorageException("""
+		return new DatabaseStoreException("""
 				%s in %s. If another instance still serves, save a snapshot of it with 'etcdctl snapshot save', and \
 				restore that with another table prefix. Otherwise restore the database from its backup\
 				""".formatted(connection.withPrefix(problem), connection.database().address()), null);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.pool.JdbcUrls;
 import dev.kvserver.jdbc.internal.sql.StoreTable;
-import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.shared.failure.DatabaseAccessException;
 import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
 import dev.kvserver.spring.boot.server.internal.options.BootstrapDatabase;
@@ -66,8 +66,8 @@ final class ImportDatabase implements BootstrapDatabase {
 			return JdbcUrls.address(String.valueOf(connection.getMetaData().getURL())) + " (" + tables + "*)";
 		}
 		catch (SQLException ex) {
-			throw new StorageException("The database " + database.location() + " cannot be used: " + ex.getMessage(),
-					ex);
+			throw new DatabaseAccessException(
+					"The database " + database.location() + " cannot be used: " + ex.getMessage(), ex);
 		}
 	}
 
