@@ -7,13 +7,10 @@ import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvSpi;
@@ -25,15 +22,11 @@ import dev.kvserver.server.internal.access.KvTestControls;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.SnapshotSave;
 import dev.kvserver.server.internal.engine.StatusReader;
-import dev.kvserver.server.internal.engine.serving.AdminCalls;
+import dev.kvserver.server.internal.engine.runtime.ServerProvider;
+import dev.kvserver.server.internal.engine.runtime.ServerRuntime;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
-import dev.kvserver.server.internal.engine.serving.ClientPort;
-import dev.kvserver.server.internal.engine.serving.ListenAddresses;
-import dev.kvserver.server.internal.engine.serving.MemoryUse;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
-import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.CurrentKvStore;
-import dev.kvserver.server.internal.engine.supervision.TopologyProvider;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.report.KvFormatStatus;
@@ -44,13 +37,9 @@ import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
-import dev.kvserver.server.internal.support.loop.CallbackThreads;
-import dev.kvserver.server.internal.support.metrics.FormatMetrics;
-import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.tls.TlsContext;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -73,52 +62,10 @@ public final class KvServer implements AutoCloseable {
 
 	private static final Duration PRELOAD_TIMEOUT = Duration.ofSeconds(10);
 
-	/** Written under the lock. */
-	private volatile KvServerOptions options;
-
-	private final Object lock = new Object();
-
-	private final CurrentEngine engine;
-
-	/** Unbounded, since any number of the application's callbacks may block. */
-	private final CallbackThreads callbacks = new CallbackThreads("kv-callback", Integer.MAX_VALUE);
-
-	private final KvStore store;
-
-	private volatile @Nullable ClientPort port;
-
-	/**
-	 * The extensions of the open port; none if it is closed or draining. Guarded by the
-	 * lock.
-	 */
-	private @Nullable KvServerExtensions extensions;
-
-	/** The last addresses, to use the same port numbers again. Written under the lock. */
-	private volatile @Nullable ListenAddresses bound;
-
-	/** Whether the port should be open. Written under the lock. */
-	private volatile boolean listening;
-
-	/** The services for gRPC servers of the application. */
-	private final List<AttachedServices> grpcServices = new CopyOnWriteArrayList<>();
-
-	/** The client URLs of those servers. Written under the lock. */
-	private volatile List<String> otherUrls = List.of();
-
-	/** The metrics of a replica that is not a member, while its port is closed. */
-	private final MetricRegistry replicaMetrics = new MetricRegistry();
-
-	/** Guarded by the lock. */
-	private final List<MetricListener> metricListeners = new ArrayList<>();
-
-	/** Incomplete while the port is only closed for a new engine. Guarded by the lock. */
-	private CompletableFuture<Boolean> reopened = CompletableFuture.completedFuture(true);
+	private final ServerRuntime runtime;
 
 	private KvServer(KvServerOptions options, DiskOptions disk) {
-		this.options = options;
-		this.engine = new CurrentEngine(() -> this.options, disk, new Ports(), this.lock);
-		this.store = new CurrentKvStore(this.engine, this.callbacks);
-		FormatMetrics.register(this.replicaMetrics, this.engine::formats);
+		this.runtime = new ServerRuntime(options, disk);
 	}
 
 	/**
@@ -194,7 +141,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public static boolean supportsClusters() {
-		return TopologyProvider.find(null).isPresent();
+		return ServerProvider.find(null).isPresent();
 	}
 
 	/**
@@ -202,7 +149,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return the options
 	 */
 	public KvServerOptions options() {
-		return this.options;
+		return this.runtime.engine().options();
 	}
 
 	/**
@@ -211,7 +158,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return the store; fails all calls after {@link #close()}
 	 */
 	public KvStore store() {
-		return this.store;
+		return this.runtime.store();
 	}
 
 	/**
@@ -233,33 +180,7 @@ public final class KvServer implements AutoCloseable {
 	 * the same path
 	 */
 	public void listen(KvServerExtensions added) {
-		synchronized (this.lock) {
-			boolean starting = this.extensions != null && this.extensions.starting();
-			if (this.listening && !starting) {
-				throw new IllegalStateException("The port is open");
-			}
-			if (!this.listening) {
-				openPort(this.engine.await(), added);
-			}
-			else if (this.port != null) {
-				this.port.complete(added);
-			}
-			this.extensions = added;
-			this.listening = true;
-		}
-	}
-
-	private void openPort(@Nullable Engine on, KvServerExtensions added) {
-		ListenAddresses before = this.bound;
-		PortOptions port = this.options.port();
-		ClientPort next = new ClientPort(this.options, (before != null) ? before.in(port) : port, added,
-				(urls) -> this.engine.topology().backend(this.options, on, added, () -> withOtherUrls(urls.get())));
-		replicaMetrics(next).setListeners(this.metricListeners);
-		next.open();
-		this.bound = new ListenAddresses(next.addresses(Serves.ALL), next.addresses(Serves.HTTP),
-				next.addresses(Serves.METRICS));
-		this.port = next;
-		this.reopened.complete(true);
+		this.runtime.ports().listen(added);
 	}
 
 	/**
@@ -271,13 +192,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public void replaceOptions(KvServerOptions same) {
-		synchronized (this.lock) {
-			if (!this.options.equals(same)) {
-				throw new IllegalArgumentException("The options differ from those of the server");
-			}
-			this.options = same;
-			this.engine.topology().optionsReplaced();
-		}
+		this.runtime.replaceOptions(same);
 	}
 
 	/**
@@ -291,24 +206,8 @@ public final class KvServer implements AutoCloseable {
 	@KvSpi
 	public KvGrpcServices grpcServices(List<? extends ServerInterceptor> interceptors,
 			@Nullable KvAuthenticator authenticator) {
-		List<ServerInterceptor> added = List.copyOf(interceptors);
-		synchronized (this.lock) {
-			AttachedServices services = this.engine.topology()
-				.services(this.options, added, authenticator, this::clientUrls);
-			Engine current = this.engine.await();
-			if (current != null) {
-				services.attach(current);
-			}
-			this.grpcServices.add(services);
-			return new KvGrpcServices(services, () -> forget(services));
-		}
-	}
-
-	private void forget(AttachedServices services) {
-		synchronized (this.lock) {
-			this.grpcServices.remove(services);
-			services.close();
-		}
+		AttachedServices services = this.runtime.ports().addServices(List.copyOf(interceptors), authenticator);
+		return new KvGrpcServices(services, () -> this.runtime.ports().removeServices(services));
 	}
 
 	/**
@@ -318,13 +217,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public void advertiseOtherServers(List<String> urls) {
-		synchronized (this.lock) {
-			this.otherUrls = List.copyOf(urls);
-			if (this.port != null) {
-				this.port.advertise();
-			}
-			this.grpcServices.forEach(AttachedServices::advertise);
-		}
+		this.runtime.ports().advertiseOtherServers(urls);
 	}
 
 	/**
@@ -333,7 +226,7 @@ public final class KvServer implements AutoCloseable {
 	 * @throws IllegalStateException if the port is not open
 	 */
 	public List<InetSocketAddress> addresses() {
-		return bound().all();
+		return this.runtime.ports().bound().all();
 	}
 
 	/**
@@ -342,7 +235,7 @@ public final class KvServer implements AutoCloseable {
 	 * @throws IllegalStateException if the port is not open
 	 */
 	public List<InetSocketAddress> httpAddresses() {
-		return bound().http();
+		return this.runtime.ports().bound().http();
 	}
 
 	/**
@@ -351,7 +244,7 @@ public final class KvServer implements AutoCloseable {
 	 * @throws IllegalStateException if the port is not open
 	 */
 	public List<InetSocketAddress> metricsAddresses() {
-		return bound().metrics();
+		return this.runtime.ports().bound().metrics();
 	}
 
 	/**
@@ -360,15 +253,7 @@ public final class KvServer implements AutoCloseable {
 	 * @throws IllegalStateException if there is no port for other members
 	 */
 	public List<SocketAddress> peerAddresses() {
-		return this.engine.topology().addresses();
-	}
-
-	private ListenAddresses bound() {
-		ListenAddresses addresses = this.bound;
-		if (!this.listening || addresses == null) {
-			throw new IllegalStateException("The port is not open");
-		}
-		return addresses;
+		return this.runtime.ports().peerAddresses();
 	}
 
 	/**
@@ -385,8 +270,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return the operations, which fail after {@link #close()}
 	 */
 	public KvAdmin admin() {
-		return new KvAdmin(
-				this.engine.topology().admin(new AdminCalls.Local(this.options, this.engine::get, this::clientUrls)));
+		return new KvAdmin(this.runtime.admin());
 	}
 
 	/**
@@ -395,12 +279,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public KvTestControls controls() {
-		return new KvTestControls(this.engine::require, () -> {
-			ClientPort current = this.port;
-			if (current != null) {
-				current.cutConnections();
-			}
-		});
+		return new KvTestControls(this.runtime.engine()::require, this.runtime.ports()::cutConnections);
 	}
 
 	/**
@@ -408,7 +287,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return the health
 	 */
 	public KvServerHealth health() {
-		return this.engine.health();
+		return this.runtime.status().health();
 	}
 
 	/**
@@ -421,7 +300,10 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public void requireMember() {
-		this.engine.topology().requireMember(this.engine.failure());
+		RuntimeException exclusion = this.runtime.status().exclusion();
+		if (exclusion != null) {
+			throw exclusion;
+		}
 	}
 
 	/**
@@ -431,7 +313,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public boolean hasJoined() {
-		return this.engine.read((current) -> current.membership().hasRun(current.data().memberId()), false);
+		return this.runtime.engine().read((current) -> current.membership().hasRun(current.data().memberId()), false);
 	}
 
 	/**
@@ -441,7 +323,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public Runnable onLiveChange(Consumer<Boolean> listener) {
-		return this.engine.liveness().onChange(listener);
+		return this.runtime.engine().liveness().onChange(listener);
 	}
 
 	/**
@@ -454,7 +336,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return removes the listener
 	 */
 	public Runnable onLeaderChange(Runnable listener) {
-		return this.engine.onLeaderChange(listener);
+		return this.runtime.engine().onLeaderChange(listener);
 	}
 
 	/**
@@ -465,15 +347,7 @@ public final class KvServer implements AutoCloseable {
 	 * current ones stay in use
 	 */
 	public void reloadTls() {
-		try {
-			this.engine.topology().reloadTls();
-		}
-		finally {
-			ClientPort current = this.port;
-			if (current != null) {
-				current.reloadTls();
-			}
-		}
+		this.runtime.ports().reloadTls();
 	}
 
 	/**
@@ -483,7 +357,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public List<MetricFamily> metrics() {
-		return this.engine.read((current) -> current.metrics().registry().gather(), List.of());
+		return this.runtime.metrics();
 	}
 
 	/**
@@ -495,14 +369,10 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public @Nullable MetricFamily metric(String name) {
-		Optional<MetricFamily> family = this.engine
+		Optional<MetricFamily> family = this.runtime.engine()
 			.read((current) -> Optional.ofNullable(current.metrics().registry().gather(name)), Optional.empty());
-		return (family.isEmpty() && health().readable()) ? replicaMetrics(this.port).gather(name) : family.orElse(null);
-	}
-
-	private MetricRegistry replicaMetrics(@Nullable ClientPort open) {
-		MetricRegistry ofPort = (open != null) ? open.ownMetrics() : null;
-		return (ofPort != null) ? ofPort : this.replicaMetrics;
+		return (family.isEmpty() && health().readable()) ? this.runtime.ports().metricsWithoutEngine().gather(name)
+				: family.orElse(null);
 	}
 
 	/**
@@ -513,17 +383,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public Runnable addMetricListener(MetricListener listener) {
-		changeMetricListeners(() -> this.metricListeners.add(listener));
-		return () -> changeMetricListeners(() -> this.metricListeners.remove(listener));
-	}
-
-	private void changeMetricListeners(Runnable change) {
-		synchronized (this.lock) {
-			change.run();
-			Engine current = this.engine.get();
-			MetricRegistry metrics = (current != null) ? current.metrics().registry() : replicaMetrics(this.port);
-			metrics.setListeners(this.metricListeners);
-		}
+		return this.runtime.ports().addMetricListener(listener);
 	}
 
 	/**
@@ -533,7 +393,8 @@ public final class KvServer implements AutoCloseable {
 	 * replica that is not a member, see {@link #cluster()}
 	 */
 	public KvServerStatus status() {
-		return this.engine.read((current) -> StatusReader.read(current, this.options, clientUrls()));
+		return this.runtime.engine()
+			.read((current) -> StatusReader.read(current, options(), this.runtime.ports().clientUrls()));
 	}
 
 	/**
@@ -543,7 +404,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public KvFormatStatus formats() {
-		return this.engine.formats();
+		return this.runtime.status().formats();
 	}
 
 	/**
@@ -553,8 +414,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public KvMemoryStatus memory() {
-		return MemoryUse.read(MemoryPlan.of(this.options), this.engine.get(), this.port,
-				this.engine.topology().memoryUse());
+		return this.runtime.ports().memory();
 	}
 
 	/**
@@ -563,7 +423,7 @@ public final class KvServer implements AutoCloseable {
 	 * @return the status, {@code null} without autopilot
 	 */
 	public @Nullable KvClusterStatus cluster() {
-		return this.engine.topology().cluster();
+		return this.runtime.status().cluster();
 	}
 
 	/**
@@ -572,17 +432,8 @@ public final class KvServer implements AutoCloseable {
 	 * being reopened or not a member
 	 */
 	public @Nullable KvBackupStatus backupStatus() {
-		Engine current = this.engine.get();
+		Engine current = this.runtime.engine().get();
 		return (current != null) ? current.backupStatus() : null;
-	}
-
-	private List<String> clientUrls() {
-		ClientPort current = this.port;
-		return withOtherUrls((current != null) ? current.advertisedUrls() : this.options.advertisedUrls());
-	}
-
-	private List<String> withOtherUrls(List<String> own) {
-		return Stream.concat(own.stream(), this.otherUrls.stream()).toList();
 	}
 
 	/**
@@ -593,8 +444,8 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@KvSpi
 	public CompletableFuture<List<SlowWatcher>> slowestWatchers(int max) {
-		Engine current = this.engine.get();
-		return (current != null) ? CurrentKvStore.completedBy(this.callbacks, current.watches().slowest(max))
+		Engine current = this.runtime.engine().get();
+		return (current != null) ? CurrentKvStore.completedBy(this.runtime.callbacks(), current.watches().slowest(max))
 				: CompletableFuture.completedFuture(List.of());
 	}
 
@@ -613,11 +464,11 @@ public final class KvServer implements AutoCloseable {
 	 * meanwhile
 	 */
 	public KvSnapshot saveSnapshot(Path target) throws IOException {
-		Engine current = this.engine.require();
+		Engine current = this.runtime.engine().require();
 		awaitCatchUp(current);
-		SnapshotMember member = current.snapshotMember(this.options, clientUrls());
+		SnapshotMember member = current.snapshotMember(options(), this.runtime.ports().clientUrls());
 		long revision = current.store().view().revision();
-		SnapshotSave.save(current.data().storage(), member, target, () -> this.engine.get() != current);
+		SnapshotSave.save(current.data().storage(), member, target, () -> this.runtime.engine().get() != current);
 		return new FileRecords.KvSnapshot(target, Files.size(target), revision);
 	}
 
@@ -636,41 +487,14 @@ public final class KvServer implements AutoCloseable {
 	 * @throws InterruptedException if interrupted while waiting
 	 */
 	public void drain() throws InterruptedException {
-		synchronized (this.lock) {
-			// If the engine is reopened from now on, the port stays closed.
-			this.extensions = null;
-		}
-		drainPort();
-	}
-
-	private void drainPort() throws InterruptedException {
-		ClientPort current;
-		synchronized (this.lock) {
-			current = this.port;
-		}
-		if (current != null) {
-			current.drain(this.options.shutdownGrace());
-		}
+		this.runtime.ports().drain();
 	}
 
 	/**
 	 * Closes the port and all its connections. Has no effect if it is closed.
 	 */
 	public void stopListening() {
-		synchronized (this.lock) {
-			this.extensions = null;
-			this.listening = false;
-			this.reopened.complete(true);
-			closePort();
-		}
-	}
-
-	private void closePort() {
-		ClientPort current = this.port;
-		this.port = null;
-		if (current != null) {
-			current.close();
-		}
+		this.runtime.ports().stopListening();
 	}
 
 	/**
@@ -678,60 +502,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		stopListening();
-		this.engine.close();
-		this.callbacks.close();
-	}
-
-	/**
-	 * The client port, and the services for gRPC servers of the application.
-	 */
-	private final class Ports implements CurrentEngine.Dependents {
-
-		@Override
-		public void attach(@Nullable Engine next) {
-			if (next != null) {
-				next.metrics().registry().setListeners(KvServer.this.metricListeners);
-			}
-			if (KvServer.this.extensions != null) {
-				openPort(next, KvServer.this.extensions);
-			}
-			if (next != null) {
-				KvServer.this.grpcServices.forEach((services) -> services.attach(next));
-			}
-		}
-
-		@Override
-		public void detach() {
-			try {
-				keepJvmRunning();
-			}
-			finally {
-				closePort();
-				KvServer.this.grpcServices.forEach(AttachedServices::detach);
-			}
-		}
-
-		/** The thread of the port can be the only one that is not a daemon. */
-		private void keepJvmRunning() {
-			if (KvServer.this.port != null) {
-				KvServer.this.reopened = new CompletableFuture<>();
-				Thread waiting = new Thread(KvServer.this.reopened::join, "kv-reopening");
-				waiting.setDaemon(false);
-				waiting.start();
-			}
-		}
-
-		@Override
-		public void drain() throws InterruptedException {
-			drainPort();
-		}
-
-		@Override
-		public List<String> clientUrls() {
-			return KvServer.this.clientUrls();
-		}
-
+		this.runtime.close();
 	}
 
 }

@@ -42,15 +42,15 @@ class ArchitectureTests {
 	private static final String ROOT = "dev.kvserver.server";
 
 	/** From top to bottom; the empty name is the root package. */
-	private static final List<String> LAYERS = List.of("", "access", "engine.supervision", "engine.serving", "engine",
-			"engine.embedded", "engine.startup", "engine.membership", "transport.gateway", "transport.port",
-			"transport.http2", "transport.http", "service.guard", "service.coordination", "service.interceptor",
-			"service.cluster", "service.maintenance", "service.lease", "service.kv", "service.watch.grpc",
-			"service.auth", "service.rpc", "service.watch", "replication.compact", "replication.journal",
-			"replication.consensus", "replication.apply", "replication.log", "store.snapshot", "store.auth",
-			"store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "support.tls", "extension",
-			"options", "backup", "tls", "support.loop", "support.memory", "support.metrics", "support.crypto",
-			"support.url", "support.proto", "report", "failure", "flags");
+	private static final List<String> LAYERS = List.of("", "access", "engine.runtime", "engine.supervision",
+			"engine.serving", "engine", "engine.embedded", "engine.startup", "engine.membership", "transport.gateway",
+			"transport.port", "transport.http2", "transport.http", "service.guard", "service.coordination",
+			"service.interceptor", "service.cluster", "service.maintenance", "service.lease", "service.kv",
+			"service.watch.grpc", "service.auth", "service.rpc", "service.watch", "replication.compact",
+			"replication.journal", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",
+			"store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "support.tls",
+			"extension", "options", "backup", "tls", "support.loop", "support.memory", "support.metrics",
+			"support.crypto", "support.url", "support.proto", "report", "failure", "flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a

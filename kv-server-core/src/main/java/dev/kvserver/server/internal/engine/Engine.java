@@ -6,12 +6,14 @@ import java.util.concurrent.CompletionException;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.engine.LogProvider;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedWatches;
 import dev.kvserver.server.internal.engine.embedded.GatedKvStore;
+import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
-import dev.kvserver.server.internal.engine.startup.LogSource;
+import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
@@ -19,7 +21,6 @@ import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.compact.RevisionTimes;
-import dev.kvserver.server.internal.replication.compact.TimesFile;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.journal.BackupJournal;
@@ -41,12 +42,10 @@ import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.lease.Lessor;
-import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.mvcc.EventBatch;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
-import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -70,12 +69,11 @@ public final class Engine implements AutoCloseable {
 
 	private final EngineResources resources;
 
+	private final DataStart dataStart;
+
 	private final OpenedData data;
 
 	private final ReplicatedState state;
-
-	/** None without backups. */
-	private final @Nullable BackupJournal journal;
 
 	private volatile BackupDriver.@Nullable Running backups;
 
@@ -103,16 +101,15 @@ public final class Engine implements AutoCloseable {
 
 	private final EngineMetrics metrics;
 
-	private Engine(KvServerOptions options, DataOpener opener, LogSource log, EngineResources resources) {
+	private Engine(KvServerOptions options, DataOpener opener, LogProvider log, EngineResources resources) {
 		this.resources = resources;
-		this.data = opener.open(options, log, resources.closer());
-		this.state = new StateLoader(options, this.data, resources).load(() -> log.members(options, this.data));
-		this.journal = MemberBackup.openJournal(options, this.data, this.state.store());
-		resources.closer().add(this::closeBackups);
+		this.dataStart = opener.start(options);
+		this.replication = new Replication(options, opener, this.dataStart, log, resources);
+		OpenedLog opened = this.replication.log();
+		this.data = opened.parts().data();
+		this.state = opened.parts().state();
+		this.revisionTimes = opened.parts().times();
 		MvccStore store = this.state.store();
-		this.revisionTimes = loadTimes(options, this.data, store);
-		this.replication = new Replication(options, opener, log, this.data, this.state, resources, this.journal,
-				this.revisionTimes);
 
 		Consensus consensus = this.replication.consensus();
 		this.timesWriter = resources.scheduler().blocking("kv-revision-times", this.revisionTimes);
@@ -127,7 +124,7 @@ public final class Engine implements AutoCloseable {
 		this.watches.onWork(this.watchThread::wakeUp);
 		this.watchThread.start();
 		this.space = SpaceLimits.of(options, this.data, opener.disk().segmentBytes(), this.state, consensus,
-				resources.heap(), log.spaceAuthority());
+				resources.heap(), opened.spaceAuthority());
 		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers, options,
 				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.authorizer(),
 				this.state.receipts());
@@ -141,14 +138,15 @@ public final class Engine implements AutoCloseable {
 	 * @param onFailure called after a failure, on the thread that failed; must not
 	 * allocate memory. Another thread has to call {@link #shutDown} then
 	 */
-	public static Engine open(KvServerOptions options, DataOpener opener, LogSource log, Runnable onFailure) {
-		EngineResources resources = EngineResources.of(options, new EngineFailure(onFailure));
+	public static Engine open(KvServerOptions options, DataOpener opener, LogProvider log, Runnable onFailure) {
+		EngineResources resources = new EngineResources(options, new EngineFailure(onFailure));
 		try {
 			Engine engine = new Engine(options, opener, log, resources);
 			engine.replication.start(engine::published, engine.watches::sentRevision, engine.space,
 					engine.revisionTimes);
-			if (engine.journal != null) {
-				engine.backups = MemberBackup.start(options, engine, engine.journal);
+			BackupJournal journal = engine.replication.log().parts().journal();
+			if (journal != null) {
+				engine.backups = resources.lastReaders().add(MemberBackup.start(options, engine, journal));
 			}
 			return engine;
 		}
@@ -160,20 +158,6 @@ public final class Engine implements AutoCloseable {
 			resources.close();
 			throw ex;
 		}
-	}
-
-	private void closeBackups() {
-		BackupDriver.Running started = this.backups;
-		if (started != null) {
-			started.close();
-		}
-	}
-
-	private static RevisionTimes loadTimes(KvServerOptions options, OpenedData data, MvccStore store) {
-		CheckpointFile index = data.checkpoint();
-		TimesFile file = (index != null) ? new TimesFile(index.disk(), index.directory(), DataFile.TIMES.fileName())
-				: null;
-		return new RevisionTimes(options.clock(), file, store.view().revision());
 	}
 
 	private void published(StoreView view, List<EventBatch> batches) {
@@ -250,7 +234,7 @@ public final class Engine implements AutoCloseable {
 	/** Returns why this engine does not serve although it is up, or an empty string. */
 	public String waitingReason() {
 		if (!consensus().leadership().hasLeader()) {
-			return this.replication.missingLeader();
+			return tasks().missingLeader();
 		}
 		String held = heldBack();
 		return gate().isOpen() ? "" : held.isEmpty() ? StartGate.CATCHING_UP : held;
@@ -300,6 +284,16 @@ public final class Engine implements AutoCloseable {
 
 	public SpaceQuota quota() {
 		return this.space.quota();
+	}
+
+	/** Returns how the data was opened. */
+	public DataStart dataStart() {
+		return this.dataStart;
+	}
+
+	/** Returns the work that the log adds to that of every server. */
+	public MemberTasks tasks() {
+		return this.replication.log().tasks();
 	}
 
 	public OpenedData data() {

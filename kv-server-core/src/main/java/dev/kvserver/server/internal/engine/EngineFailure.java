@@ -28,6 +28,8 @@ public final class EngineFailure {
 
 	private volatile boolean restartNeeded;
 
+	private volatile String outdated = "";
+
 	/** The action runs on the thread that has failed, and must not allocate memory. */
 	EngineFailure(Runnable onReport) {
 		this.onReport = onReport;
@@ -51,6 +53,17 @@ public final class EngineFailure {
 			this.thread = failedThread;
 			this.cause = failure;
 		}
+	}
+
+	/** Reports why the engine has to be replaced although it has not failed. */
+	public void reportOutdated(String reason) {
+		this.outdated = reason;
+		this.onReport.run();
+	}
+
+	/** Returns that reason; empty if the engine can stay. */
+	public String outdated() {
+		return this.outdated;
 	}
 
 	/** Sets what runs as soon as the state may be wrong. It must not allocate memory. */

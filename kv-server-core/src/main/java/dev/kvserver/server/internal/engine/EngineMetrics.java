@@ -126,10 +126,11 @@ public final class EngineMetrics {
 	}
 
 	private void features(SampleSink sink) {
+		boolean checkpoints = this.options.leaseCheckpoint() || this.engine.consensus().logsRenewals();
 		for (String feature : FEATURES) {
 			boolean always = feature.charAt(0) == '+';
 			boolean on = always || (feature.equals(INITIAL_CORRUPT_CHECK) && this.initialCorruptCheck)
-					|| (feature.equals(LEASE_CHECKPOINT) && this.options.leaseCheckpoint())
+					|| (feature.equals(LEASE_CHECKPOINT) && checkpoints)
 					|| (feature.equals(LEASE_CHECKPOINT_PERSIST) && this.options.leaseCheckpointPersist());
 			String[] words = feature.substring(always ? 1 : 0).split(" ", 2);
 			sink.add(on ? 1 : 0, "name", words[0], "stage", words[1]);

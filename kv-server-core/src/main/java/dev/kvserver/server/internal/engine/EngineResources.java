@@ -12,24 +12,75 @@ import dev.kvserver.server.options.KvServerOptions;
 /**
  * What all parts of an engine share: its threads, its memory, its failure, and the list
  * of what has to be closed.
- *
- * @param clock the time of the server
- * @param failure receives the failures of threads
- * @param memory the budget for requests and responses in transit
- * @param heap the limit for keys, leases and watchers
- * @param workers the pools for jobs
- * @param closer closes all other parts
- * @param scheduler runs the agents
  */
-record EngineResources(Clock clock, EngineFailure failure, MemoryBudget memory, HeapQuota heap, Workers workers,
-		Closer closer, Scheduler scheduler) {
+final class EngineResources {
 
-	static EngineResources of(KvServerOptions options, EngineFailure failure) {
+	private final Clock clock;
+
+	private final EngineFailure failure;
+
+	private final MemoryBudget memory;
+
+	private final HeapQuota heap;
+
+	private final Workers workers;
+
+	private final Closer closer;
+
+	private final Closer lastReaders;
+
+	private final Scheduler scheduler;
+
+	EngineResources(KvServerOptions options, EngineFailure failure) {
 		MemoryPlan plan = MemoryPlan.of(options);
-		MemoryBudget memory = new MemoryBudget(plan.bytes(MemoryShare.RESPONSES));
-		Closer closer = new Closer();
-		return new EngineResources(options.clock(), failure, memory, new HeapQuota(plan.bytes(MemoryShare.DATA)),
-				new Workers(plan, memory), closer, new Scheduler(options.clock(), closer, failure::report));
+		this.clock = options.clock();
+		this.failure = failure;
+		this.memory = new MemoryBudget(plan.bytes(MemoryShare.RESPONSES));
+		this.heap = new HeapQuota(plan.bytes(MemoryShare.DATA));
+		this.workers = new Workers(plan, this.memory);
+		this.closer = new Closer();
+		this.lastReaders = new Closer();
+		this.scheduler = new Scheduler(this.clock, this.closer, failure::report);
+	}
+
+	/** Returns the time of the server. */
+	Clock clock() {
+		return this.clock;
+	}
+
+	/** Returns what receives the failures of threads. */
+	EngineFailure failure() {
+		return this.failure;
+	}
+
+	/** Returns the budget for requests and responses in transit. */
+	MemoryBudget memory() {
+		return this.memory;
+	}
+
+	/** Returns the limit for keys, leases and watchers. */
+	HeapQuota heap() {
+		return this.heap;
+	}
+
+	/** Returns the pools for jobs. */
+	Workers workers() {
+		return this.workers;
+	}
+
+	/** Returns what closes all other parts. */
+	Closer closer() {
+		return this.closer;
+	}
+
+	/** Returns what is closed after the last entry was applied, and before the store. */
+	Closer lastReaders() {
+		return this.lastReaders;
+	}
+
+	/** Returns what runs the agents. */
+	Scheduler scheduler() {
+		return this.scheduler;
 	}
 
 	/** Ends the jobs of the workers first, since they use all other parts. */

@@ -41,7 +41,7 @@ record MemberBackup(KvServerOptions options, Engine engine, BackupOwner owner,
 
 	@Override
 	public @Nullable String restoredFrom() {
-		RestoreOptions restore = this.engine.data().start().restore();
+		RestoreOptions restore = this.engine.dataStart().restore();
 		return (restore != null) ? restore.backup() : null;
 	}
 

@@ -11,9 +11,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
-import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
-import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -22,7 +20,6 @@ import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
-import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.CorruptionErrors;
@@ -31,7 +28,6 @@ import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
-import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.OfflineFiles;
@@ -40,7 +36,6 @@ import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.UnsyncedDisk;
-import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.KvServerOptions;
 
 import static java.util.Objects.requireNonNull;
@@ -89,12 +84,28 @@ public final class OfflineSnapshot {
 
 	private static long saveCopy(Path copy, Path target) throws IOException {
 		KvServerOptions options = KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build();
-		EngineResources resources = EngineResources.of(options, new EngineFailure(() -> {
+		EngineResources resources = new EngineResources(options, new EngineFailure(() -> {
 		}));
 		try {
-			OpenedData data = open(copy, resources.closer());
-			ReplicatedState state = new StateLoader(options, data, resources).load(() -> members(options, data));
-			replay(data, state);
+			MemberData files = DataOpener.files(new UnsyncedDisk(new FileDisk()), DataLayout.of(copy, null));
+			// The directory is not new, so it has its own ids.
+			DataDirectory directory = resources.closer()
+				.add(DataDirectory.open(files.disk(), copy, null, new MemberIdentity(0, 0), Build.CURRENT));
+			Storage storage = resources.closer()
+				.add(RocksStorage.open(directory.databaseDirectory(), RocksOptions.DEFAULTS));
+			// The index of the copy is neither read from a file nor saved.
+			OpenedData data = OpenedData.inMemory(storage, directory.identity(), Build.CURRENT);
+			StateLoader loader = new StateLoader(options, data, resources);
+			MemberData.Kind kind = files.kind();
+			ReplicatedState state;
+			if (kind == MemberData.Kind.MEMBER || kind == MemberData.Kind.WAITING) {
+				state = loader.load(Membership.loadOfCluster(storage, data.memberId(), List.of(), options.version()));
+				replayMember(files.layout(), data, state);
+			}
+			else {
+				state = loader.load(OwnLog.members(options, data));
+				replayOwn(files.disk(), directory.logDirectory(), data, state);
+			}
 			SnapshotMember member = new SnapshotMember(data.memberId(), options.name(), options.cluster().peerUrls(),
 					List.of(), state.membership().version().now().toString(), Build.CURRENT);
 			SnapshotSave.save(data.storage(), member, target, Thread.currentThread()::isInterrupted);
@@ -105,38 +116,19 @@ public final class OfflineSnapshot {
 		}
 	}
 
-	private static OpenedData open(Path copy, Closer closer) {
-		Disk disk = new UnsyncedDisk(new FileDisk());
-		// The directory is not new, so it has its own ids.
-		DataDirectory directory = closer
-			.add(DataDirectory.open(disk, copy, null, new MemberIdentity(0, 0), Build.CURRENT));
-		Storage storage = closer.add(RocksStorage.open(directory.databaseDirectory(), RocksOptions.DEFAULTS));
-		MemberData files = DataOpener.files(disk, DataLayout.of(copy, null));
-		MemberData.Kind kind = files.kind();
-		Log log = (kind == MemberData.Kind.MEMBER || kind == MemberData.Kind.WAITING) ? null
-				: closer.add(SegmentLog.open(disk, directory.logDirectory(), SegmentLog.SEGMENT_BYTES_DEFAULT, false,
-						false, AppliedIndex.read(storage)));
-		return new OpenedData(storage, log, directory.identity(), new FormatLevel(storage, Build.CURRENT), null, null,
-				files, DataStart.restoring(null));
-	}
-
-	private static Membership members(KvServerOptions options, OpenedData data) {
-		return (data.log() != null) ? OwnLog.INSTANCE.members(options, data)
-				: Membership.loadOfCluster(data.storage(), data.memberId(), List.of(), options.version());
-	}
-
-	private static void replay(OpenedData data, ReplicatedState state) {
+	private static void replayMember(DataLayout layout, OpenedData data, ReplicatedState state) {
 		ApplyLoop apply = new ApplyLoop(state, data.clusterId(), data.memberId());
 		StoreView stored = state.store().view();
-		Log own = data.log();
-		if (own != null) {
-			own.replay(stored.appliedIndex(), apply::apply);
-		}
-		else {
-			MemberLogReader.find()
-				.orElseThrow(MissingLibraryException::ofCluster)
-				.replay(requireNonNull(data.files()).layout(), data.identity(), stored.appliedIndex(),
-						stored.appliedTerm(), apply::apply);
+		MemberLogReader.find()
+			.orElseThrow(MissingLibraryException::ofCluster)
+			.replay(layout, data.identity(), stored.appliedIndex(), stored.appliedTerm(), apply::apply);
+	}
+
+	private static void replayOwn(Disk disk, Path directory, OpenedData data, ReplicatedState state) {
+		ApplyLoop apply = new ApplyLoop(state, data.clusterId(), data.memberId());
+		long stored = state.store().view().appliedIndex();
+		try (Log log = SegmentLog.open(disk, directory, SegmentLog.SEGMENT_BYTES_DEFAULT, false, false, stored)) {
+			log.replay(stored, apply::apply);
 		}
 	}
 

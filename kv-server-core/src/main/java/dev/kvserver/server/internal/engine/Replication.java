@@ -5,20 +5,13 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.Message;
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.server.internal.engine.membership.FormatMonitor;
 import dev.kvserver.server.internal.engine.membership.LeaderAgent;
 import dev.kvserver.server.internal.engine.membership.LeaderTerm;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
-import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
-import dev.kvserver.server.internal.engine.startup.LogSource;
-import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.engine.startup.DataStart;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
-import dev.kvserver.server.internal.replication.apply.CommitListener;
-import dev.kvserver.server.internal.replication.apply.CompactionThrottle;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.compact.AutoCompactor;
@@ -42,6 +35,8 @@ import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How writes reach the state of an engine: the consensus orders them, and the apply loop
@@ -53,7 +48,7 @@ public final class Replication {
 
 	private final ReplicatedState state;
 
-	private final OpenedData data;
+	private final OpenedLog log;
 
 	private final EngineResources resources;
 
@@ -85,38 +80,29 @@ public final class Replication {
 	private final AgentRunner leaderRunner;
 
 	/**
-	 * Opens the consensus, and replays the log of a single server. Nothing else is
-	 * applied before {@link #start}. Blocks on the disk.
+	 * Opens the log, which may replay its entries. Nothing else is applied before
+	 * {@link #start}. Blocks on the disk.
 	 */
-	Replication(KvServerOptions options, DataOpener source, LogSource log, OpenedData data, ReplicatedState state,
-			EngineResources resources, @Nullable CommitListener journal, RevisionTimes times) {
+	Replication(KvServerOptions options, DataOpener source, DataStart start, LogProvider provider,
+			EngineResources resources) {
 		ClusterOptions cluster = options.cluster();
 		this.options = options;
-		this.state = state;
-		this.data = data;
 		this.resources = resources;
-		this.apply = new ApplyLoop(state, data.clusterId(), data.memberId());
-		if (journal != null) {
-			this.apply.reportTo(journal);
-		}
-		this.apply.compactAt(new CompactionThrottle(options.compactionPause(), options.clock()));
-		HeapQuota heap = resources.heap();
-		// Writes that were admitted together can exceed the limit a little.
-		this.apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
-		ConsensusParts parts = new ConsensusParts(options, data, state, this.apply, heap, source.disk(), this::handle,
-				resources.scheduler(), (cause) -> resources.failure().report("kv-consensus", cause));
-		this.consensus = resources.closer().add(log.open(parts));
+		this.log = provider.open(new LogContext(options, source, start, resources, this::handle));
+		this.consensus = resources.closer().add(this.log.consensus());
+		this.tasks = this.log.tasks();
+		this.apply = this.log.parts().apply();
+		ReplicatedState state = this.log.parts().state();
+		this.state = state;
 		this.barrier = new ReadBarrier(this.consensus::readIndex, this.consensus::readDurable);
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
 		this.declaredRunner = this.consensus.leadership().isStandalone() ? null
 				: resources.scheduler().blocking("kv-auth", this.declared);
-		this.check = new StartCheck(options, source, data.start(), state, this.consensus, times);
+		this.check = new StartCheck(options, source, start, state, this.consensus, this.log.parts().times());
 		this.gate = new StartGate(this.consensus.leadership(), this.check.before(this.declared::catchUp));
 		this.embeddedGate = options.auth().requiresAuth()
 				? new StartGate(this.consensus.leadership(), this.check.before(this.consensus::readIndex)) : this.gate;
 		LeaderTerm term = new LeaderTerm(this.consensus);
-		this.tasks = log.tasks(new MemberTasks.Context(options, state, this.consensus, term, resources.scheduler(),
-				resources.workers().maintenance()));
 		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), new MemberChecks(state.membership(),
 				this.consensus, cluster.strictReconfigCheck(), cluster.maxLearners()), this.tasks, options.clock());
 		List<Agent> work = new ArrayList<>(this.tasks.agents());
@@ -184,8 +170,8 @@ public final class Replication {
 				new EarlyCompactor.Limits(space.quota().bytesMax(), heap.bytesMax(), heap::free),
 				this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock());
 		AgentRunner runner = this.resources.scheduler()
-			.shared(new CompositeAgent(compactor,
-					new SpaceRecovery(store, this.data.storage(), space, this.resources.workers().maintenance())));
+			.shared(new CompositeAgent(compactor, new SpaceRecovery(store, this.log.parts().data().storage(), space,
+					this.resources.workers().maintenance())));
 		compactor.waitFor(sentRevision);
 		this.apply.unthrottleWhile(compactor::isUrgent);
 		this.apply.publishTo((view, batches) -> {
@@ -240,8 +226,8 @@ public final class Replication {
 		return (this.leader == null) ? List.of() : List.of(this.leader.forStreams());
 	}
 
-	String missingLeader() {
-		return this.tasks.missingLeader();
+	OpenedLog log() {
+		return this.log;
 	}
 
 	StartCheck check() {

@@ -3,13 +3,11 @@ package dev.kvserver.server.internal.engine;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-import dev.kvserver.server.internal.engine.startup.LogSource;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
-import dev.kvserver.server.internal.store.storage.FreeSpace;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
@@ -30,16 +28,16 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 	 * it is compacted to make room for writes.
 	 */
 	static SpaceLimits of(KvServerOptions options, OpenedData data, long segmentBytes, ReplicatedState state,
-			Consensus consensus, HeapQuota heap, LogSource.SpaceAuthority authority) {
+			Consensus consensus, HeapQuota heap, SpaceAuthority authority) {
 		boolean early = options.earlyCompaction();
 		AlarmStore alarms = state.alarms();
 		QuotaAlarm alarm = new QuotaAlarm(alarms, consensus.proposer(), data.memberId(), early);
 		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : data.storage()::sizeBytes;
-		boolean byLeader = authority == LogSource.SpaceAuthority.LEADER;
+		boolean byLeader = authority == SpaceAuthority.LEADER;
 		Runnable noAlarm = () -> {
 		};
 		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size,
-				(byLeader || authority == LogSource.SpaceAuthority.NOBODY) ? noAlarm : alarm, heap);
+				(byLeader || authority == SpaceAuthority.NOBODY) ? noAlarm : alarm, heap);
 		BooleanSupplier reported = switch (authority) {
 			case SERVER -> quota::isOutOfSpace;
 			case EACH_MEMBER -> () -> false;
@@ -50,12 +48,11 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 			};
 		};
 		alarms.setTemporary(() -> reported.getAsBoolean() ? alarm.member() : null);
-		FreeSpace freeSpace = data.freeSpace();
-		if (freeSpace == null) {
+		if (!(data instanceof OpenedData.OnDisk files)) {
 			return new SpaceLimits(quota, alarm, null);
 		}
-		DiskAlarm disk = new DiskAlarm(freeSpace, segmentBytes, quota,
-				(authority == LogSource.SpaceAuthority.EACH_MEMBER) ? alarm : noAlarm, byLeader);
+		DiskAlarm disk = new DiskAlarm(files.freeSpace(), segmentBytes, quota,
+				(authority == SpaceAuthority.EACH_MEMBER) ? alarm : noAlarm, byLeader);
 		if (byLeader) {
 			// Check now, so that a full disk is never reported to the leader as free.
 			disk.check();

@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.engine;
 
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 import dev.kvserver.server.internal.engine.startup.OpenedData;
@@ -13,6 +12,7 @@ import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.Closer;
@@ -29,9 +29,9 @@ record StateLoader(KvServerOptions options, OpenedData data, EngineResources res
 	private static final Pattern BEFORE_3_6 = Pattern.compile("([0-2]|3\\.[0-5])\\..*");
 
 	/** Blocks on the disk. */
-	ReplicatedState load(Supplier<Membership> members) {
+	ReplicatedState load(Membership members) {
 		MvccStore store = openStore();
-		return ReplicatedState.load(this.data.storage(), this.data.format(), store, loadLeases(store), members.get(),
+		return ReplicatedState.load(this.data.storage(), this.data.format(), store, loadLeases(store), members,
 				loadUsers());
 	}
 
@@ -40,7 +40,8 @@ record StateLoader(KvServerOptions options, OpenedData data, EngineResources res
 		EngineFailure failure = this.resources.failure();
 		Executor background = closer.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX)).executor();
 		MvccOptions limits = new MvccOptions(this.resources.heap().bytesMax(), this.options.compactionBatchLimit());
-		MvccStore store = MvccStore.open(this.data.storage(), limits, background, this.data.checkpoint());
+		CheckpointFile checkpoint = (this.data instanceof OpenedData.OnDisk files) ? files.checkpoint() : null;
+		MvccStore store = MvccStore.open(this.data.storage(), limits, background, checkpoint);
 		closer.add(() -> {
 			if (failure.isBroken()) {
 				store.abandon();

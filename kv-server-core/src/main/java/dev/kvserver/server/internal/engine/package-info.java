@@ -1,7 +1,7 @@
 /**
  * Connects the parts of a server. An {@link dev.kvserver.server.internal.engine.Engine}
  * is everything between the ports and the disk. The packages below this one start, serve
- * and supervise it.
+ * and supervise it. A {@code LogProvider} opens its data and its consensus.
  * <p>
  * Each part has its own counters ({@code MvccStore.metrics()},
  * {@code LogLoop.metrics()}), which {@code EngineMetrics} combines. Counting takes

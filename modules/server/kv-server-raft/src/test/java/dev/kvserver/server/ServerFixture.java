@@ -16,11 +16,11 @@ import com.google.protobuf.TextFormat;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.raft.internal.RaftProvider;
-import dev.kvserver.raft.internal.member.RaftLogSource;
+import dev.kvserver.raft.internal.member.RaftLogProvider;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.OwnLog;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
-import dev.kvserver.server.internal.engine.startup.OwnLog;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
@@ -157,7 +157,7 @@ record ServerFixture(boolean member) {
 		KvServerOptions built = options.build();
 		PeerOptions peers = built.cluster().peers();
 		Engine engine = Engine.open(built, new DataOpener(disk(level)),
-				(peers != null) ? new RaftLogSource(new RaftProvider(), peers) : OwnLog.INSTANCE, () -> {
+				(peers != null) ? new RaftLogProvider(new RaftProvider(), peers) : OwnLog.INSTANCE, () -> {
 				});
 		engine.replication().beforeClients();
 		engine.replication().advertise(List.of("http://127.0.0.1:2379"));

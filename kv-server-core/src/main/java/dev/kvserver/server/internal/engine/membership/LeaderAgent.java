@@ -41,7 +41,7 @@ public final class LeaderAgent implements Agent {
 		this.expiry = new LeaseExpiry(state.lessor(), options.clock(), new ProposingLeaseRevoker(this.term));
 		this.extensionNanos = options.cluster().electionTimeout().toNanos();
 		this.checkpoints = new LeaseCheckpoints(state.lessor(), options.clock(),
-				new ProposingLeaseCheckpointer(this.term), options.leaseCheckpoint());
+				new ProposingLeaseCheckpointer(this.term), options.leaseCheckpoint() || consensus.logsRenewals());
 		this.alwaysCounting = consensus.logsRenewals();
 		List<Agent> agents = new ArrayList<>(
 				List.of(this.expiry, this.checkpoints, new TokenExpiry(state.auth(), options.clock())));

@@ -1,18 +1,12 @@
 package dev.kvserver.server.internal.engine.membership;
 
 import java.util.List;
-import java.util.concurrent.Executor;
 
 import com.google.protobuf.Message;
-
-import dev.kvserver.server.internal.replication.apply.ReplicatedState;
-import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.internal.support.loop.Scheduler;
-import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * The work of a server that shares its log with others, beyond that of a single server.
@@ -51,17 +45,12 @@ public interface MemberTasks extends LeaderCallHandler {
 	}
 
 	/**
-	 * What the tasks work with.
-	 *
-	 * @param options the options of the engine
-	 * @param state the replicated state
-	 * @param consensus the consensus, which has not started yet
-	 * @param term proposes the decisions of the leader; only for the agents
-	 * @param scheduler creates further threads
-	 * @param jobs runs work that can take minutes
+	 * Returns the evidence that no leader can be found, as a message for callers. Only
+	 * asked while there is no leader. Any thread.
+	 * @return an empty string if an election can still succeed
 	 */
-	record Context(KvServerOptions options, ReplicatedState state, Consensus consensus, LeaderTerm term,
-			Scheduler scheduler, Executor jobs) {
+	default String outage() {
+		return "";
 	}
 
 }

@@ -6,6 +6,10 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.EngineListener;
+import dev.kvserver.server.internal.transport.port.InProcessPort;
+import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -14,10 +18,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.transport.port.InProcessPort;
-import dev.kvserver.server.options.KvServerOptions;
-
 import static java.util.Objects.requireNonNull;
 
 /**
@@ -25,7 +25,7 @@ import static java.util.Objects.requireNonNull;
  * attached. While there is none, they are rejected, unless a subclass can serve them.
  * Thread-safe.
  */
-public class AttachedServices {
+public class AttachedServices implements EngineListener {
 
 	private final Function<Engine, Services> source;
 
@@ -77,6 +77,7 @@ public class AttachedServices {
 	}
 
 	/** Uses a new engine. */
+	@Override
 	public synchronized void attach(Engine next) {
 		this.engine = next;
 		this.running = run(next);
@@ -159,6 +160,7 @@ public class AttachedServices {
 	}
 
 	/** Ends the streams of the engine, and continues without it. */
+	@Override
 	public synchronized void detach() {
 		endStreams();
 		this.unregister.run();

@@ -5,10 +5,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.Workers;
@@ -17,6 +13,9 @@ import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
 
 /** An engine behind the client port. A subclass can let others serve some calls. */
 public class EngineBackend implements PortBackend {
@@ -63,7 +62,8 @@ public class EngineBackend implements PortBackend {
 
 	@Override
 	public List<HttpRoute> routes(BooleanSupplier starting) {
-		return new Endpoints(this.options, this.engine, new EngineHealth(this.engine, starting, this::explain))
+		return new Endpoints(this.options, this.engine,
+				new EngineHealth(this.options, this.engine, starting, this::explain))
 			.routes();
 	}
 

@@ -17,6 +17,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.transport.http.HealthCheck;
+import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * The health of an engine for the health endpoints.
@@ -25,7 +26,7 @@ import dev.kvserver.server.internal.transport.http.HealthCheck;
  * @param starting whether the application is still starting
  * @param explain adds what is known about other servers to the reason of the engine
  */
-public record EngineHealth(Engine engine, BooleanSupplier starting,
+public record EngineHealth(KvServerOptions options, Engine engine, BooleanSupplier starting,
 		UnaryOperator<String> explain) implements HealthCheck {
 
 	public static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder()
@@ -53,7 +54,7 @@ public record EngineHealth(Engine engine, BooleanSupplier starting,
 
 	@Override
 	public String databaseOutage() {
-		return this.engine.consensus().outage();
+		return (this.options.store().database() != null) ? this.engine.tasks().outage() : "";
 	}
 
 	@Override

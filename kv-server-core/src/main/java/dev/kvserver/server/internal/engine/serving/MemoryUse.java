@@ -5,7 +5,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
@@ -22,16 +21,17 @@ public final class MemoryUse {
 
 	/** Returns the plan and its use. A part that is missing now uses nothing. */
 	public static KvMemoryStatus read(MemoryPlan plan, @Nullable Engine engine, @Nullable ClientPort port,
-			Map<MemoryShare, Long> others) {
+			@Nullable KvPort peerPort) {
 		KvPort.Usage clients = (port != null) ? port.usage() : new KvPort.Usage(0, 0, 0);
 		Map<MemoryShare, Long> used = new EnumMap<>(MemoryShare.class);
 		used.put(MemoryShare.DATA, (engine != null) ? engine.heap().totalBytes() : 0);
 		used.put(MemoryShare.RESPONSES, (engine != null) ? engine.memory().bytes() : clients.responseBytes());
 		used.put(MemoryShare.REQUESTS, clients.requestBytes());
 		used.put(MemoryShare.OPEN, clients.openBytes());
-		Stream.of(MemoryShare.PEER_RESPONSES, MemoryShare.PEER_REQUESTS, MemoryShare.PEER_OPEN)
-			.forEach((share) -> used.put(share, 0L));
-		used.putAll(others);
+		KvPort.Usage peers = (peerPort != null) ? peerPort.usage() : new KvPort.Usage(0, 0, 0);
+		used.put(MemoryShare.PEER_RESPONSES, peers.responseBytes());
+		used.put(MemoryShare.PEER_REQUESTS, peers.requestBytes());
+		used.put(MemoryShare.PEER_OPEN, peers.openBytes());
 		List<KvMemoryStatus.Share> shares = new ArrayList<>();
 		for (MemoryShare share : MemoryShare.values()) {
 			if (plan.bytes(share) > 0) {

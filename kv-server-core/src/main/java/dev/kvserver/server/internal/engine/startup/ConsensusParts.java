@@ -1,33 +1,31 @@
 package dev.kvserver.server.internal.engine.startup;
 
-import java.util.function.Consumer;
-
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
-import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
+import dev.kvserver.server.internal.replication.compact.RevisionTimes;
+import dev.kvserver.server.internal.replication.journal.BackupJournal;
 import dev.kvserver.server.internal.replication.log.EntryLevels;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.support.loop.Scheduler;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The parts from which a {@link LogSource} opens the consensus of an engine.
+ * The loaded state of an engine, and the other parts on which its consensus is built.
  *
  * @param options the options of the engine
  * @param data its data
  * @param state the state that was last stored
  * @param apply applies entries to that state
  * @param heap the limit for the memory of that state
- * @param disk the disk and the build
- * @param leaderCalls processes calls on the leader
  * @param scheduler creates threads
- * @param onFailure makes the engine fail
+ * @param times when the stored revisions were applied
+ * @param journal keeps the applied changes for the backups, {@code null} without backups
  */
 public record ConsensusParts(KvServerOptions options, OpenedData data, ReplicatedState state, ApplyLoop apply,
-		HeapQuota heap, DiskOptions disk, LeaderCallHandler leaderCalls, Scheduler scheduler,
-		Consumer<Throwable> onFailure) {
+		HeapQuota heap, Scheduler scheduler, RevisionTimes times, @Nullable BackupJournal journal) {
 
 	/** Returns the limits for proposals. */
 	public LogLimits limits() {

@@ -18,14 +18,14 @@ import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.RocksLibrary;
-import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the data for the successive engines of a server. Data in memory is kept here, so
- * that it survives the failure of an engine. Used by one thread at a time.
+ * What the successive engines of a server open their data from: the disk, the backup
+ * location, and how the next one starts. Data in memory is kept here, so that it survives
+ * the failure of an engine. Used by one thread at a time.
  */
 public final class DataOpener implements AutoCloseable {
 
@@ -77,7 +77,8 @@ public final class DataOpener implements AutoCloseable {
 		this.start = next;
 	}
 
-	private DataStart start(KvServerOptions options) {
+	/** Returns how the next engine begins. */
+	public DataStart start(KvServerOptions options) {
 		DataStart next = this.start;
 		return (next != null) ? next : DataStart.of(options);
 	}
@@ -87,18 +88,14 @@ public final class DataOpener implements AutoCloseable {
 		this.start = new DataStart(null, false, true);
 	}
 
-	/**
-	 * Opens the data for an engine, and adds what has to be closed to the closer. A
-	 * snapshot is only restored once.
-	 */
-	public OpenedData open(KvServerOptions options, LogSource log, Closer closer) {
-		DataStart used = start(options);
-		MemberData files = files(options);
-		OpenedData data = (files != null)
-				? log.directory(new DirectoryOpener.Context(options, used, files, this.disk, closer)).open()
-				: log.openInMemory(options, used, this.memory, build(), closer);
+	/** Makes later engines skip the restore, since a snapshot is only restored once. */
+	public void restored(DataStart used) {
 		this.start = new DataStart(null, used.forced(), used.admitted());
-		return data;
+	}
+
+	/** Returns the storage of a single server without a data directory. */
+	public MemoryStorage memory() {
+		return this.memory;
 	}
 
 	/** Returns the reader of the backup location, the same for all engines. */

@@ -5,8 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.failure.RestoreException;
@@ -59,7 +57,7 @@ public class DirectoryOpener {
 
 	private final Build build;
 
-	protected DirectoryOpener(Context context) {
+	public DirectoryOpener(Context context) {
 		this.options = context.options();
 		this.start = context.start();
 		this.files = context.files();
@@ -69,12 +67,16 @@ public class DirectoryOpener {
 		this.closer = context.closer();
 	}
 
-	OpenedData open() {
+	/**
+	 * Locks the directory and opens its database. The caller then creates its log, and
+	 * calls {@link DataDirectory#complete()}. Blocks on the disk.
+	 */
+	public Opened open() {
 		Path path = requireNonNull(this.options.store().dataDirectory());
 		return (this.start.restore() != null) ? restore(this.start.restore(), path) : openExisting(path);
 	}
 
-	private OpenedData openExisting(Path path) {
+	private Opened openExisting(Path path) {
 		MemberIdentity computed = identity();
 		DataDirectory directory = this.closer
 			.add(DataDirectory.open(this.disk, path, this.options.store().walDirectory(), computed, this.build));
@@ -114,7 +116,7 @@ public class DirectoryOpener {
 	/**
 	 * Changes nothing unless the file is valid and the directory is empty.
 	 */
-	private OpenedData restore(RestoreOptions source, Path path) {
+	private Opened restore(RestoreOptions source, Path path) {
 		Path wal = this.options.store().walDirectory();
 		if (Files.isDirectory(path)) {
 			DataDirectory.requireRestorable(this.disk, path, (wal != null && Files.isDirectory(wal)) ? wal : null);
@@ -177,29 +179,25 @@ public class DirectoryOpener {
 		return RocksStorage.open(directory.databaseDirectory(), rocksOptions);
 	}
 
-	private OpenedData open(DataDirectory directory, Storage storage, boolean withoutLog) {
+	private Opened open(DataDirectory directory, Storage storage, boolean withoutLog) {
 		FormatLevel format = new FormatLevel(storage, this.build, directory::raiseLevel);
-		Log log = openLog(directory, storage, withoutLog);
-		directory.complete();
-		opened(directory);
-		return new OpenedData(storage, log, directory.identity(), format,
-				new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.CHANGES_MIN_DEFAULT),
-				directory.freeSpace(), this.files, this.start);
+		CheckpointFile index = new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.CHANGES_MIN_DEFAULT);
+		OpenedData data = new OpenedData.OnDisk(storage, directory.identity(), format, index, directory.freeSpace());
+		return new Opened(directory, data, withoutLog);
+	}
+
+	/** Opens the log of a single server, or creates it. Blocks on the disk. */
+	public SegmentLog openOwnLog(Opened opened) {
+		return this.closer
+			.add(SegmentLog.open(this.disk, opened.directory().logDirectory(), this.segmentBytes, opened.withoutLog(),
+					this.options.sync() instanceof SyncPolicy.Interval, AppliedIndex.read(opened.data().storage())));
 	}
 
 	/**
-	 * Opens the own log. A new directory has none, unless the restore has written one.
+	 * Deletes the history of a member. Unless it is kept up to date, it would mislead a
+	 * later start.
 	 */
-	protected @Nullable Log openLog(DataDirectory directory, Storage storage, boolean withoutLog) {
-		return this.closer.add(SegmentLog.open(this.disk, directory.logDirectory(), this.segmentBytes, withoutLog,
-				this.options.sync() instanceof SyncPolicy.Interval, AppliedIndex.read(storage)));
-	}
-
-	/**
-	 * Called when the directory is complete. The history of a member is deleted unless it
-	 * is kept up to date, since it would mislead a later start.
-	 */
-	protected void opened(DataDirectory directory) {
+	public void deleteHistory() {
 		Path path = this.files.layout().path(DataFile.HISTORY);
 		if (this.disk.exists(path)) {
 			this.disk.delete(path);
@@ -216,6 +214,16 @@ public class DirectoryOpener {
 	 * @param closer receives everything that is opened
 	 */
 	public record Context(KvServerOptions options, DataStart start, MemberData files, DiskOptions disk, Closer closer) {
+	}
+
+	/**
+	 * A locked directory whose log is not open yet.
+	 *
+	 * @param directory the directory
+	 * @param data its data
+	 * @param withoutLog whether it is new, and no restore has written a log
+	 */
+	public record Opened(DataDirectory directory, OpenedData data, boolean withoutLog) {
 	}
 
 }

@@ -1,7 +1,8 @@
 /**
- * Opens the data of an engine, restores it from a snapshot, and replays its log.
+ * Opens the data of an engine, and restores it from a snapshot.
  * <p>
- * Start reading at {@code ConfiguredStart}, {@code DataOpener} and {@code LogSource}.
+ * Start reading at {@code ConfiguredStart}, {@code DataOpener} and
+ * {@code DirectoryOpener}.
  * <p>
  * Each engine passes {@code StartAdmission}, a pure function of its history and the
  * location, before its {@code StartGate} opens. {@code StartCheck} runs it after the

@@ -1,20 +1,19 @@
 package dev.kvserver.server.internal.engine.supervision;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.api.KvStore;
 import dev.kvserver.server.internal.engine.DiskAlarm;
 import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.engine.EngineFailure;
-import dev.kvserver.server.internal.engine.StatusReader;
+import dev.kvserver.server.internal.engine.EngineListener;
+import dev.kvserver.server.internal.engine.LogProvider;
+import dev.kvserver.server.internal.engine.OwnLog;
 import dev.kvserver.server.internal.engine.startup.ConfiguredStart;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DataStart;
@@ -22,23 +21,20 @@ import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
-import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.store.storage.MemberData;
-import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.internal.support.loop.CompositeAgent;
-import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.SyncPolicy;
-import dev.kvserver.server.report.KvServerHealth;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
 /**
- * The current engine of a server. It is replaced by a new one after a failure, and when
- * its {@link Topology} asks for that. Thread-safe.
+ * The current engine of a server. The {@link Supervisor} replaces it by a new one on the
+ * same log after a failure, and when it is outdated. Thread-safe, but only one thread at
+ * a time opens and removes engines: first the one that starts the server, and then that
+ * of the supervisor.
  */
 public final class CurrentEngine implements AutoCloseable {
 
@@ -49,21 +45,28 @@ public final class CurrentEngine implements AutoCloseable {
 
 	private final Supplier<KvServerOptions> options;
 
-	private final Dependents dependents;
-
 	private final Object lock;
 
 	private final DataOpener opener;
-
-	private final Topology topology;
 
 	private final Liveness liveness;
 
 	private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
 
+	private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
+
 	private final Supervisor supervisor;
 
-	private final LoopThread supervision;
+	private final Runnable wakeUp;
+
+	/** The log of the next engine. */
+	private LogProvider log = OwnLog.INSTANCE;
+
+	/** Derives the options of the next engine from those that are configured. */
+	private UnaryOperator<KvServerOptions> adjustment = UnaryOperator.identity();
+
+	/** Whether an engine was opened, and the server has not left its log since. */
+	private volatile boolean member;
 
 	/** Held while the engine is used by {@link #read}, and while it is removed. */
 	private final Object reading = new Object();
@@ -75,18 +78,17 @@ public final class CurrentEngine implements AutoCloseable {
 	private volatile boolean closed;
 
 	/**
-	 * Opens the first engine. Blocks on the disk.
+	 * Checks the data directory, but opens no engine yet. Blocks on the disk.
 	 * @param options returns the options, called for each engine
 	 * @param disk the disk for the data directory
-	 * @param dependents the ports and services that use the engine
-	 * @param lock held while they are attached and detached
+	 * @param lock held while the listeners are called
+	 * @param wakeUp wakes up the thread of the supervisor; must not allocate memory
 	 */
-	public CurrentEngine(Supplier<KvServerOptions> options, DiskOptions disk, Dependents dependents, Object lock) {
+	public CurrentEngine(Supplier<KvServerOptions> options, DiskOptions disk, Object lock, Runnable wakeUp) {
 		this.options = options;
-		this.dependents = dependents;
+		this.wakeUp = wakeUp;
 		this.lock = lock;
 		KvServerOptions first = options.get();
-		TopologyProvider provider = TopologyProvider.of(first);
 		this.opener = new DataOpener((first.sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk);
 		this.opener.requireSupport(first);
 		this.liveness = new Liveness(
@@ -98,34 +100,16 @@ public final class CurrentEngine implements AutoCloseable {
 				current.failure().setRestartNeeded(!live);
 			}
 		});
-		this.topology = provider.create(this);
-		this.supervisor = new Supervisor(this, this.topology, first.onFailure(), this.liveness, Clock.system());
-		List<Agent> agents = new ArrayList<>(List.of(this.supervisor));
-		agents.addAll(this.topology.monitors());
-		agents.add(new MetricWarnings(() -> read((current) -> current.metrics().registry().gather(), List.of())));
-		SettingNotices notices = new SettingNotices(this);
-		agents.add(notices);
-		agents.replaceAll(Supervisor::guarded);
-		this.supervision = new LoopThread("kv-supervisor", CompositeAgent.of(agents), (failure) -> {
-		});
-		try {
-			this.topology.start();
-			this.supervision.start();
-		}
-		catch (Throwable ex) {
-			if (ex instanceof HistoryConflictException conflict) {
-				notices.compareBranches(null, String.valueOf(conflict.getMessage()));
-			}
-			synchronized (lock) {
-				closeEngine();
-			}
-			this.topology.close();
-			throw ex;
-		}
+		this.supervisor = new Supervisor(this, first.onFailure(), this.liveness, Clock.system());
+	}
+
+	/** Adds a listener for later engines. The last one is the first to be detached. */
+	public void addListener(EngineListener listener) {
+		this.listeners.add(listener);
 	}
 
 	/** Opens the first engine as the options and the own files say. Blocks. */
-	public void openAsConfigured() {
+	public void openAsConfigured(LogProvider provider) {
 		KvServerOptions first = options();
 		MemberData files = this.opener.files(first);
 		ConfiguredStart start = ConfiguredStart.of(first.store().backup() != null, first.store().restoresBackup(),
@@ -141,8 +125,7 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 		try (BackupDriver.Fetched backup = restoring
 				? BackupDriver.of(requireNonNull(first.store().backup())).fetch(DataOpener.backupOwner(first)) : null) {
-			this.opener.setStart(restoring ? DataStart.restoring(backup) : DataStart.of(first));
-			openEngine();
+			open(provider, restoring ? DataStart.restoring(backup) : DataStart.of(first));
 		}
 		catch (HistoryConflictException ex) {
 			if (start != ConfiguredStart.OPEN && files != null) {
@@ -150,6 +133,37 @@ public final class CurrentEngine implements AutoCloseable {
 			}
 			throw ex;
 		}
+	}
+
+	/** Opens an engine while there is none. Blocks. After an exception there is none. */
+	public void open(LogProvider provider, DataStart start) {
+		this.log = provider;
+		this.opener.setStart(start);
+		openEngine();
+	}
+
+	/**
+	 * Makes the supervisor replace the engine by one on another log.
+	 * @param adjusted derives the options of later engines from the configured ones
+	 * @param reason completes "The server is being reopened:"
+	 */
+	public void changeLog(LogProvider provider, UnaryOperator<KvServerOptions> adjusted, String reason) {
+		this.log = provider;
+		this.adjustment = adjusted;
+		Engine current = this.engine;
+		if (current != null) {
+			current.failure().reportOutdated(reason);
+		}
+	}
+
+	/** Closes the engine, if there is one, and continues without. Blocks. */
+	public void leave() {
+		Engine current = this.engine;
+		if (current != null) {
+			current.shutDown();
+		}
+		this.member = false;
+		removeEngine();
 	}
 
 	/** Returns the options as they were configured. */
@@ -161,17 +175,13 @@ public final class CurrentEngine implements AutoCloseable {
 		return this.opener;
 	}
 
-	public Dependents dependents() {
-		return this.dependents;
-	}
-
-	public Topology topology() {
-		return this.topology;
+	public Supervisor supervisor() {
+		return this.supervisor;
 	}
 
 	/** Makes the supervisor check the server soon. */
 	public void wakeUp() {
-		this.supervision.wakeUp();
+		this.wakeUp.run();
 	}
 
 	/** Tells the supervisor and the listeners that there may be another leader. */
@@ -200,11 +210,6 @@ public final class CurrentEngine implements AutoCloseable {
 		return this.engine;
 	}
 
-	/** Returns the store for the next call of the application, null if there is none. */
-	public @Nullable KvStore store() {
-		return this.topology.store(this.engine);
-	}
-
 	/** Returns why the engine has failed; null if it is up, or if there is none. */
 	public @Nullable Throwable failure() {
 		Engine current = this.engine;
@@ -223,7 +228,7 @@ public final class CurrentEngine implements AutoCloseable {
 	public Engine require() {
 		Engine current = this.engine;
 		if (current == null) {
-			throw new IllegalStateException(this.closed ? "The server is closed" : !this.topology.needsEngine()
+			throw new IllegalStateException(this.closed ? "The server is closed" : !this.member
 					? "This instance is not a member" : "The server is being reopened: " + this.supervisor.reason());
 		}
 		return current;
@@ -232,12 +237,8 @@ public final class CurrentEngine implements AutoCloseable {
 	/**
 	 * Like {@link #require()}, but waits while a new engine is being opened. Called under
 	 * the lock, which other threads can use meanwhile.
-	 * @return {@code null} if there is none, and calls are served without it
 	 */
-	public @Nullable Engine await() {
-		if (this.topology.servesWithoutEngine() && !this.closed) {
-			return this.engine;
-		}
+	public Engine await() {
 		long begin = System.nanoTime();
 		try {
 			while (this.engine == null && !this.closed && System.nanoTime() - begin < OPENING_NANOS) {
@@ -266,46 +267,13 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 	}
 
-	public KvFormatStatus formats() {
-		Engine current = this.engine;
-		if (current != null) {
-			return StatusReader.formats(current);
-		}
-		return this.topology.formats(new KvFormatStatus(0, StatusReader.report(this.opener.build()), Map.of()));
-	}
-
-	public KvServerHealth health() {
-		Engine current = this.engine;
-		return this.topology.health(current, health(current));
-	}
-
-	private KvServerHealth health(@Nullable Engine current) {
-		if (current == null) {
-			return KvServerHealth.down(this.liveness.isLive(), this.supervisor.reason());
-		}
-		if (current.isUp()) {
-			String stallReason = current.consensus().stallReason();
-			return stallReason.isEmpty() ? KvServerHealth.running(current.waitingReason())
-					: KvServerHealth.readOnly(this.liveness.isLive(), stallReason);
-		}
-		EngineFailure failure = current.failure();
-		return failure.isBroken() ? KvServerHealth.down(this.liveness.isLive(), failure.toString())
-				: KvServerHealth.readOnly(this.liveness.isLive(), failure.toString());
-	}
-
 	public Liveness liveness() {
 		return this.liveness;
 	}
 
-	/** Closes the engine and everything that uses it. Closing again has no effect. */
+	/** Closes the engine, and opens no further one. Closing again has no effect. */
 	@Override
 	public void close() {
-		try {
-			this.topology.drain();
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
 		synchronized (this.lock) {
 			if (this.closed) {
 				return;
@@ -314,39 +282,34 @@ public final class CurrentEngine implements AutoCloseable {
 			this.liveness.close();
 			closeEngine();
 		}
-		this.supervision.close();
-		this.topology.close();
-		this.opener.close();
 	}
 
 	/** Closes the engine. Blocks. */
-	public void removeEngine() {
+	void removeEngine() {
 		synchronized (this.lock) {
 			if (this.closed) {
 				return;
 			}
 			closeEngine();
-			if (this.topology.servesWithoutEngine()) {
-				this.dependents.attach(null);
-			}
+			this.listeners.forEach(EngineListener::removed);
 		}
 		leaderChanged();
 	}
 
 	/** Opens an engine while there is none. After an exception there is still none. */
-	public void openEngine() {
+	void openEngine() {
 		if (this.closed) {
 			return;
 		}
-		Engine next = Engine.open(this.topology.options(options()), this.opener, this.topology.log(), this::wakeUp);
+		Engine next = Engine.open(this.adjustment.apply(options()), this.opener, this.log, this.wakeUp);
 		next.consensus().leadership().onChange(this::leaderChanged);
 		synchronized (this.lock) {
 			boolean attached = false;
 			try {
 				if (!this.closed) {
-					this.dependents.detach();
-					this.topology.attach(next);
-					this.dependents.attach(next);
+					detach();
+					this.listeners.forEach((listener) -> listener.attach(next));
+					this.member = true;
 					this.engine = next;
 					attached = true;
 					leaderChanged();
@@ -354,8 +317,7 @@ public final class CurrentEngine implements AutoCloseable {
 			}
 			finally {
 				if (!attached) {
-					this.dependents.detach();
-					this.topology.detach();
+					detach();
 					next.close();
 				}
 			}
@@ -364,8 +326,7 @@ public final class CurrentEngine implements AutoCloseable {
 
 	/** Under the lock. */
 	private void closeEngine() {
-		this.dependents.detach();
-		this.topology.detach();
+		detach();
 		Engine current;
 		synchronized (this.reading) {
 			current = this.engine;
@@ -376,26 +337,11 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 	}
 
-	/** The ports and services that use an engine. Called under the lock. */
-	public interface Dependents {
-
-		/**
-		 * Opens everything with a new engine, or without one. After an exception,
-		 * {@link #detach()} is called.
-		 */
-		void attach(@Nullable Engine next);
-
-		/** Closes everything that is open. */
-		void detach();
-
-		/**
-		 * Rejects new calls of clients, and waits for the active ones. Blocks.
-		 */
-		void drain() throws InterruptedException;
-
-		/** Returns the client URLs. Any thread, also without an engine. */
-		List<String> clientUrls();
-
+	/** Does not allocate memory, since the engine may have filled the heap. */
+	private void detach() {
+		for (int i = this.listeners.size() - 1; i >= 0; i--) {
+			this.listeners.get(i).detach();
+		}
 	}
 
 }

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.supervision;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
@@ -12,30 +13,29 @@ import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The store that the {@link Topology} chooses, for the application. Its callbacks never
- * run on a thread of the engine. Without a store, calls fail with the error of a stopped
- * server, and watches end.
+ * The store of the application, which looks up its target for each call. Its callbacks
+ * never run on a thread of the engine. Without a store, calls fail with the error of a
+ * stopped server, and watches end.
  */
 public final class CurrentKvStore extends ForwardingKvStore {
 
-	private final CurrentEngine engine;
+	private final Supplier<@Nullable KvStore> target;
 
 	private final Executor callbacks;
 
-	public CurrentKvStore(CurrentEngine engine, Executor callbacks) {
-		this.engine = engine;
+	public CurrentKvStore(Supplier<@Nullable KvStore> target, Executor callbacks) {
+		this.target = target;
 		this.callbacks = callbacks;
 	}
 
 	@Override
 	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
-		KvStore current = this.engine.store();
-		return (current != null)
-				? completedBy(BlockingCall.executor(this.callbacks),
-						this.engine.topology().call(current, request, send))
+		KvStore current = this.target.get();
+		return (current != null) ? completedBy(BlockingCall.executor(this.callbacks), send.apply(current))
 				: CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
 	}
 
@@ -52,7 +52,7 @@ public final class CurrentKvStore extends ForwardingKvStore {
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
-		KvStore current = this.engine.store();
+		KvStore current = this.target.get();
 		if (current != null) {
 			CallbackWatch watch = new CallbackWatch(listener, this.callbacks);
 			watch.open(current, request);

@@ -8,10 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.kvserver.api.internal.DaemonThreads;
 
 /**
  * Whether a server is live: up, or not down for too long. It stays live while it only
@@ -45,7 +44,7 @@ public final class Liveness {
 		this.waitingForSpace = waitingForSpace;
 	}
 
-	boolean isLive() {
+	public boolean isLive() {
 		return this.live;
 	}
 

@@ -9,15 +9,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
-
 import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
 import dev.kvserver.server.internal.support.loop.Agent;
+import io.grpc.MethodDescriptor;
 
 /**
  * Decides that the majority is lost, and then fails the calls of the application. That
@@ -59,7 +61,7 @@ public final class MajorityMonitor implements Agent {
 	 * @param hasLeader whether there is a leader
 	 * @param evidence returns the message for the callers; empty if there may be a
 	 * majority
-	 * @param electionTimeout the election timeout of the cluster, zero without elections
+	 * @param electionTimeout the election timeout of the cluster
 	 */
 	public MajorityMonitor(BooleanSupplier hasLeader, Supplier<String> evidence, Duration electionTimeout) {
 		this.hasLeader = hasLeader;
@@ -67,9 +69,28 @@ public final class MajorityMonitor implements Agent {
 		this.graceNanos = Math.max(GRACE_MIN.toNanos(), 2 * electionTimeout.toNanos());
 	}
 
+	/** Returns a store whose calls fail while the majority is lost. */
+	public KvStore guard(KvStore store) {
+		return new ForwardingKvStore() {
+
+			@Override
+			protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+					Function<KvStore, CompletableFuture<T>> send) {
+				return monitor(store, request, send);
+			}
+
+			@Override
+			public Watch watch(WatchCreateRequest request, WatchListener listener) {
+				return store.watch(request, listener);
+			}
+
+		};
+	}
+
 	/** Sends a call unless the majority is lost, and fails it if that happens later. */
 	@SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
-	public <T> CompletableFuture<T> call(KvStore store, Message request, Function<KvStore, CompletableFuture<T>> send) {
+	private <T> CompletableFuture<T> monitor(KvStore store, Message request,
+			Function<KvStore, CompletableFuture<T>> send) {
 		if (isSerializable(request)) {
 			return send.apply(store);
 		}

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * single event shows. It reads the same metrics every five minutes, so requests pay
  * nothing for it.
  */
-final class MetricWarnings implements Agent {
+public final class MetricWarnings implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(MetricWarnings.class);
 
@@ -53,7 +53,7 @@ final class MetricWarnings implements Agent {
 	private long dueNanos = System.nanoTime() + INTERVAL_NANOS;
 
 	/** Takes the source of the metrics, which has none while there is no engine. */
-	MetricWarnings(Supplier<List<MetricFamily>> metrics) {
+	public MetricWarnings(Supplier<List<MetricFamily>> metrics) {
 		this.metrics = metrics;
 	}
 

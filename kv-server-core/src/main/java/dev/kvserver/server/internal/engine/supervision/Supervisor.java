@@ -11,15 +11,16 @@ import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.FailurePolicy;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the engine of a server after a failure, as a restart of the process would do,
- * and when its {@link Topology} asks for that. The first attempt is made at once. Further
- * attempts, and those after an engine that failed again soon, are delayed by increasing
- * pauses. The server only counts as up again when its new engine has been running for as
- * long as the last pause.
+ * and when it is outdated. The first attempt is made at once. Further attempts, and those
+ * after an engine that failed again soon, are delayed by increasing pauses. The server
+ * only counts as up again when its new engine has been running for as long as the last
+ * pause.
  * <p>
  * The engine can have failed because of a lack of memory, so nothing here may refer to it
  * while a new one is opened.
@@ -36,8 +37,6 @@ public final class Supervisor implements Agent {
 
 	private final CurrentEngine supervised;
 
-	private final Topology topology;
-
 	private final FailurePolicy action;
 
 	private final Liveness liveness;
@@ -49,7 +48,7 @@ public final class Supervisor implements Agent {
 
 	/**
 	 * Whether the engine has to be replaced without a failure: the leader has sent a
-	 * snapshot, or the topology changes. Also if it waits for space instead of ending the
+	 * snapshot, or it is outdated. Also if it waits for space instead of ending the
 	 * process.
 	 */
 	private boolean planned;
@@ -68,9 +67,8 @@ public final class Supervisor implements Agent {
 
 	private volatile String reason = "";
 
-	Supervisor(CurrentEngine supervised, Topology topology, FailurePolicy action, Liveness liveness, Clock clock) {
+	Supervisor(CurrentEngine supervised, FailurePolicy action, Liveness liveness, Clock clock) {
 		this.supervised = supervised;
-		this.topology = topology;
 		this.action = action;
 		this.liveness = liveness;
 		this.clock = clock;
@@ -78,14 +76,8 @@ public final class Supervisor implements Agent {
 	}
 
 	/** Returns the last failure of the engine, or of an attempt to open a new one. */
-	String reason() {
+	public String reason() {
 		return this.reason;
-	}
-
-	/** Lets an agent share the thread, which has to outlive all failures. */
-	static Agent guarded(Agent agent) {
-		return agent.retrying(Throwable.class,
-				(failure) -> logger.warn("The KV server could not be checked. This is tried again", failure));
 	}
 
 	@Override
@@ -95,39 +87,65 @@ public final class Supervisor implements Agent {
 
 	@Override
 	public int doWork() {
-		this.idleNanos = PAUSE_MIN_NANOS;
-		if (this.supervised.isClosed()) {
+		Throwable failure = check();
+		if (failure == null) {
 			return 0;
 		}
-		this.topology.reconcile();
-		if (!this.topology.needsEngine()) {
-			this.down = false;
-			this.liveness.up();
-			return 0;
+		handle(failure);
+		return 1;
+	}
+
+	/**
+	 * Checks the engine, and replaces it if that is due. Blocks.
+	 * @return a new failure of the engine, or of the attempt to open one, which the
+	 * caller has to mend or pass to {@link #handle}; {@code null} if there is none
+	 */
+	public @Nullable Throwable check() {
+		this.idleNanos = PAUSE_MIN_NANOS;
+		if (this.supervised.isClosed()) {
+			return null;
 		}
 		if (isUp()) {
 			this.down = false;
-			if (replaceAsPlanned()) {
-				return 1;
+			String outdated = outdated();
+			if (!outdated.isEmpty()) {
+				this.reason = outdated;
+				this.planned = true;
+				return reopen();
 			}
 			if (this.clock.nanoTime() - this.openedNanos >= this.pauseNanos) {
 				this.liveness.up();
 			}
-			return 0;
+			return null;
 		}
-		if (!this.down) {
-			if (this.topology.recover(this.supervised.failure())) {
-				return 1;
-			}
+		if (!this.down && this.supervised.get() != null) {
+			return this.supervised.failure();
+		}
+		boolean reopening = this.planned || (this.action == FailurePolicy.REOPEN && !this.permanent);
+		return (reopening && this.clock.nanoTime() - this.dueNanos >= 0 && mayReopen()) ? reopen() : null;
+	}
+
+	/** Reports what {@link #check()} has found, and follows the policy for failures. */
+	public void handle(Throwable failure) {
+		if (this.down) {
+			reportFailedAttempt(failure);
+		}
+		else {
 			reportFailure();
 			this.down = true;
 		}
-		boolean reopening = this.planned || (this.action == FailurePolicy.REOPEN && !this.permanent);
-		if (!reopening || this.clock.nanoTime() - this.dueNanos < 0 || !mayReopen()) {
-			return 0;
-		}
-		reopen();
-		return 1;
+	}
+
+	/** Takes the place of a check while the server is meant to have no engine. */
+	public void rest() {
+		this.idleNanos = PAUSE_MIN_NANOS;
+		this.down = false;
+		this.liveness.up();
+	}
+
+	private String outdated() {
+		Engine engine = this.supervised.get();
+		return (engine != null) ? engine.failure().outdated() : "";
 	}
 
 	private boolean isUp() {
@@ -195,25 +213,6 @@ public final class Supervisor implements Agent {
 		return disk != null && !engine.failure().isBroken() && disk.expectsFailure();
 	}
 
-	private boolean replaceAsPlanned() {
-		try {
-			String cause = this.topology.prepareReplacement();
-			if (cause.isEmpty()) {
-				return false;
-			}
-			this.reason = cause;
-		}
-		catch (InterruptedException ex) {
-			// The server is being closed.
-			Thread.currentThread().interrupt();
-			return true;
-		}
-		this.planned = true;
-		this.down = true;
-		reopen();
-		return true;
-	}
-
 	/**
 	 * Exits on another thread, since shutdown hooks close the server, which waits for
 	 * this one.
@@ -233,32 +232,44 @@ public final class Supervisor implements Agent {
 		return disk == null || disk.allowsOpening();
 	}
 
-	private void reopen() {
+	/** Returns the failure, if there is one. A new engine wakes up this agent again. */
+	private @Nullable Throwable reopen() {
+		this.down = true;
 		logger.info("Reopening the KV server with the same data");
 		try {
 			this.supervised.removeEngine();
 			this.supervised.openEngine();
-			this.down = false;
-			logger.info("The KV server was reopened");
 		}
-		catch (UnsupportedFormatException ex) {
+		catch (Throwable ex) {
+			return ex;
+		}
+		this.down = false;
+		delayNextAttempt();
+		logger.info("The KV server was reopened");
+		return null;
+	}
+
+	private void reportFailedAttempt(Throwable failure) {
+		delayNextAttempt();
+		if (failure instanceof UnsupportedFormatException) {
 			this.planned = false;
 			this.permanent = true;
-			this.reason = String.valueOf(ex.getMessage());
+			this.reason = String.valueOf(failure.getMessage());
 			this.liveness.down();
 			logger.error("The KV server cannot be reopened: {}", this.reason);
 			if (this.action == FailurePolicy.EXIT) {
 				exit(EXIT_CODE);
 			}
 		}
-		catch (Throwable ex) {
-			if (this.topology.recover(ex)) {
-				return;
-			}
-			this.reason = "reopening failed: " + ex;
+		else {
+			this.reason = "reopening failed: " + failure;
 			this.liveness.down();
-			logger.error("The KV server could not be reopened. This is tried again", ex);
+			logger.error("The KV server could not be reopened. This is tried again", failure);
 		}
+	}
+
+	private void delayNextAttempt() {
+		this.idleNanos = PAUSE_MIN_NANOS;
 		this.openedNanos = this.clock.nanoTime();
 		this.pauseNanos = Math.min(PAUSE_MAX_NANOS, Math.max(PAUSE_MIN_NANOS, 2 * this.pauseNanos));
 		this.dueNanos = this.openedNanos + this.pauseNanos;

@@ -2,7 +2,7 @@
  * Keeps a server running: replaces an engine that has failed, and reports whether the
  * server is live.
  * <p>
- * Start reading at {@code Topology}, {@code CurrentEngine} and {@code Supervisor}.
+ * Start reading at {@code CurrentEngine} and {@code Supervisor}.
  * <p>
  * Objects of the application ({@code KvServer}, its {@code KvStore},
  * {@code KvTestControls}, {@code KvGrpcServices}) look up the current engine for each

@@ -54,7 +54,8 @@ public interface Consensus extends AutoCloseable {
 
 	/**
 	 * Whether renewals of leases are entries of the log. Every member then counts the
-	 * time of the leases, and a new leader continues with its own count.
+	 * time of the leases, and a new leader continues with its own count. Checkpoints of
+	 * leases are always written, for the members that start later.
 	 */
 	default boolean logsRenewals() {
 		return false;
@@ -156,14 +157,6 @@ public interface Consensus extends AutoCloseable {
 		/** A member without a connection. */
 		public static final Peer UNCONNECTED = new Peer(false, 0, "");
 
-	}
-
-	/**
-	 * Returns why a log in a database is not followed, while there is no leader. Empty
-	 * for any other log. Any thread.
-	 */
-	default String outage() {
-		return "";
 	}
 
 }

@@ -22,6 +22,7 @@ import dev.kvserver.proto.inspectpb.Viewer;
 import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.StatusReader;
+import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.service.auth.CallerRanges;
 import dev.kvserver.server.internal.service.kv.TrafficReport;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
@@ -83,7 +84,7 @@ final class MemberInspection {
 			.setName(status.name())
 			.setRelease(status.version())
 			.setNowMillis(this.engine.clock().now().toEpochMilli())
-			.setDurable(database != null || this.engine.data().freeSpace() != null)
+			.setDurable(database != null || this.engine.data() instanceof OpenedData.OnDisk)
 			.addAllWarnings(warnings(hasAutopilot))
 			.addAllAlarms(status.alarms())
 			.setMaxTxnOps(this.options.maxTxnOps())

@@ -18,4 +18,10 @@ record InstanceTasks(DatabaseConsensus consensus) implements MemberTasks {
 		return this.consensus.outage();
 	}
 
+	/** An instance that works only lacks a leader while the database is away. */
+	@Override
+	public String outage() {
+		return this.consensus.outage();
+	}
+
 }

@@ -1,6 +1,6 @@
 /**
  * How a server starts from a database, and reloads from it. Start reading at
- * {@code DatabaseTopology}.
+ * {@code DatabaseLogProvider}.
  * <p>
  * Internal: may change in every release.
  */

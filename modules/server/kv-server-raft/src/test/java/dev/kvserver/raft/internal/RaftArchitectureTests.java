@@ -22,7 +22,7 @@ class RaftArchitectureTests {
 		.importPackages("dev.kvserver.raft.internal");
 
 	/** The packages that work with the server. All others only know its log. */
-	private static final String[] OF_SERVER = { "..raft.internal.topology", "..raft.internal.forwarding",
+	private static final String[] OF_SERVER = { "..raft.internal.server", "..raft.internal.forwarding",
 			"..raft.internal.autopilot", "..raft.internal.member", "..raft.internal.port" };
 
 	@Test

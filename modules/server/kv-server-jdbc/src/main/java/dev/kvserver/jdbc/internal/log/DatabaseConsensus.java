@@ -7,10 +7,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.Message;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.jdbc.internal.sql.LogPosition;
@@ -38,6 +34,9 @@ import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The consensus of instances that share a database: the order of the rows in its log. No
@@ -163,12 +162,7 @@ public final class DatabaseConsensus implements Consensus {
 		return this.follower.position();
 	}
 
-	/** Returns why this engine has to be replaced, or an empty string. */
-	public String outdated() {
-		return this.loop.outdated();
-	}
-
-	@Override
+	/** Returns why the log is not followed, while there is no leader. Any thread. */
 	public String outage() {
 		String failure = this.loop.failure();
 		return "The database " + this.log.location()

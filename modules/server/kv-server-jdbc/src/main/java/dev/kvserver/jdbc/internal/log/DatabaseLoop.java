@@ -4,17 +4,15 @@ import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 
 import com.google.common.primitives.Longs;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
 import dev.kvserver.api.Clock;
-import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The thread of the log. Each round is one round trip to the database, which appends all
@@ -81,9 +79,6 @@ final class DatabaseLoop implements Agent {
 	/** Why a round has failed; empty once a row was appended again. */
 	private volatile String failure = "";
 
-	/** Why the state has to be loaded again; empty while the log can be followed. */
-	private volatile String outdated = "";
-
 	private volatile boolean stopped;
 
 	DatabaseLoop(DatabaseLog log, LogFollower follower, Presence presence, DatabaseContact contact,
@@ -111,10 +106,6 @@ final class DatabaseLoop implements Agent {
 
 	String failure() {
 		return this.failure;
-	}
-
-	String outdated() {
-		return this.outdated;
 	}
 
 	/** Ends the rounds, so that another instance leads. Any thread. */
@@ -191,7 +182,7 @@ final class DatabaseLoop implements Agent {
 		}
 		long server = this.table.server();
 		Batch row = this.inDoubt ? row().build() : nextRow(writing, nowNanos);
-		LogTable.Page page = exchange(row);
+		SharedLog.Page page = exchange(row);
 		this.inDoubt = this.table.server() != server;
 		if (this.inDoubt) {
 			return;
@@ -216,7 +207,6 @@ final class DatabaseLoop implements Agent {
 	}
 
 	private void reload() {
-		this.outdated = "it has to load the store from the database again";
 		stop();
 		this.log.reload().run();
 	}
@@ -267,36 +257,36 @@ final class DatabaseLoop implements Agent {
 		return !this.failover.isWaiting() && this.presence.isListed();
 	}
 
-	private LogTable.Page exchange(@Nullable Batch row) throws SQLException {
+	private SharedLog.Page exchange(@Nullable Batch row) throws SQLException {
 		this.caughtUp = false;
 		return (row != null) ? append(this.follower.size().admit(row)) : this.table.read(this.follower.position());
 	}
 
 	/** Whether the log still has the last row that was applied. */
-	private static boolean isFollowing(LogTable.Page page) {
-		return page.outcome() == LogTable.Outcome.COMPLETE || page.outcome() == LogTable.Outcome.PARTIAL;
+	private static boolean isFollowing(SharedLog.Page page) {
+		return page.outcome() == SharedLog.Outcome.COMPLETE || page.outcome() == SharedLog.Outcome.PARTIAL;
 	}
 
 	/**
 	 * Applies a page, or returns {@code false} if it does not follow the applied rows.
 	 */
-	private boolean follow(LogTable.Page page) {
+	private boolean follow(SharedLog.Page page) {
 		if (!isFollowing(page)) {
 			return false;
 		}
 		boolean changed = this.follower.apply(page.rows());
 		long nowNanos = this.clock.nanoTime();
 		this.failover.update(this.table.server(), nowNanos);
-		this.caughtUp = page.outcome() == LogTable.Outcome.COMPLETE;
+		this.caughtUp = page.outcome() == SharedLog.Outcome.COMPLETE;
 		this.changedNanos = changed ? nowNanos : this.changedNanos;
 		this.nextRoundNanos = nowNanos
 				+ Longs.constrainToRange((nowNanos - this.changedNanos) / QUIET_SHARE, POLL_NANOS_MIN, POLL_NANOS_MAX);
 		return true;
 	}
 
-	private LogTable.Page append(Batch row) throws SQLException {
+	private SharedLog.Page append(Batch row) throws SQLException {
 		long begin = Histogram.begin();
-		LogTable.Page page = this.table.append(row, this.follower.position());
+		SharedLog.Page page = this.table.append(row, this.follower.position());
 		this.appends.syncs().end(begin);
 		this.appends.bytes().add(row.getSerializedSize());
 		return page;

@@ -6,7 +6,7 @@ import java.util.Map;
 
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.jdbc.internal.sql.LogPosition;
-import dev.kvserver.jdbc.internal.sql.LogTable;
+import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.jdbc.internal.sql.SnapshotTable;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.databasepb.Instance;
@@ -87,10 +87,10 @@ final class LogFollower {
 	}
 
 	/** Returns whether the rows had more than heartbeats and renewals. */
-	synchronized boolean apply(List<LogTable.Row> rows) {
+	synchronized boolean apply(List<SharedLog.Row> rows) {
 		boolean changed = false;
 		this.consistent = false;
-		for (LogTable.Row row : rows) {
+		for (SharedLog.Row row : rows) {
 			if (!UnknownFields.hasNone(row.batch())) {
 				throw new UnsupportedFormatException(
 						"The log has a row for which " + this.parts.state().format().build() + " is too old.",

@@ -3,7 +3,6 @@ package dev.kvserver.jdbc.internal.log;
 import java.sql.SQLException;
 
 import dev.kvserver.jdbc.internal.sql.LogPosition;
-import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.support.metrics.Counter;
@@ -52,7 +51,7 @@ public final class LossCheck {
 	public void beforeLoad(DatabaseLog log) throws SQLException {
 		LogPosition last = this.position;
 		SharedLog table = log.table();
-		if (last != null && table.read(last).outcome() == LogTable.Outcome.LOST) {
+		if (last != null && table.read(last).outcome() == SharedLog.Outcome.LOST) {
 			lost();
 			LogPosition end = table.last();
 			if (end != null) {

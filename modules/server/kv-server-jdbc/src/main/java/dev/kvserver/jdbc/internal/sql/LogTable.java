@@ -9,10 +9,9 @@ import java.util.List;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.CodedInputStream;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.server.failure.StorageException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The log. A row gets its number under the lock of the only row in {@code kv_store}, so
@@ -170,31 +169,6 @@ public final class LogTable implements SharedLog {
 		return Iterables
 			.getFirst(this.connection.query("SELECT seq, id, total_bytes FROM kv_log ORDER BY seq DESC LIMIT 1",
 					(row) -> new LogPosition(row.getLong(1), row.getLong(2), row.getLong(3))), null);
-	}
-
-	/** How a page relates to the known row and to the end of the log. */
-	public enum Outcome {
-
-		/** The page has all rows that were committed before the query. */
-		COMPLETE,
-
-		/** There can be more rows. */
-		PARTIAL,
-
-		/** The known row was deleted, since a snapshot has replaced it. */
-		DELETED,
-
-		/** The database has gone back to a time before the known row. */
-		LOST
-
-	}
-
-	/** The rows that follow a known one, in their order. */
-	public record Page(Outcome outcome, List<Row> rows) {
-	}
-
-	/** An intact row. */
-	public record Row(LogPosition position, Batch batch) {
 	}
 
 	/** The row that this query has appended, whose payload need not be sent back. */

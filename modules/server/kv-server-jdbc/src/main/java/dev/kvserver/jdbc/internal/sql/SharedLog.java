@@ -1,11 +1,11 @@
 package dev.kvserver.jdbc.internal.sql;
 
 import java.sql.SQLException;
-
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.server.failure.StorageException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows that all instances append and read. {@link LogTable} has them in the database,
@@ -18,7 +18,7 @@ public interface SharedLog {
 	 * of the database lacks them.
 	 * @throws StorageException if a row is damaged or missing
 	 */
-	LogTable.Page read(LogPosition known) throws SQLException;
+	Page read(LogPosition known) throws SQLException;
 
 	/**
 	 * Appends a row, and then reads like {@link #read}. If this returns and
@@ -26,7 +26,7 @@ public interface SharedLog {
 	 * durable as the database promises. Another server appends nothing. After an
 	 * exception, the row may be missing, on its way, or visible without being durable.
 	 */
-	LogTable.Page append(Batch batch, LogPosition known) throws SQLException;
+	Page append(Batch batch, LogPosition known) throws SQLException;
 
 	/** Returns the row with the highest number, {@code null} if the log is empty. */
 	@Nullable LogPosition last() throws SQLException;
@@ -39,5 +39,30 @@ public interface SharedLog {
 	 * promised durability. Does not block.
 	 */
 	boolean waitsForStandby();
+
+	/** How a page relates to the known row and to the end of the log. */
+	enum Outcome {
+
+		/** The page has all rows that were committed before the query. */
+		COMPLETE,
+
+		/** There can be more rows. */
+		PARTIAL,
+
+		/** The known row was deleted, since a snapshot has replaced it. */
+		DELETED,
+
+		/** The database has gone back to a time before the known row. */
+		LOST
+
+	}
+
+	/** The rows that follow a known one, in their order. */
+	record Page(Outcome outcome, List<Row> rows) {
+	}
+
+	/** An intact row. */
+	record Row(LogPosition position, Batch batch) {
+	}
 
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import dev.kvserver.jdbc.internal.sql.LogPosition;
-import dev.kvserver.jdbc.internal.sql.LogTable;
 import dev.kvserver.jdbc.internal.sql.SharedLog;
 import dev.kvserver.proto.databasepb.Batch;
 import dev.kvserver.proto.databasepb.LogCheckpoint;
@@ -29,8 +28,8 @@ final class SimulatedDatabase {
 
 	private final SplittableRandom random;
 
-	private final List<LogTable.Row> rows = new ArrayList<>(
-			List.of(new LogTable.Row(FIRST_ROW, Batch.getDefaultInstance())));
+	private final List<SharedLog.Row> rows = new ArrayList<>(
+			List.of(new SharedLog.Row(FIRST_ROW, Batch.getDefaultInstance())));
 
 	/** The number of rows that the standby has. */
 	private int durableRows = 1;
@@ -101,19 +100,19 @@ final class SimulatedDatabase {
 
 	private void commit(Batch batch, long expectedServer, boolean replicated) {
 		if (expectedServer == this.server) {
-			this.rows.add(new LogTable.Row(new LogPosition(this.rows.size() + 1L, ++this.lastId, 0), batch));
+			this.rows.add(new SharedLog.Row(new LogPosition(this.rows.size() + 1L, ++this.lastId, 0), batch));
 			if (replicated && this.condition != Condition.NO_STANDBY) {
 				this.durableRows = this.rows.size();
 			}
 		}
 	}
 
-	private LogTable.Page select(LogPosition known) {
+	private SharedLog.Page select(LogPosition known) {
 		if (!contains(known)) {
-			return new LogTable.Page(LogTable.Outcome.LOST, List.of());
+			return new SharedLog.Page(SharedLog.Outcome.LOST, List.of());
 		}
 		int end = Math.min(this.rows.size(), (int) known.seq() + PAGE_ROWS);
-		return new LogTable.Page((end == this.rows.size()) ? LogTable.Outcome.COMPLETE : LogTable.Outcome.PARTIAL,
+		return new SharedLog.Page((end == this.rows.size()) ? SharedLog.Outcome.COMPLETE : SharedLog.Outcome.PARTIAL,
 				List.copyOf(this.rows.subList((int) known.seq(), end)));
 	}
 
@@ -176,13 +175,13 @@ final class SimulatedDatabase {
 		}
 
 		@Override
-		public LogTable.Page read(LogPosition known) throws SQLException {
+		public SharedLog.Page read(LogPosition known) throws SQLException {
 			send();
 			return answer(known);
 		}
 
 		@Override
-		public LogTable.Page append(Batch batch, LogPosition known) throws SQLException {
+		public SharedLog.Page append(Batch batch, LogPosition known) throws SQLException {
 			send();
 			insert(this.client, batch, this.answering);
 			return answer(known);
@@ -210,9 +209,9 @@ final class SimulatedDatabase {
 		}
 
 		/** Other commits can come between an append and its query. */
-		private LogTable.Page answer(LogPosition known) {
+		private SharedLog.Page answer(LogPosition known) {
 			this.client.block(SimulatedDatabase.this.random.nextInt(4));
-			LogTable.Page page = select(known);
+			SharedLog.Page page = select(known);
 			this.answering = SimulatedDatabase.this.server;
 			this.client.crossNetwork();
 			return page;

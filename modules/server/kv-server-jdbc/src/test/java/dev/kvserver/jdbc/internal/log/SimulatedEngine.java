@@ -4,20 +4,17 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-import com.google.common.base.Throwables;
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.jdbc.internal.sql.SnapshotTable;
 import dev.kvserver.proto.databasepb.SnapshotHeader;
 import dev.kvserver.server.internal.engine.membership.LeaderAgent;
 import dev.kvserver.server.internal.engine.membership.LeaderTerm;
-import dev.kvserver.server.internal.engine.membership.MemberTasks;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
-import dev.kvserver.server.internal.engine.startup.DataStart;
-import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.compact.RevisionTimes;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
@@ -25,7 +22,6 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
-import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -46,20 +42,19 @@ final class SimulatedEngine {
 
 	private final Agent timers;
 
-	/** Replays the log and joins, like {@code DatabaseLogSource}. Blocks. */
+	/** Replays the log and joins, like {@code DatabaseLogProvider}. Blocks. */
 	SimulatedEngine(DatabaseLog log, LossCheck losses, Scheduler scheduler) throws SQLException {
-		KvServerOptions options = KvServerOptions.builder().clock(log.clock()).leaseCheckpoint(true).build();
+		KvServerOptions options = KvServerOptions.builder().clock(log.clock()).build();
 		MemoryStorage storage = new MemoryStorage();
 		HeapQuota heap = new HeapQuota(1 << 26);
-		OpenedData data = new OpenedData(storage, null, new MemberIdentity(1, log.memberId()),
-				new FormatLevel(storage, Build.CURRENT), null, null, null, DataStart.of(options));
+		OpenedData data = OpenedData.inMemory(storage, new MemberIdentity(1, log.memberId()), Build.CURRENT);
 		this.state = ReplicatedState.load(storage, data.format(),
 				MvccStore.open(storage, new MvccOptions(heap.bytesMax(), 1_000), Runnable::run, null),
 				new Lessor(2, true), Membership.load(storage, log.memberId(), List.of(), options.version()),
 				new AuthStore(TokenProvider.of(options.auth(), 1 << 20, () -> 0), false));
 		ConsensusParts parts = new ConsensusParts(options, data, this.state,
-				new ApplyLoop(this.state, 1, log.memberId()), heap, DiskOptions.DEFAULT, MemberTasks.NONE, scheduler,
-				Throwables::throwIfUnchecked);
+				new ApplyLoop(this.state, 1, log.memberId()), heap, scheduler, new RevisionTimes(log.clock(), null, 1),
+				null);
 		this.consensus = new DatabaseConsensus(parts, log, new SnapshotTable.Snapshot(1, SimulatedDatabase.FIRST_ROW,
 				SnapshotHeader.getDefaultInstance(), Duration.ZERO));
 		losses.beforeLoad(log);

@@ -5,12 +5,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import com.zaxxer.hikari.HikariDataSource;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.Scheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A process that can be slow, paused or killed. It replaces an engine that is outdated.
@@ -34,6 +33,8 @@ final class SimulatedInstance {
 	private long pausedUntilMillis;
 
 	private boolean idle;
+
+	private boolean outdated;
 
 	private boolean alive = true;
 
@@ -64,16 +65,17 @@ final class SimulatedInstance {
 
 	/** Only snapshots would use the JDBC connection, and none are written. */
 	private DatabaseLog connect(SimulatedDatabase database) {
+		this.outdated = false;
 		DatabaseConnection unused = new DatabaseConnection(JdbcDatabase.builder(unusedPool()).build(), 1,
 				this.metrics.statements());
 		return new DatabaseLog(this.id, unused, database.new LogConnection(this), this.time, this.metrics,
-				this::wakeUp);
+				() -> this.outdated = true);
 	}
 
 	private void follow(SimulatedEngine opened) {
 		this.engine = opened;
 		DatabaseConsensus consensus = opened.consensus();
-		while (consensus.outdated().isEmpty()) {
+		while (!this.outdated) {
 			if (work(consensus.loop()) == 0) {
 				this.idle = true;
 				block(1 + TimeUnit.NANOSECONDS.toMillis(consensus.loop().idleNanos()));

@@ -160,16 +160,16 @@ public final class Autopilot implements AutoCloseable {
 		else {
 			this.lifecycle.act(this.rounds.poll(false));
 		}
-		requireSupport();
-		this.thread.start();
-	}
-
-	/** Throws an exception if this build does not support the leader's format level. */
-	public void requireSupport() {
 		UnsupportedFormatException refusal = this.unsupported;
 		if (refusal != null) {
 			throw refusal;
 		}
+		this.thread.start();
+	}
+
+	/** Returns the refusal if this build does not support the leader's format level. */
+	public @Nullable UnsupportedFormatException unsupported() {
+		return this.unsupported;
 	}
 
 	private void enter() {

@@ -6,16 +6,12 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.RaftProvider;
 import dev.kvserver.raft.internal.files.DirectoryState;
-import dev.kvserver.raft.internal.files.HistoryFile;
 import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.raft.internal.files.ProgressFiles;
 import dev.kvserver.raft.internal.snapshot.ReceivedSnapshot;
 import dev.kvserver.raft.internal.snapshot.SavedState;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
-import dev.kvserver.server.internal.replication.apply.EpochStore;
-import dev.kvserver.server.internal.replication.log.Log;
-import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
@@ -42,10 +38,6 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 	private final DirectoryState found;
 
 	private final MemberStart decision;
-
-	private @Nullable ProgressFiles progress;
-
-	private @Nullable HistoryFile history;
 
 	MemberDirectoryOpener(DirectoryOpener.Context context, PeerOptions peers, boolean force) {
 		super(context);
@@ -131,44 +123,9 @@ final class MemberDirectoryOpener extends DirectoryOpener {
 		return (prepared != null) ? prepared : new RestoredCluster(self, members);
 	}
 
-	/** Only a single server that becomes a member has a log of its own. */
-	@Override
-	protected @Nullable Log openLog(DataDirectory directory, Storage storage, boolean withoutLog) {
-		if (!directory.isFresh() && !this.found.isOfMember()) {
-			return super.openLog(directory, storage, withoutLog);
-		}
-		// Marks the data as that of a member of a cluster.
-		this.disk.createDirectories(this.files.layout().consensus());
-		return null;
-	}
-
-	@Override
-	protected void opened(DataDirectory directory) {
-		this.progress = this.closer.add(ProgressFiles.of(directory, this.files.layout(),
-				ReceivedSnapshot.find(directory.snapshotDirectory()) != null));
-		if (this.peers.autopilot() == null) {
-			super.opened(directory);
-			return;
-		}
-		this.history = this.closer
-			.add(new HistoryFile(this.disk, this.files.layout().path(DataFile.HISTORY), this.options.clock()));
-	}
-
-	/** Returns what the member has promised, once the directory is open. */
-	ProgressFiles progress() {
-		return requireNonNull(this.progress);
-	}
-
-	/** Records the applied writes from now on, if the autopilot needs that. */
-	void record(EpochStore epochs) {
-		if (this.history != null) {
-			epochs.reportTo(this.history::write);
-		}
-	}
-
-	/** Returns the recorded writes, also those before this start. Any thread. */
-	EpochHistory acknowledged() {
-		return (this.history != null) ? this.history.history() : EpochHistory.BLANK;
+	/** Whether this is the directory of a single server that becomes a member. */
+	boolean hasOwnLog(DataDirectory directory) {
+		return !directory.isFresh() && !this.found.isOfMember();
 	}
 
 }

@@ -10,8 +10,8 @@ import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.membershippb.Attributes;
 import dev.kvserver.proto.membershippb.ClusterMemberAttrSetRequest;
 import dev.kvserver.proto.membershippb.ClusterVersionSetRequest;
-import dev.kvserver.server.internal.engine.membership.LeaderTerm;
 import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -35,7 +35,7 @@ public final class MemberEntries implements Agent {
 
 	private final Membership membership;
 
-	private final LeaderTerm term;
+	private final Leadership leadership;
 
 	private final Proposer proposer;
 
@@ -52,13 +52,13 @@ public final class MemberEntries implements Agent {
 	 * Creates the agent.
 	 * @param options the options of this member
 	 * @param membership the members
-	 * @param term the term in which this member is the leader
+	 * @param leadership says whether this member leads
 	 * @param proposer proposes the entries
 	 */
-	public MemberEntries(KvServerOptions options, Membership membership, LeaderTerm term, Proposer proposer) {
+	public MemberEntries(KvServerOptions options, Membership membership, Leadership leadership, Proposer proposer) {
 		this.options = options;
 		this.membership = membership;
-		this.term = term;
+		this.leadership = leadership;
 		this.proposer = proposer;
 		this.clock = options.clock();
 		this.clientUrls = options.advertisedUrls();
@@ -94,11 +94,11 @@ public final class MemberEntries implements Agent {
 
 	private List<InternalRaftRequest> due() {
 		if (!this.membership.isBootstrapped()) {
-			return this.term.isLeading() ? bootstrapEntries() : List.of();
+			return this.leadership.isLeading() ? bootstrapEntries() : List.of();
 		}
 		List<Long> abandoned = this.membership.abandoned();
 		if (!abandoned.isEmpty()) {
-			return this.term.isLeading() ? removals(abandoned) : List.of();
+			return this.leadership.isLeading() ? removals(abandoned) : List.of();
 		}
 		Member self = this.membership.member(this.membership.memberId());
 		Attributes own = Attributes.newBuilder().setName(this.options.name()).addAllClientUrls(this.clientUrls).build();

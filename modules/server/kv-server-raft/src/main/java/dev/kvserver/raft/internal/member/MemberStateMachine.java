@@ -12,6 +12,7 @@ import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.engine.LogContext;
 import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -51,13 +52,13 @@ final class MemberStateMachine implements StateMachine, Agent {
 	 */
 	private boolean inconsistent;
 
-	MemberStateMachine(ConsensusParts parts, Supplier<EpochHistory> acknowledged) {
+	MemberStateMachine(LogContext context, ConsensusParts parts, Supplier<EpochHistory> acknowledged) {
 		this.state = parts.state();
 		this.storage = parts.data().storage();
 		this.acknowledged = acknowledged;
 		this.apply = parts.apply();
-		this.leaderCalls = parts.leaderCalls();
-		this.onFailure = parts.onFailure();
+		this.leaderCalls = context.leaderCalls();
+		this.onFailure = context::fail;
 	}
 
 	@Override

@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.HashKVResponse;
@@ -17,6 +17,7 @@ import dev.kvserver.proto.replicapb.MayStartRequest;
 import dev.kvserver.raft.internal.MemberLists;
 import dev.kvserver.raft.internal.RaftConsensus;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
+import dev.kvserver.server.internal.engine.startup.ConsensusParts;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -28,7 +29,10 @@ import dev.kvserver.server.options.PeerOptions;
 /** The work of a member of a Raft cluster, beyond that of a single server. */
 public final class RaftTasks implements MemberTasks {
 
-	private final MemberTasks.Context context;
+	/** How the message of an outage begins. */
+	public static final String NO_MAJORITY = "No majority of the cluster is available: ";
+
+	private final ConsensusParts parts;
 
 	private final RaftConsensus consensus;
 
@@ -45,16 +49,17 @@ public final class RaftTasks implements MemberTasks {
 
 	private final MemberEntries entries;
 
-	RaftTasks(MemberTasks.Context context, RaftConsensus consensus, PeerOptions peers, AgentRunner remover) {
-		ReplicatedState state = context.state();
-		this.context = context;
+	RaftTasks(ConsensusParts parts, RaftConsensus consensus, PeerOptions peers, AgentRunner remover, Executor jobs) {
+		ReplicatedState state = parts.state();
+		this.parts = parts;
 		this.consensus = consensus;
 		this.peers = peers;
 		this.remover = remover;
 		this.membership = state.membership();
-		this.clock = context.options().clock();
-		this.hashes = new HashComparison(state.store(), state.alarms(), consensus.proposer(), context.jobs());
-		this.entries = new MemberEntries(context.options(), this.membership, context.term(), consensus.proposer());
+		this.clock = parts.options().clock();
+		this.hashes = new HashComparison(state.store(), state.alarms(), consensus.proposer(), jobs);
+		this.entries = new MemberEntries(parts.options(), this.membership, consensus.leadership(),
+				consensus.proposer());
 		this.membership.onChange(consensus::membersChanged);
 	}
 
@@ -62,9 +67,9 @@ public final class RaftTasks implements MemberTasks {
 	public void start() {
 		this.remover.start();
 		if (CorruptionCheck.isEnabled(this.peers)) {
-			AgentRunner check = this.context.scheduler()
+			AgentRunner check = this.parts.scheduler()
 				.blocking("kv-corrupt-check", new CorruptionCheck(this.peers, this.consensus,
-						this.context.state().store(), this.membership.memberId(), this.clock));
+						this.parts.state().store(), this.membership.memberId(), this.clock));
 			this.consensus.leadership().onChange(check::wakeUp);
 			check.start();
 		}
@@ -126,7 +131,7 @@ public final class RaftTasks implements MemberTasks {
 	/** Names the members that are not connected, with the reasons. */
 	@Override
 	public String missingLeader() {
-		String unconnected = String.join(", ", unconnected(this.consensus, this.membership, this.membership.members()));
+		String unconnected = String.join(", ", unconnected(this.membership.members()));
 		boolean first = this.consensus.leadership().term() == 0;
 		return "The cluster has no leader. " + (first ? newCluster() : "A majority of the members must be running")
 				+ (unconnected.isEmpty() ? "" : ". Waiting for " + unconnected);
@@ -139,25 +144,25 @@ public final class RaftTasks implements MemberTasks {
 				: "A new cluster forms when all of its initial members are running";
 	}
 
-	/**
-	 * Returns the voters that are not connected, with the reasons, if the others are too
-	 * few to elect a leader; otherwise an empty text. Any thread.
-	 */
-	public static String missingMajority(RaftConsensus consensus, Membership membership) {
+	/** Names the voters that are not connected, if the others are too few to elect. */
+	@Override
+	public String outage() {
 		// An added member has no name until it has run, and does not enlarge the
 		// majority.
-		List<Member> voters = MemberLists.voters(membership.members()).stream().filter(MemberLists::hasRun).toList();
-		List<String> missing = unconnected(consensus, membership, voters);
-		return (!missing.isEmpty() && 2 * missing.size() >= voters.size()) ? "waiting for " + String.join(", ", missing)
-				: "";
+		List<Member> voters = MemberLists.voters(this.membership.members())
+			.stream()
+			.filter(MemberLists::hasRun)
+			.toList();
+		List<String> missing = unconnected(voters);
+		return (!missing.isEmpty() && 2 * missing.size() >= voters.size())
+				? NO_MAJORITY + "waiting for " + String.join(", ", missing) : "";
 	}
 
-	private static List<String> unconnected(RaftConsensus consensus, Membership membership,
-			Collection<Member> members) {
+	private List<String> unconnected(Collection<Member> members) {
 		return members.stream()
-			.filter((member) -> member.getID() != membership.memberId())
-			.filter((member) -> !consensus.failure(member.getID()).isEmpty())
-			.map((member) -> describe(member, consensus.failure(member.getID())))
+			.filter((member) -> member.getID() != this.membership.memberId())
+			.filter((member) -> !this.consensus.failure(member.getID()).isEmpty())
+			.map((member) -> describe(member, this.consensus.failure(member.getID())))
 			.toList();
 	}
 

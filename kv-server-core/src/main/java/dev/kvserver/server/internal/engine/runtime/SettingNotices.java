@@ -1,4 +1,4 @@
-package dev.kvserver.server.internal.engine.supervision;
+package dev.kvserver.server.internal.engine.runtime;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 import dev.kvserver.proto.replicapb.Epochs;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
+import dev.kvserver.server.internal.engine.supervision.Supervisor;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.store.storage.FormatLevel;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -32,6 +34,8 @@ final class SettingNotices implements Agent {
 
 	private final CurrentEngine server;
 
+	private final StatusSource status;
+
 	private final long beginNanos = System.nanoTime();
 
 	/** They are kept, since an application can start its log later than the server. */
@@ -42,16 +46,17 @@ final class SettingNotices implements Agent {
 	/** Whether the start has ended, so that later changes are not blamed on a setting. */
 	private boolean done;
 
-	SettingNotices(CurrentEngine server) {
+	SettingNotices(CurrentEngine server, StatusSource status) {
 		this.server = server;
+		this.status = status;
 	}
 
 	@Override
 	public int doWork() {
 		Engine engine = this.server.get();
-		KvClusterStatus cluster = this.server.topology().cluster();
+		KvClusterStatus cluster = this.status.cluster();
 		if (!this.done) {
-			String reason = this.server.health().reason();
+			String reason = this.status.health().reason();
 			boolean refused = (cluster != null) ? cluster.decisionNeeded() : engine != null && engine.isRefused();
 			this.done = reason.isEmpty()
 					&& (cluster == null || cluster.complete() || System.nanoTime() - this.beginNanos > PATIENCE_NANOS);
@@ -94,7 +99,7 @@ final class SettingNotices implements Agent {
 						+ ". Change that with 'etcdctl member add' or 'remove'");
 		add(peers != null && autopilot && peers.forceNewCluster(), "'forceNewCluster'",
 				"the autopilot needs 'forcedMember'");
-		add(options.store().restore() != null && engine.data().start().restore() == null,
+		add(options.store().restore() != null && engine.dataStart().restore() == null,
 				"'kv.server.store.restore-from' (etcd: --restore-from)", "there is data already. Remove the setting");
 		int limit = options.maxFormatLevel();
 		FormatLevel format = engine.data().format();

@@ -1,12 +1,9 @@
-package dev.kvserver.raft.internal.topology;
+package dev.kvserver.raft.internal.server;
 
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.engine.StatusReader;
@@ -14,6 +11,8 @@ import dev.kvserver.server.internal.engine.supervision.Supervisor;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.PeerOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Logs that a cluster without autopilot has had two voters for a while. Its size is not

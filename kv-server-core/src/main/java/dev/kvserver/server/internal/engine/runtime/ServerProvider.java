@@ -1,26 +1,28 @@
-package dev.kvserver.server.internal.engine.supervision;
+package dev.kvserver.server.internal.engine.runtime;
 
 import java.util.Optional;
 import java.util.ServiceLoader;
 
+import dev.kvserver.server.internal.engine.LogProvider;
+import dev.kvserver.server.internal.engine.OwnLog;
 import dev.kvserver.server.internal.shared.failure.MissingLibraryException;
 import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the {@link Topology} of a server that shares its data with others. It is found
- * by {@link ServiceLoader}, and implemented by the modules {@code kv-server-raft} and
+ * Starts a server on the {@link LogProvider log} that its options select. It is found by
+ * {@link ServiceLoader}, and implemented by the modules {@code kv-server-raft} and
  * {@code kv-server-jdbc}.
  */
-public interface TopologyProvider {
+public interface ServerProvider {
 
 	/**
 	 * Returns the provider on the class path for a database, or for servers that reach
 	 * each other if there is none.
 	 */
-	static Optional<TopologyProvider> find(@Nullable KvDatabase database) {
-		return ServiceLoader.load(TopologyProvider.class, TopologyProvider.class.getClassLoader())
+	static Optional<ServerProvider> find(@Nullable KvDatabase database) {
+		return ServiceLoader.load(ServerProvider.class, ServerProvider.class.getClassLoader())
 			.stream()
 			.map(ServiceLoader.Provider::get)
 			.filter((provider) -> provider.supports(database))
@@ -31,10 +33,10 @@ public interface TopologyProvider {
 	 * Chooses the way to run by the options.
 	 * @throws MissingLibraryException if it needs a module that is missing
 	 */
-	static TopologyProvider of(KvServerOptions options) {
+	static ServerProvider of(KvServerOptions options) {
 		KvDatabase database = options.store().database();
 		if (database == null && !options.cluster().hasPeers()) {
-			return SingleServer::new;
+			return (context) -> context.start(OwnLog.INSTANCE);
 		}
 		return find(database)
 			.orElseThrow((database != null) ? MissingLibraryException::ofDatabase : MissingLibraryException::ofCluster);
@@ -46,9 +48,9 @@ public interface TopologyProvider {
 	}
 
 	/**
-	 * Creates the topology, which can open ports, but no engine yet. Blocks.
-	 * @param server provides the options, and opens engines later
+	 * Opens the first engine, if the server should have one. Called once. Blocks, but
+	 * does not wait for other servers to elect a leader.
 	 */
-	Topology create(CurrentEngine server);
+	StartedServer start(ServerContext context);
 
 }

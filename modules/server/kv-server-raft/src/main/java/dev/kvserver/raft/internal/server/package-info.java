@@ -2,7 +2,7 @@
  * The ways to run with a peer port: a single server that can grow, a member of a cluster
  * that clients change, and a replica with the autopilot.
  * <p>
- * Start reading at {@code RaftTopologyProvider} and {@code PeerTopology}.
+ * Start reading at {@code RaftServerProvider}.
  * <p>
  * The core's {@code MajorityMonitor} decides that the majority is lost, from the
  * connections of the member or the polls of the autopilot. It only fails the calls of
@@ -12,6 +12,6 @@
  * Internal: may change in every release.
  */
 @NullMarked
-package dev.kvserver.raft.internal.topology;
+package dev.kvserver.raft.internal.server;
 
 import org.jspecify.annotations.NullMarked;

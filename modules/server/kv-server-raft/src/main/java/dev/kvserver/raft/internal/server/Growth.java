@@ -1,27 +1,30 @@
-package dev.kvserver.raft.internal.topology;
-
-import org.slf4j.Logger;
+package dev.kvserver.raft.internal.server;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.raft.internal.RaftProvider;
-import dev.kvserver.raft.internal.member.RaftLogSource;
+import dev.kvserver.raft.internal.member.RaftLogProvider;
 import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.engine.startup.LogSource;
-import dev.kvserver.server.internal.engine.startup.OwnLog;
-import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
+import dev.kvserver.server.internal.engine.LogProvider;
+import dev.kvserver.server.internal.engine.runtime.ServerContext;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.options.KvServerOptions;
+import org.slf4j.Logger;
 
 import static java.util.Objects.requireNonNull;
 
 /**
- * A single server with a peer port. If its options allow that, it becomes the first
- * member of a cluster when another one joins.
+ * Turns a single server into the first member of a cluster when another one joins, if its
+ * options allow that. Runs on the thread that replaces engines.
  */
-final class GrowingServer extends PeerTopology {
+final class Growth implements Agent {
 
-	private static final Logger logger = LimitedLogger.withoutLimits(GrowingServer.class);
+	private static final Logger logger = LimitedLogger.withoutLimits(Growth.class);
+
+	private final ServerContext server;
+
+	private final RaftProvider raft;
 
 	private final boolean mayGrow;
 
@@ -30,8 +33,9 @@ final class GrowingServer extends PeerTopology {
 
 	private volatile boolean grown;
 
-	GrowingServer(CurrentEngine server, RaftProvider raft) {
-		super(server, raft);
+	Growth(ServerContext server, RaftProvider raft) {
+		this.server = server;
+		this.raft = raft;
 		KvServerOptions options = server.options();
 		boolean wanted = options.cluster().growth() != null;
 		this.mayGrow = wanted && options.port().maxRequestBytes() <= raft.requestBytesMax();
@@ -41,23 +45,11 @@ final class GrowingServer extends PeerTopology {
 		}
 	}
 
-	@Override
-	public KvServerOptions options(KvServerOptions configured) {
-		return this.grown ? configured.toBuilder().cluster(configured.cluster().grown()).build() : configured;
-	}
-
-	@Override
-	public LogSource log() {
-		return this.grown ? new RaftLogSource(this.raft, requireNonNull(this.server.options().cluster().growth()))
-				: OwnLog.INSTANCE;
-	}
-
 	/**
 	 * Before an added member joins, it requests the latest list of members. It gets none
 	 * from a single server, and tries again. Until then, the server does not have to be
 	 * reopened.
 	 */
-	@Override
 	ReadBarrier beforeListingMembers(Engine engine) {
 		boolean expectsOthers = this.mayGrow && !this.grown && !engine.membership().others().isEmpty();
 		return expectsOthers ? new ReadBarrier(this::join) : engine.barrier();
@@ -65,19 +57,33 @@ final class GrowingServer extends PeerTopology {
 
 	private void join(ReadBarrier.Reader reader) {
 		this.joined = true;
-		this.server.wakeUp();
+		this.server.engine().wakeUp();
 		reader.failed(EtcdError.NO_LEADER.exception());
 	}
 
 	@Override
-	public String prepareReplacement() throws InterruptedException {
-		if (!this.joined || this.grown) {
-			return "";
+	public int doWork() {
+		Engine engine = this.server.engine().get();
+		if (!this.joined || this.grown || engine == null || !engine.isUp()) {
+			return 0;
 		}
 		logger.info("Another member joins. This server becomes the first member of a cluster");
-		this.server.dependents().drain();
+		try {
+			this.server.ports().drainUntilReopened();
+		}
+		catch (InterruptedException ex) {
+			// The server is being closed.
+			Thread.currentThread().interrupt();
+			return 0;
+		}
 		this.grown = true;
-		return "another member joins";
+		LogProvider log = new RaftLogProvider(this.raft, requireNonNull(this.server.options().cluster().growth()));
+		this.server.engine().changeLog(log, Growth::asMember, "another member joins");
+		return 1;
+	}
+
+	private static KvServerOptions asMember(KvServerOptions configured) {
+		return configured.toBuilder().cluster(configured.cluster().grown()).build();
 	}
 
 }

@@ -1,14 +1,13 @@
-package dev.kvserver.raft.internal.topology;
+package dev.kvserver.raft.internal.server;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Logs why a member of a cluster has no leader, at increasing intervals while this is the

@@ -1,4 +1,4 @@
-package dev.kvserver.raft.internal.topology;
+package dev.kvserver.raft.internal.server;
 
 import java.util.Collections;
 import java.util.List;

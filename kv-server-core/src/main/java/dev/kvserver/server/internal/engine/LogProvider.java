@@ -1,0 +1,20 @@
+package dev.kvserver.server.internal.engine;
+
+/**
+ * Provides the log of a server: its own ({@link OwnLog}), or one that it shares with
+ * other servers. The test class {@code LogContract} states what each log has to
+ * guarantee.
+ */
+@FunctionalInterface
+public interface LogProvider {
+
+	/**
+	 * Opens the data, {@linkplain LogContext#load loads} the state from it, and opens the
+	 * consensus that continues this state. Called for each engine of a server, after the
+	 * previous one was closed. May block.
+	 * @param context what the engine offers to its log
+	 * @return the log, which applies no new entries before its consensus is started
+	 */
+	OpenedLog open(LogContext context);
+
+}

@@ -1,0 +1,106 @@
+package dev.kvserver.jdbc.internal;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.util.List;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.jdbc.JdbcDatabase;
+import dev.kvserver.jdbc.internal.log.DatabaseConsensus;
+import dev.kvserver.jdbc.internal.log.DatabaseLog;
+import dev.kvserver.jdbc.internal.log.DatabaseMetrics;
+import dev.kvserver.jdbc.internal.log.LossCheck;
+import dev.kvserver.jdbc.internal.sql.DatabaseConnection;
+import dev.kvserver.jdbc.internal.sql.LogTable;
+import dev.kvserver.jdbc.internal.sql.SnapshotTable;
+import dev.kvserver.server.internal.engine.LogContext;
+import dev.kvserver.server.internal.engine.LogProvider;
+import dev.kvserver.server.internal.engine.OpenedLog;
+import dev.kvserver.server.internal.engine.SpaceAuthority;
+import dev.kvserver.server.internal.engine.startup.ConsensusParts;
+import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.shared.backup.EpochHistory;
+import dev.kvserver.server.internal.store.storage.FormatLevel;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log of an instance that shares a database with any number of others. The instance
+ * has no data of its own: each engine loads the newest snapshot and the rows after it,
+ * and is replaced if it can no longer follow the log. The member id is random, and lasts
+ * as long as the server.
+ */
+final class DatabaseLogProvider implements LogProvider {
+
+	private static final Logger logger = LoggerFactory.getLogger(DatabaseLogProvider.class);
+
+	private final long memberId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+
+	private final JdbcDatabase database;
+
+	private final DatabaseMetrics metrics;
+
+	private final LossCheck losses;
+
+	DatabaseLogProvider(JdbcDatabase database, DatabaseMetrics metrics) {
+		this.database = database;
+		this.metrics = metrics;
+		this.losses = new LossCheck(metrics.losses());
+	}
+
+	@Override
+	public OpenedLog open(LogContext context) {
+		DatabaseConnection connection = new DatabaseConnection(this.database, DatabaseLog.TIMEOUT_SECONDS,
+				this.metrics.statements());
+		DatabaseLog log = new DatabaseLog(this.memberId, connection, new LogTable(connection), Clock.system(),
+				this.metrics, () -> context.reopen("it has to load the store from the database again"));
+		try {
+			return load(context, log);
+		}
+		catch (SQLException ex) {
+			throw connection.unusable(ex);
+		}
+	}
+
+	private OpenedLog load(LogContext context, DatabaseLog log) throws SQLException {
+		Build build = context.disk().build();
+		StoreLoader loader = new StoreLoader(context.options(), build, log.connection());
+		long clusterId = this.losses.hasServed() ? loader.reopen() : loader.open(context.start().restore());
+		this.losses.beforeLoad(log);
+		MemoryStorage storage = context.closer().add(new MemoryStorage());
+		SnapshotTable.Snapshot snapshot = loader.load(storage);
+		OpenedData data = OpenedData.inMemory(storage, new MemberIdentity(clusterId, this.memberId), build);
+		// The log lists the instances, so the store has none.
+		Membership members = Membership.load(storage, this.memberId, List.of(), context.options().version());
+		ConsensusParts parts = context.load(data, members);
+		DatabaseConsensus consensus = new DatabaseConsensus(parts, log, snapshot);
+		consensus.replay();
+		// A newer release must not write entries that the other instances cannot read.
+		build.requireSupport("The store in " + this.database.location(), FormatLevel.read(storage), "");
+		long revision = parts.state().store().view().revision();
+		consensus.join(Math.max(this.database.minRevision(), this.losses.afterReplay(history(parts))));
+		logMinRevision(revision, this.database.minRevision());
+		// The engine closes the consensus first, so this sees the last row.
+		context.closer().add(() -> this.losses.remember(consensus.position(), history(parts)));
+		return new OpenedLog(parts, consensus, new InstanceTasks(consensus), SpaceAuthority.NOBODY);
+	}
+
+	private static EpochHistory history(ConsensusParts parts) {
+		return parts.state().epochs().published().history();
+	}
+
+	private static void logMinRevision(long found, long minRevision) {
+		if (found < minRevision) {
+			logger.info("'min-revision' has raised the revision from {} to {}, and compacted the history", found,
+					minRevision);
+		}
+		else if (minRevision != 0) {
+			logger.info("'min-revision' {} has no effect, since the store is at revision {}", minRevision, found);
+		}
+	}
+
+}
