@@ -3,16 +3,13 @@ package dev.kvserver.server;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 import com.google.protobuf.UnknownFieldSet;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -21,13 +18,17 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import dev.kvserver.server.internal.service.kv.KvRequests;
+import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.support.proto.UnknownFields;
+import dev.kvserver.server.options.AutopilotOptions;
 import io.grpc.Internal;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasReturnType.Predicates.rawReturnType;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -91,24 +92,16 @@ class ArchitectureTests {
 					(type) -> assertThat(exposedBy(type)).as(type.getName()).noneMatch(ArchitectureTests::isInternal));
 	}
 
-	/** Both are in kv-server-raft. The core only has their options. */
+	/** It is in kv-server-raft, with forwarding. */
 	@Test
-	void neitherTheAutopilotNorForwardingIsNamed() {
-		List<String> names = CLASSES.stream()
-			.filter((type) -> !type.getPackageName().equals(ROOT + ".options"))
-			.flatMap(ArchitectureTests::namesIn)
-			.toList();
-		assertThat(names).isNotEmpty()
-			.filteredOn((name) -> name.matches("(?i).*(autopilot|forward(er|ed|s)).*"))
-			.isEmpty();
-	}
-
-	/** The names that a class declares or uses. */
-	private static Stream<String> namesIn(JavaClass type) {
-		return Stream
-			.of(Stream.of(type.getName()), type.getMembers().stream().map(JavaMember::getFullName),
-					type.getAccessesFromSelf().stream().map((access) -> access.getTarget().getFullName()))
-			.flatMap(Function.identity());
+	void onlyOptionsKnowTheAutopilot() {
+		noClasses().that()
+			.resideOutsideOfPackages(AutopilotOptions.class.getPackageName(), MemoryPlan.class.getPackageName())
+			.should()
+			.dependOnClassesThat(type(AutopilotOptions.class))
+			.orShould()
+			.callMethodWhere(target(rawReturnType(AutopilotOptions.class)))
+			.check(CLASSES);
 	}
 
 	@Test

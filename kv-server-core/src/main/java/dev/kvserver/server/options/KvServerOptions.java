@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress.Serves;
 import org.jspecify.annotations.Nullable;

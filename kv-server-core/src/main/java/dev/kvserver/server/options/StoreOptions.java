@@ -7,6 +7,7 @@ import java.util.List;
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Libraries;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.journal.BackupJournal;
@@ -12,7 +13,6 @@ import dev.kvserver.server.internal.shared.backup.BackupSource;
 import dev.kvserver.server.internal.shared.backup.EpochHistory;
 import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
-import dev.kvserver.server.options.KvBackup;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import java.util.List;
 
 import dev.kvserver.api.KvOptions;
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.server.options.KvBackup;
+import dev.kvserver.server.backup.KvBackup;
 
 /**
  * How a server makes backups. Pass it to {@code StoreOptions.Builder.backup}. Durations

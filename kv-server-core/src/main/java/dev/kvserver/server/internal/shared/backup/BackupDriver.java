@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.RestoreException;
-import dev.kvserver.server.options.KvBackup;
 import dev.kvserver.server.report.KvBackupStatus;
 import org.jspecify.annotations.Nullable;
 

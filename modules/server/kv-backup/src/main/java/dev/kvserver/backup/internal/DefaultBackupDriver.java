@@ -5,11 +5,11 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 import dev.kvserver.backup.BackupOptions;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.backup.BackupOwner;
 import dev.kvserver.server.internal.shared.backup.BackupSource;
 import dev.kvserver.server.internal.shared.backup.TimelineHead;
-import dev.kvserver.server.options.KvBackup;
 import org.jspecify.annotations.Nullable;
 
 /** Works at the location of {@link BackupOptions} for a server. */

@@ -14,9 +14,9 @@ import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.GoFiles;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.flags.GoText;
-import dev.kvserver.server.options.KvBackup;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.shared.backup.BackupDriver;
 import dev.kvserver.server.internal.shared.backup.BackupOwner;
 import dev.kvserver.server.internal.shared.backup.BackupSource;
 import dev.kvserver.server.internal.shared.backup.TimelineHead;
 import dev.kvserver.server.internal.shared.report.Reports;
-import dev.kvserver.server.options.KvBackup;
 import dev.kvserver.server.report.KvBackupStatus;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;

@@ -9,7 +9,7 @@ import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.backup.s3.S3Location;
-import dev.kvserver.server.options.KvBackup;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;

@@ -1,4 +1,4 @@
-package dev.kvserver.server.options;
+package dev.kvserver.server.backup;
 
 /**
  * The settings of the backups of a server. The module {@code kv-backup} has the
