@@ -58,7 +58,6 @@
 		<module>tests/applications/kv-client-only</module>
 		<module>tests/applications/kv-coexistence</module>
 		<module>tests/system/kv-flood</module>
-		<module>tests/applications/kv-own-jraft</module>
 		<module>tests/applications/kv-rate-limits</module>
 		<module>tests/applications/kv-reactive</module>
 		<module>tests/applications/kv-security</module>

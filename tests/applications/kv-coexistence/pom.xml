@@ -8,8 +8,8 @@
 		<relativePath>../../../pom.xml</relativePath>
 	</parent>
 	<artifactId>kv-coexistence</artifactId>
-	<name>KV Server coexistence</name>
-	<description>Tests together with an older gRPC starter and with a provider of JCache</description>
+	<name>KV Server beside other libraries</name>
+	<description>Tests with an older gRPC starter, a provider of JCache, another SOFAJRaft and Disruptor 4</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -61,5 +61,44 @@
 			<artifactId>kv-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-server-raft</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.alipay.sofa</groupId>
+			<artifactId>jraft-core</artifactId>
+			<version>${jraft.version}</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.lmax</groupId>
+			<artifactId>disruptor</artifactId>
+			<version>${disruptor.version}</version>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
+
+	<build>
+		<plugins>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-surefire-plugin</artifactId>
+				<configuration>
+					<systemPropertyVariables>
+						<!-- Otherwise, SOFAJRaft's own transport tries to configure an old Logback. -->
+						<sofa.middleware.log.disable>true</sofa.middleware.log.disable>
+					</systemPropertyVariables>
+				</configuration>
+				<executions>
+					<execution>
+						<!-- Only the jar has the relocated libraries, and "test" does not create it. -->
+						<id>default-test</id>
+						<phase>integration-test</phase>
+					</execution>
+				</executions>
+			</plugin>
+		</plugins>
+	</build>
 </project>

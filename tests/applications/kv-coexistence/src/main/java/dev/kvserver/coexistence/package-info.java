@@ -1,5 +1,5 @@
 /**
- * The starter beside other starters that serve gRPC.
+ * KV Server beside libraries that could clash with it.
  */
 @NullMarked
 package dev.kvserver.coexistence;

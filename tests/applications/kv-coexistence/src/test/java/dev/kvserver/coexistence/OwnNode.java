@@ -1,4 +1,4 @@
-package dev.kvserver.ownjraft;
+package dev.kvserver.coexistence;
 
 import java.io.IOException;
 import java.net.ServerSocket;
