@@ -5,7 +5,7 @@
 			<pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %msg%n</pattern>
 		</encoder>
 	</appender>
-	<root level="ERROR">
+	<root level="INFO">
 		<appender-ref ref="console"/>
 	</root>
 </configuration>

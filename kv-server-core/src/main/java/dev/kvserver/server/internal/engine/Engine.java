@@ -237,7 +237,10 @@ public final class Engine implements AutoCloseable {
 			return tasks().missingLeader();
 		}
 		String held = heldBack();
-		return gate().isOpen() ? "" : held.isEmpty() ? StartGate.CATCHING_UP : held;
+		if (gate().isOpen()) {
+			return "";
+		}
+		return held.isEmpty() ? StartGate.CATCHING_UP : held;
 	}
 
 	/** Returns why the backup location check blocks serving, or an empty string. */

@@ -160,7 +160,10 @@ final class StartCheck implements Agent {
 
 	@Override
 	public long idleNanos() {
-		return this.passed ? Long.MAX_VALUE : this.refused ? TimeUnit.SECONDS.toNanos(1) : INTERVAL_NANOS;
+		if (this.passed) {
+			return Long.MAX_VALUE;
+		}
+		return this.refused ? TimeUnit.SECONDS.toNanos(1) : INTERVAL_NANOS;
 	}
 
 	private StartAdmission decide(EpochPosition position, BackupLocationView view) {

@@ -102,11 +102,17 @@ final class ExtensionRoutes {
 		return CompletableFuture.supplyAsync(() -> handler.handle(request), executor)
 			.whenComplete((reply, failure) -> memory.release())
 			.thenCompose((reply) -> reply)
-			.thenApply(
-					(reply) -> (reply.stream() != null)
-							? new KvHttpResponse(reply.status(), reply.headers(), reply.body(),
-									new SerialStream(reply.stream(), MoreExecutors.newSequentialExecutor(executor)))
-							: reply);
+			.thenApply((reply) -> streamingOn(executor, reply));
+	}
+
+	/** Moves the calls of the stream of a response, if it has one, to the executor. */
+	private static KvHttpResponse streamingOn(Executor executor, KvHttpResponse reply) {
+		HttpStream stream = reply.stream();
+		if (stream == null) {
+			return reply;
+		}
+		return new KvHttpResponse(reply.status(), reply.headers(), reply.body(),
+				new SerialStream(stream, MoreExecutors.newSequentialExecutor(executor)));
 	}
 
 	/** A body whose methods are called by an executor. */

@@ -53,7 +53,8 @@ public final class SpaceQuota {
 	 * @param memory the limit of the heap, which applies in addition
 	 */
 	public SpaceQuota(long bytesMax, LongSupplier sizeBytes, Runnable exceeded, HeapQuota memory) {
-		this.bytesMax = (bytesMax == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : (bytesMax < 0) ? Long.MAX_VALUE : bytesMax;
+		long configured = (bytesMax == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : bytesMax;
+		this.bytesMax = (configured < 0) ? Long.MAX_VALUE : configured;
 		this.sizeBytes = sizeBytes;
 		this.exceeded = exceeded;
 		this.memory = memory;

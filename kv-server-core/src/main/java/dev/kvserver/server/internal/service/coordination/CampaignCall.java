@@ -35,15 +35,17 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 
 	@Override
 	CompletableFuture<CampaignResponse> run() {
-		return session(store(), this.request.getLease()).thenCompose((lease) -> {
-			ByteString key = LockKeys.key(this.prefix, lease);
-			TxnRequest enter = TxnRequest.newBuilder()
-				.addCompare(Requests.createdAt(key, 0))
-				.addSuccess(Requests.putOp(key, this.request.getValue(), lease))
-				.addFailure(Requests.op(keysOnly(Requests.range(key))))
-				.build();
-			return store().txn(enter).thenCompose((entered) -> entered(key, lease, entered));
-		});
+		return session(store(), this.request.getLease()).thenCompose(this::enter);
+	}
+
+	private CompletableFuture<CampaignResponse> enter(long lease) {
+		ByteString key = LockKeys.key(this.prefix, lease);
+		TxnRequest enter = TxnRequest.newBuilder()
+			.addCompare(Requests.createdAt(key, 0))
+			.addSuccess(Requests.putOp(key, this.request.getValue(), lease))
+			.addFailure(Requests.op(keysOnly(Requests.range(key))))
+			.build();
+		return store().txn(enter).thenCompose((entered) -> entered(key, lease, entered));
 	}
 
 	private CompletableFuture<CampaignResponse> entered(ByteString key, long lease, TxnResponse entered) {
@@ -57,9 +59,12 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 		// The store compares the value, so that it does not become part of a response.
 		TxnRequest same = TxnRequest.newBuilder().addCompare(Requests.hasValue(key, this.request.getValue())).build();
 		return store().txn(same)
-			.thenCompose((compared) -> compared.getSucceeded() ? await(own, header)
-					: CandidateUpdates.proclaim(store(), own, this.request.getValue())
-						.thenCompose((proclaimed) -> await(own, header)));
+			.thenCompose((compared) -> compared.getSucceeded() ? await(own, header) : proclaimAndAwait(own, header));
+	}
+
+	private CompletableFuture<CampaignResponse> proclaimAndAwait(LeaderKey own, ResponseHeader header) {
+		return CandidateUpdates.proclaim(store(), own, this.request.getValue())
+			.thenCompose((proclaimed) -> await(own, header));
 	}
 
 	private CompletableFuture<CampaignResponse> await(LeaderKey own, ResponseHeader header) {

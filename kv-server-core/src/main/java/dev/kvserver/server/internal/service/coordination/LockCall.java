@@ -36,10 +36,12 @@ final class LockCall extends CoordinationCall<LockResponse> {
 
 	@Override
 	CompletableFuture<LockResponse> run() {
-		return session(store(), this.lease).thenCompose((id) -> {
-			ByteString key = LockKeys.key(this.prefix, id);
-			return store().txn(enter(key, id)).thenCompose((entered) -> entered(key, entered));
-		});
+		return session(store(), this.lease).thenCompose(this::contend);
+	}
+
+	private CompletableFuture<LockResponse> contend(long leaseId) {
+		ByteString key = LockKeys.key(this.prefix, leaseId);
+		return store().txn(enter(key, leaseId)).thenCompose((entered) -> entered(key, entered));
 	}
 
 	private TxnRequest enter(ByteString key, long id) {

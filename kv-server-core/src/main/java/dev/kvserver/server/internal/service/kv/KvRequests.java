@@ -339,9 +339,7 @@ public final class KvRequests {
 			completeTxn(found, info, begin, completion);
 			return;
 		}
-		Consumer<Completion> read = (counted) -> completeTxn(
-				timed(begin, () -> this.store.read((txn) -> TxnReader.read(txn, request, counted.memory()))), info,
-				begin, counted);
+		Consumer<Completion> read = (counted) -> completeTxn(readStored(request, begin, counted), info, begin, counted);
 		if (small) {
 			this.large.read(cost.responseBytes(), completion, read);
 		}
@@ -349,6 +347,10 @@ public final class KvRequests {
 			RequestStep.on(this.readers, completion,
 					() -> this.large.read(KvWrites.responseBytes(this.store, request), completion, read));
 		}
+	}
+
+	private TxnResponse.Builder readStored(TxnRequest request, long begin, Completion counted) {
+		return timed(begin, () -> this.store.read((txn) -> TxnReader.read(txn, request, counted.memory())));
 	}
 
 	private <T extends @Nullable Object> T timed(long begin, Supplier<T> read) {

@@ -177,10 +177,18 @@ public record EpochHistory(Epochs epochs) {
 	 * @param activity whether that side serves, such as "not serving"
 	 */
 	public String describe(Instant lastWrite, String activity) {
-		String written = isUnused() ? "no client has written since its recovery"
-				: (isBlank() || lastWrite.equals(Instant.EPOCH)) ? "no known write"
-						: "last write at about " + lastWrite.truncatedTo(ChronoUnit.SECONDS);
+		String written = describeLastWrite(lastWrite);
 		return "(revision %d, %s, %s)".formatted(revision(), written, activity);
+	}
+
+	private String describeLastWrite(Instant lastWrite) {
+		if (isUnused()) {
+			return "no client has written since its recovery";
+		}
+		if (isBlank() || lastWrite.equals(Instant.EPOCH)) {
+			return "no known write";
+		}
+		return "last write at about " + lastWrite.truncatedTo(ChronoUnit.SECONDS);
 	}
 
 	/**

@@ -153,7 +153,8 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 			throw invalid(text, "missing ']' in host");
 		}
 		int colon = host.indexOf(':', bracket + 1);
-		String port = (bracket >= 0) ? host.substring(bracket + 1) : (colon < 0) ? "" : host.substring(colon);
+		int portStart = (bracket >= 0) ? bracket + 1 : colon;
+		String port = (portStart < 0) ? "" : host.substring(portStart);
 		if (!PORT.matcher(port).matches()) {
 			throw invalid(text, "invalid port " + GoText.quote(port) + " after host");
 		}

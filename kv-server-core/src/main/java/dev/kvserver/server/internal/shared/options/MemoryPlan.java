@@ -141,14 +141,21 @@ public final class MemoryPlan {
 			case EVENTS -> percent(4, 0, 96);
 			case TOKENS -> percent(0.5, 0, 32);
 			case BACKUP -> this.backups ? percent(3, 0, 32) : 0;
-			case PEER_RESPONSES -> this.peers ? percent(this.forwarding ? 3 : 0.5, MEGABYTE, 64) : 0;
+			case PEER_RESPONSES -> this.peers ? peerResponseBytes() : 0;
 			case PEER_REQUESTS -> this.peers ? percent(1.5, request, 64) : 0;
-			case PEER_OPEN ->
-				this.peers ? percent(this.forwarding ? 6 : 2, 4 * MEGABYTE, this.forwarding ? 512 : 96) : 0;
+			case PEER_OPEN -> this.peers ? peerOpenBytes() : 0;
 			case REPLICATION -> this.peers ? percent(6, 4 * request, 256) : 0;
 			case RESERVE -> (bytes(MemoryShare.RESPONSES) + bytes(MemoryShare.REQUESTS)
 					+ bytes(MemoryShare.PEER_RESPONSES) + bytes(MemoryShare.PEER_REQUESTS)) / 4;
 		};
+	}
+
+	private long peerResponseBytes() {
+		return percent(this.forwarding ? 3 : 0.5, MEGABYTE, 64);
+	}
+
+	private long peerOpenBytes() {
+		return this.forwarding ? percent(6, 4 * MEGABYTE, 512) : percent(2, 4 * MEGABYTE, 96);
 	}
 
 	/**

@@ -57,7 +57,10 @@ public final class Credentials {
 		if (this.embedder) {
 			return "embedder";
 		}
-		return (this.token != null) ? "token" : (this.commonName != null) ? "certificate" : "none";
+		if (this.token != null) {
+			return "token";
+		}
+		return (this.commonName != null) ? "certificate" : "none";
 	}
 
 }

@@ -66,7 +66,10 @@ public class MemberData {
 			boolean waiting = Boolean.TRUE.equals(unlessDamaged(this.neverVoted::getAsBoolean));
 			return waiting ? Kind.WAITING : Kind.MEMBER;
 		}
-		return hasFilesOfMember() ? Kind.MEMBER : has(DataFile.META) ? Kind.SINGLE : Kind.EMPTY;
+		if (hasFilesOfMember()) {
+			return Kind.MEMBER;
+		}
+		return has(DataFile.META) ? Kind.SINGLE : Kind.EMPTY;
 	}
 
 	/** Whether a member of a cluster has written any of its own files. */

@@ -65,10 +65,7 @@ public final class ProbeRoutes {
 
 	private List<HttpRoute> routes(String path, Map<String, Check> checks, BooleanSupplier starting) {
 		Map<String, Check> counted = new LinkedHashMap<>();
-		checks.forEach((name, check) -> counted.put(name, () -> check.error().thenApply((error) -> {
-			this.metrics.check(path.substring(1), name, error.isEmpty());
-			return error;
-		})));
+		checks.forEach((name, check) -> counted.put(name, () -> runAndCount(path, name, check)));
 		List<HttpRoute> routes = new ArrayList<>();
 		routes.add(HttpRoute.get(path, (request) -> {
 			if (starting.getAsBoolean() && !request.all("exclude").contains("application")) {
@@ -83,14 +80,24 @@ public final class ProbeRoutes {
 		return routes;
 	}
 
+	private CompletionStage<String> runAndCount(String path, String name, Check check) {
+		return check.error().thenApply((error) -> {
+			this.metrics.check(path.substring(1), name, error.isEmpty());
+			return error;
+		});
+	}
+
 	private CompletionStage<KvHttpResponse> respond(Map<String, Check> checks, ReceivedRequest request) {
 		boolean verbose = request.parameters().containsKey("verbose");
 		CompletionStage<Outcome> outcome = CompletableFuture.completedFuture(new Outcome("", false));
 		for (Map.Entry<String, Check> check : checks.entrySet()) {
-			outcome = outcome.thenCompose(
-					(before) -> check.getValue().error().thenApply((error) -> before.and(check.getKey(), error)));
+			outcome = outcome.thenCompose((before) -> runAfter(before, check.getKey(), check.getValue()));
 		}
 		return outcome.thenApply((all) -> all.respond(verbose, this.health));
+	}
+
+	private static CompletionStage<Outcome> runAfter(Outcome before, String name, Check check) {
+		return check.error().thenApply((error) -> before.and(name, error));
 	}
 
 	/** One check. */

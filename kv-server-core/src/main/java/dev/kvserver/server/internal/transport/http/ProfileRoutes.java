@@ -115,9 +115,13 @@ public final class ProfileRoutes {
 			return completedFuture(
 					KvHttpResponse.error(400, "seconds: a number from 1 to " + SECONDS_MAX + " is expected"));
 		}
-		return exclusively(() -> CompletableFuture.supplyAsync(ProfileRoutes::startRecording, this.executor)
-			.thenCompose((recording) -> CompletableFuture.supplyAsync(() -> end(recording),
-					CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, this::executeInAnyCase))));
+		return exclusively(() -> recordFor(seconds));
+	}
+
+	private CompletableFuture<KvHttpResponse> recordFor(int seconds) {
+		Executor afterwards = CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, this::executeInAnyCase);
+		return CompletableFuture.supplyAsync(ProfileRoutes::startRecording, this.executor)
+			.thenApplyAsync(ProfileRoutes::end, afterwards);
 	}
 
 	/** A recording has to be ended even if the executor is busy or was shut down. */

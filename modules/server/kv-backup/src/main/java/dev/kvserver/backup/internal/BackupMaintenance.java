@@ -207,7 +207,8 @@ final class BackupMaintenance {
 		}
 		logger.info("Verified the backup of revision {}: {}", position.revision(), live);
 		Manifest.Verified last = manifest.verified();
-		long repairIndex = !this.damage.isEmpty() ? snapshot.index() : (last != null) ? last.repairIndex() : 0;
+		long lastRepairIndex = (last != null) ? last.repairIndex() : 0;
+		long repairIndex = this.damage.isEmpty() ? lastRepairIndex : snapshot.index();
 		boolean idle = this.damage.isEmpty() && manifest.head().position().equals(this.verifiedHead);
 		Manifest next = this.archiver.update(timeline, (each) -> (idle && isRecorded(each, snapshot)) ? each
 				: each.with(new Manifest.Verified(time, snapshot.index(), repairIndex)));

@@ -187,8 +187,15 @@ final class PrefixRestore {
 			.addAllSuccess(write.companions())
 			.build();
 		Instant deadline = write.deadline();
-		return (deadline == null) ? commit(txn) : Futures.recover(commit(txn), EtcdError.LEASE_NOT_FOUND,
-				() -> grant(write.lease(), deadline).thenCompose((granted) -> commit(txn)));
+		if (deadline == null) {
+			return commit(txn);
+		}
+		return Futures.recover(commit(txn), EtcdError.LEASE_NOT_FOUND,
+				() -> grantAndCommit(write.lease(), deadline, txn));
+	}
+
+	private CompletableFuture<Boolean> grantAndCommit(long lease, Instant deadline, TxnRequest txn) {
+		return grant(lease, deadline).thenCompose((granted) -> commit(txn));
 	}
 
 	private CompletableFuture<Boolean> commit(TxnRequest txn) {

@@ -31,8 +31,10 @@ public record RestorePoint(@Nullable String timeline, long revision, @Nullable I
 
 	@Override
 	public String toString() {
-		return (this.revision > 0) ? "revision " + this.revision
-				: (this.time != null) ? "the state at " + this.time : "the newest state";
+		if (this.revision > 0) {
+			return "revision " + this.revision;
+		}
+		return (this.time != null) ? "the state at " + this.time : "the newest state";
 	}
 
 }

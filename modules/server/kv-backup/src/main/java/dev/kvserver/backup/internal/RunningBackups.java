@@ -211,20 +211,32 @@ final class RunningBackups implements BackupDriver.Running {
 		Parts open = this.parts;
 		Manifest manifest = (open != null) ? open.archiver().current() : null;
 		BackupObject snapshot = (manifest != null) ? manifest.newestSnapshot() : null;
-		BackupSource.Backlog backlog = backlog(manifest);
-		// Segments cannot be restored before the first snapshot.
-		Instant since = (manifest != null && snapshot == null) ? manifest.start()
-				: (backlog != null) ? backlog.since() : null;
-		Duration unarchived = (since != null) ? Duration.between(since, this.source.owner().clock().now()).abs()
-				: Duration.ZERO;
-		return new Reports.KvBackupStatus(this.options.location().toString(), this.source.leadingTerm() != 0,
-				(manifest != null) ? manifest.name() : "",
-				(manifest != null && snapshot != null)
-						? Math.max(snapshot.revision(), manifest.head().position().revision())
-						: (open != null && manifest == null) ? open.archiver().foundRevision() : 0,
-				unarchived, (snapshot != null) ? snapshot.end().time() : null,
-				(open != null && manifest != null) ? open.maintenance().lastVerified(manifest) : null,
+		Duration unarchived = unarchivedFor(manifest);
+		String timeline = (manifest != null) ? manifest.name() : "";
+		long revision = (open != null) ? restorableRevision(open, manifest) : 0;
+		Instant lastSnapshot = (snapshot != null) ? snapshot.end().time() : null;
+		Instant lastVerified = (open != null && manifest != null) ? open.maintenance().lastVerified(manifest) : null;
+		return new Reports.KvBackupStatus(this.options.location().toString(), this.source.leadingTerm() != 0, timeline,
+				revision, unarchived, lastSnapshot, lastVerified,
 				this.archiving.failures() + this.maintenanceLoop.failures(), problems(open, unarchived));
+	}
+
+	private Duration unarchivedFor(@Nullable Manifest manifest) {
+		BackupSource.Backlog backlog = backlog(manifest);
+		Instant since = (backlog != null) ? backlog.since() : null;
+		if (manifest != null && manifest.newestSnapshot() == null) {
+			// Segments cannot be restored before the first snapshot.
+			since = manifest.start();
+		}
+		return (since != null) ? Duration.between(since, this.source.owner().clock().now()).abs() : Duration.ZERO;
+	}
+
+	private static long restorableRevision(Parts open, @Nullable Manifest manifest) {
+		if (manifest == null) {
+			return open.archiver().foundRevision();
+		}
+		BackupObject snapshot = manifest.newestSnapshot();
+		return (snapshot != null) ? Math.max(snapshot.revision(), manifest.head().position().revision()) : 0;
 	}
 
 	private List<String> problems(@Nullable Parts open, Duration unarchived) {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
@@ -61,14 +62,18 @@ public final class LimitedReads {
 		Credentials credentials = this.authorizer.ofCall();
 		RequestStep.now(call, () -> {
 			Completion admitted = admit(this.authorizer.identify(credentials).user(), call);
-			RequestStep.now(admitted, () -> this.large.read(0, admitted, (counted) -> {
-				CallerRanges caller = this.authorizer.ranges(credentials);
-				T response = read.apply(caller);
-				counted.memory().add(response.getSerializedSize());
-				this.authorizer.checkUnchanged(caller.info());
-				counted.done(response);
-			}));
+			Consumer<Completion> answer = (counted) -> answer(credentials, read, counted);
+			RequestStep.now(admitted, () -> this.large.read(0, admitted, answer));
 		});
+	}
+
+	private <T extends Message> void answer(Credentials credentials, Function<CallerRanges, T> read,
+			Completion counted) {
+		CallerRanges caller = this.authorizer.ranges(credentials);
+		T response = read.apply(caller);
+		counted.memory().add(response.getSerializedSize());
+		this.authorizer.checkUnchanged(caller.info());
+		counted.done(response);
 	}
 
 	private synchronized Completion admit(String user, Completion call) {

@@ -124,8 +124,8 @@ final class MemberInspection {
 	private List<String> warnings(@Nullable KvClusterStatus hasAutopilot) {
 		boolean twoVoters = this.options.store().database() == null
 				&& StatusReader.hasTwoVoters(this.engine.membership().members());
-		List<String> ofCluster = (hasAutopilot != null) ? hasAutopilot.warnings()
-				: twoVoters ? List.of(StatusReader.TWO_VOTERS) : List.of();
+		List<String> ofMembers = twoVoters ? List.of(StatusReader.TWO_VOTERS) : List.of();
+		List<String> ofCluster = (hasAutopilot != null) ? hasAutopilot.warnings() : ofMembers;
 		return Stream.concat(Stream.of(healthReason()), ofCluster.stream())
 			.filter((warning) -> !warning.isEmpty())
 			.toList();

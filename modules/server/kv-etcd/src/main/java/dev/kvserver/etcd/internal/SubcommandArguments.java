@@ -41,7 +41,12 @@ class SubcommandArguments {
 			}
 			String value = "";
 			if (!withoutValue.contains(name)) {
-				value = (parts.length > 1) ? parts[1] : rest.hasNext() ? rest.next() : "";
+				if (parts.length > 1) {
+					value = parts[1];
+				}
+				else if (rest.hasNext()) {
+					value = rest.next();
+				}
 				if (value.isEmpty() || (parts.length == 1 && value.startsWith("--"))) {
 					throw new UsageException("--" + name + " needs a value");
 				}

@@ -86,9 +86,9 @@ final class KeysRequest {
 	private static Action action(String method, Form form, boolean compares) {
 		boolean exists = form.flag("prevExist", "prevExist");
 		Action plain = exists ? Action.UPDATE : Action.SET;
+		Action overwrite = compares ? Action.COMPARE_AND_SWAP : plain;
 		return switch (method) {
-			case "PUT" ->
-				(form.has("prevExist") && !exists) ? Action.CREATE : compares ? Action.COMPARE_AND_SWAP : plain;
+			case "PUT" -> (form.has("prevExist") && !exists) ? Action.CREATE : overwrite;
 			case "POST" -> Action.CREATE;
 			case "DELETE" -> compares ? Action.COMPARE_AND_DELETE : Action.DELETE;
 			default -> Action.GET;

@@ -19,7 +19,10 @@ enum EvictionPriority {
 	}
 
 	static EvictionPriority of(int code) {
-		return (code == NEW.code) ? NEW : (code == RETURNED.code) ? RETURNED : LOGGED_IN;
+		if (code == NEW.code) {
+			return NEW;
+		}
+		return (code == RETURNED.code) ? RETURNED : LOGGED_IN;
 	}
 
 	/** The number that is stored. */
@@ -32,7 +35,10 @@ enum EvictionPriority {
 	}
 
 	EvictionPriority withLogin(boolean login) {
-		return login ? LOGGED_IN : (this == LOGGED_IN) ? RETURNED : this;
+		if (login) {
+			return LOGGED_IN;
+		}
+		return (this == LOGGED_IN) ? RETURNED : this;
 	}
 
 }

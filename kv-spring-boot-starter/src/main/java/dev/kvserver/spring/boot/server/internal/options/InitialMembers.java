@@ -51,14 +51,18 @@ final class InitialMembers {
 
 	/** Returns the property that determines the members. */
 	String property() {
-		return (this.service != null) ? "kv.cluster.service"
-				: (this.domain != null) ? "kv.cluster.discovery-srv" : "kv.cluster.members";
+		if (this.service != null) {
+			return "kv.cluster.service";
+		}
+		return (this.domain != null) ? "kv.cluster.discovery-srv" : "kv.cluster.members";
 	}
 
 	/** Returns the value of that property. */
 	Object value() {
-		return (this.service != null) ? this.service
-				: (this.domain != null) ? this.domain : this.properties.getMembers();
+		if (this.service != null) {
+			return this.service;
+		}
+		return (this.domain != null) ? this.domain : this.properties.getMembers();
 	}
 
 	/** Whether there can be other replicas. DNS records are assumed to have some. */

@@ -198,7 +198,10 @@ public final class PeerSecurity {
 			return;
 		}
 		boolean verified = !port.acceptsClientsWithoutCertificate();
-		String protection = !verified ? "insecure" : isSecret(port.tls()) ? "mutual tls by secret" : "mutual tls";
+		String protection = "insecure";
+		if (verified) {
+			protection = isSecret(port.tls()) ? "mutual tls by secret" : "mutual tls";
+		}
 		logger.info("KV server listens for other members on " + text(server.peerAddresses()) + " (" + protection + ")");
 		if (!port.unprotectedAddresses().isEmpty()) {
 			logger.warn(exposure(port)

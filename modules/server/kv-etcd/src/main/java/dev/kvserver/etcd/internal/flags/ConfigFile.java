@@ -141,8 +141,16 @@ public final class ConfigFile {
 	}
 
 	private static String typeOf(Object value) {
-		return (value instanceof Map) ? "object" : (value instanceof Collection) ? "array"
-				: (value instanceof Number) ? "number" : (value instanceof Boolean) ? "bool" : "string";
+		if (value instanceof Map) {
+			return "object";
+		}
+		if (value instanceof Collection) {
+			return "array";
+		}
+		if (value instanceof Number) {
+			return "number";
+		}
+		return (value instanceof Boolean) ? "bool" : "string";
 	}
 
 	/**

@@ -16,14 +16,21 @@ public final class JavaLogging extends Handler {
 
 	@Override
 	public void publish(LogRecord entry) {
-		int value = entry.getLevel().intValue();
-		Level level = (value >= java.util.logging.Level.SEVERE.intValue()) ? Level.ERROR
-				: (value >= java.util.logging.Level.WARNING.intValue()) ? Level.WARN
-						: (value >= java.util.logging.Level.INFO.intValue()) ? Level.INFO : Level.DEBUG;
+		Level level = levelOf(entry.getLevel().intValue());
 		LoggerFactory.getLogger(String.valueOf(entry.getLoggerName()))
 			.atLevel(level)
 			.setCause(entry.getThrown())
 			.log(new SimpleFormatter().formatMessage(entry));
+	}
+
+	private static Level levelOf(int value) {
+		if (value >= java.util.logging.Level.SEVERE.intValue()) {
+			return Level.ERROR;
+		}
+		if (value >= java.util.logging.Level.WARNING.intValue()) {
+			return Level.WARN;
+		}
+		return (value >= java.util.logging.Level.INFO.intValue()) ? Level.INFO : Level.DEBUG;
 	}
 
 	@Override

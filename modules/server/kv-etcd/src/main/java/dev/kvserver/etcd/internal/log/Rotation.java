@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import dev.kvserver.server.internal.shared.flags.FlagException;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -54,10 +55,17 @@ record Rotation(long maxBytes, int maxAgeDays, int maxBackups, boolean localTime
 		if (absent.getClass().isInstance(value)) {
 			return value;
 		}
-		String found = (value instanceof String) ? "string" : (value instanceof Boolean) ? "bool" : "number " + value;
+		String found = describe(value);
 		throw new FlagException("invalid log rotation config: json: cannot unmarshal " + found
 				+ " into Go struct field logRotationConfig.Logger." + key + " of type "
 				+ ((absent instanceof Boolean) ? "bool" : "int"));
+	}
+
+	private static String describe(@Nullable Object value) {
+		if (value instanceof String) {
+			return "string";
+		}
+		return (value instanceof Boolean) ? "bool" : "number " + value;
 	}
 
 }

@@ -60,8 +60,17 @@ final class WaitingReads {
 		List<ReadBarrier.Reader> readers = new ArrayList<>();
 		complete((read) -> true, readers::add);
 		if (!readers.isEmpty()) {
-			next.accept(ReadBarrier.Reader.of(() -> readers.forEach((each) -> tell(each, ReadBarrier.Reader::ready)),
-					(failure) -> readers.forEach((each) -> tell(each, (reader) -> reader.failed(failure)))));
+			next.accept(ReadBarrier.Reader.of(() -> releaseAll(readers), (failure) -> failAll(readers, failure)));
+		}
+	}
+
+	private static void releaseAll(List<ReadBarrier.Reader> readers) {
+		readers.forEach((each) -> tell(each, ReadBarrier.Reader::ready));
+	}
+
+	private static void failAll(List<ReadBarrier.Reader> readers, Throwable failure) {
+		for (ReadBarrier.Reader each : readers) {
+			tell(each, (reader) -> reader.failed(failure));
 		}
 	}
 

@@ -229,8 +229,8 @@ final class ClusterReport {
 		PollFailure pollFailure = this.view.pollFailure(urls);
 		boolean kept = this.view.holders()
 			.anyMatch((each) -> each.getPlace().getName().equals(name) && !each.getRunning() && !each.getReleased());
-		return "%s (%s)".formatted(name,
-				(pollFailure != null) ? pollFailure.reason() : kept ? "has not opened its data" : "catching up");
+		String progress = kept ? "has not opened its data" : "catching up";
+		return "%s (%s)".formatted(name, (pollFailure != null) ? pollFailure.reason() : progress);
 	}
 
 	private boolean isGone(List<String> urls, Duration atLeast) {

@@ -68,7 +68,8 @@ public final class ProgressFiles implements AutoCloseable {
 	 */
 	public static ProgressFiles of(DataDirectory directory, DataLayout layout, boolean replacing) {
 		List<Path> paths = layout.progress();
-		int expected = !directory.isRaftCreated() ? 0 : replacing ? 1 : paths.size();
+		int kept = replacing ? 1 : paths.size();
+		int expected = directory.isRaftCreated() ? kept : 0;
 		return new ProgressFiles(paths, directory.identity(), paths.subList(0, expected), directory::raftCreated);
 	}
 

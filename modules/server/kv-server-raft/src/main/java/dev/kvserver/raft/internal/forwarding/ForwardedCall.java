@@ -159,14 +159,16 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	@SuppressWarnings("FutureReturnValueIgnored") // both results are handled
 	private void connect() {
 		this.routing = this.routes.await(MemberRouter.ANY, this.deadlineNanos);
-		this.routing.whenComplete((route, failure) -> run(() -> {
-			if (failure != null) {
-				close(withoutMember(Throwables.getRootCause(failure)));
-			}
-			else {
-				this.admission = route.cancelled().admit(() -> run(() -> open(route)));
-			}
-		}));
+		this.routing.whenComplete((route, failure) -> run(() -> routed(route, failure)));
+	}
+
+	private void routed(Route route, @Nullable Throwable failure) {
+		if (failure != null) {
+			close(withoutMember(Throwables.getRootCause(failure)));
+			return;
+		}
+		Runnable open = () -> open(route);
+		this.admission = route.cancelled().admit(() -> run(open));
 	}
 
 	/**

@@ -102,7 +102,8 @@ public final class SnapshotStore implements SnapshotStorage, NothingOpen {
 		LogEntry entry = (index != index()) ? log.getEntry(index) : null;
 		LogEntry voters = log.lastVoters(index);
 		SnapshotMeta current = this.mark;
-		SnapshotMeta.Builder next = (voters != null) ? voters(voters) : (current != null) ? current.toBuilder() : null;
+		SnapshotMeta.Builder unchanged = (current != null) ? current.toBuilder() : null;
+		SnapshotMeta.Builder next = (voters != null) ? voters(voters) : unchanged;
 		if (entry != null && next != null && entry.getId().getTerm() == term) {
 			this.mark = next.setLastIncludedIndex(index).setLastIncludedTerm(term).build();
 		}

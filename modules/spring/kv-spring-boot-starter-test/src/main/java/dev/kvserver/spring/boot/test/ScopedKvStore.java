@@ -34,9 +34,7 @@ final class ScopedKvStore extends ForwardingKvStore {
 	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
 		TestScope scope = this.scopes.current();
-		Supplier<CompletableFuture<T>> call = () -> (request instanceof LeaseGrantRequest)
-				? send.apply(scope.store()).thenApply((response) -> trackLease(scope, response))
-				: send.apply(scope.store());
+		Supplier<CompletableFuture<T>> call = () -> sendIn(scope, request, send);
 		Fault fault = scope.faults().next(method.getFullMethodName(), request);
 		if (fault instanceof Fault.Failure failure) {
 			return CompletableFuture.failedFuture(failure.exception());
@@ -45,6 +43,15 @@ final class ScopedKvStore extends ForwardingKvStore {
 			return this.scopes.keep(hold.released().thenCompose((unused) -> call.get()));
 		}
 		return this.scopes.keep(call.get());
+	}
+
+	private <T> CompletableFuture<T> sendIn(TestScope scope, Message request,
+			Function<KvStore, CompletableFuture<T>> send) {
+		CompletableFuture<T> sent = send.apply(scope.store());
+		if (request instanceof LeaseGrantRequest) {
+			return sent.thenApply((response) -> trackLease(scope, response));
+		}
+		return sent;
 	}
 
 	/** Values of other tests can share a lease with a deadline. */

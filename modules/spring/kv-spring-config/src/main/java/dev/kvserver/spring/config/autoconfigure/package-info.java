@@ -1,8 +1,4 @@
-/**
- * Auto-configuration for imported configuration.
- * <p>
- * Public: applications may name these types to order or exclude them.
- */
+/** Public: auto-configuration for imported configuration. */
 @NullMarked
 package dev.kvserver.spring.config.autoconfigure;
 

@@ -63,8 +63,11 @@ final class ImportedKeys {
 	/** Returns the keys that the environment should have, in their order. */
 	List<KvEntry> wanted() {
 		SortedMap<ByteString, KvEntry> wanted = new TreeMap<>(this.stored);
-		this.rejected.forEach((change) -> change.keySet()
-			.forEach((key) -> wanted.compute(key, (same, bad) -> this.accepted.get(key))));
+		for (Map<ByteString, @Nullable KvEntry> change : this.rejected) {
+			for (ByteString key : change.keySet()) {
+				wanted.compute(key, (same, bad) -> this.accepted.get(key));
+			}
+		}
 		return List.copyOf(wanted.values());
 	}
 

@@ -51,7 +51,13 @@ public final class QueueMeters implements MeterBinder, AutoCloseable {
 	@SuppressWarnings("FutureReturnValueIgnored") // the queues are never completed with a
 													// failure
 	public void bindTo(MeterRegistry registry) {
-		this.queues.thenAccept((all) -> all.forEach((each) -> each.observe((queue) -> bind(registry, queue))));
+		this.queues.thenAccept((all) -> bindAll(registry, all));
+	}
+
+	private void bindAll(MeterRegistry registry, List<KvQueues> all) {
+		for (KvQueues each : all) {
+			each.observe((queue) -> bind(registry, queue));
+		}
 	}
 
 	private void bind(MeterRegistry registry, KvQueue<?> queue) {

@@ -119,7 +119,8 @@ final class DataSourceBeans {
 	static boolean isEmbedded(DataSource source) {
 		HikariDataSource pool = unwrap(source, HikariDataSource.class);
 		AbstractDriverBasedDataSource driver = unwrap(source, AbstractDriverBasedDataSource.class);
-		String url = (pool != null) ? pool.getJdbcUrl() : (driver != null) ? driver.getUrl() : null;
+		String driverUrl = (driver != null) ? driver.getUrl() : null;
+		String url = (pool != null) ? pool.getJdbcUrl() : driverUrl;
 		return isEmbeddedDatabase(source) || (url != null && EMBEDDED.matcher(url).matches());
 	}
 
