@@ -58,6 +58,13 @@
 		<property name="fileExtensions" value="java"/>
 		<property name="message" value="Wait for a state, and not for a time."/>
 	</module>
+	<!-- A port that is returned from the block of its socket, or a random loopback address. -->
+	<module name="RegexpMultiline">
+		<property name="id" value="freePort"/>
+		<property name="format" value="new ServerSocket\(.*\{\s*return .*getLocalPort|TestSocketUtils\.|&quot;127\.(&quot; \+|%d)"/>
+		<property name="fileExtensions" value="java"/>
+		<property name="message" value="Listen on port 0, or reserve an address with Ports."/>
+	</module>
 	<module name="RegexpSingleline">
 		<property name="id" value="random"/>
 		<property name="format" value="new (java\.util\.)?Random\(|\bRandom::new"/>
@@ -113,6 +120,11 @@
 	<module name="SuppressionSingleFilter">
 		<property name="id" value="sleep"/>
 		<property name="files" value="[\\/]testing[\\/]Waiting\.java$"/>
+	</module>
+	<!-- Published code and the projects of consumers cannot depend on kv-test-support. -->
+	<module name="SuppressionSingleFilter">
+		<property name="id" value="freePort"/>
+		<property name="files" value="[\\/](Ports|KvTestCluster|CdsTrainingRun|StartBenchmark)\.java$"/>
 	</module>
 	<!-- Load drivers print their result. The import of configuration runs before there is a log. -->
 	<module name="SuppressionSingleFilter">

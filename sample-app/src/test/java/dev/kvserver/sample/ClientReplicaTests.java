@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvOutageException;
@@ -36,6 +35,7 @@ import dev.kvserver.spring.boot.server.internal.actuator.KvReport;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
 import dev.kvserver.spring.boot.server.internal.actuator.KvSnapshotWebEndpoint;
 import dev.kvserver.spring.config.autoconfigure.KvConfigAutoConfiguration;
+import dev.kvserver.testing.Ports;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
@@ -75,9 +75,7 @@ class ClientReplicaTests {
 
 	private static final String READER = "--spring.main.sources=" + Reader.class.getName();
 
-	/** A random part of the loopback network, so that no free ports are needed. */
-	private final String address = "127.%d.%d.1".formatted(ThreadLocalRandom.current().nextInt(1, 255),
-			ThreadLocalRandom.current().nextInt(1, 255));
+	private final String address = Ports.reserveNetwork() + 1;
 
 	private final List<ConfigurableApplicationContext> running = new CopyOnWriteArrayList<>();
 

@@ -7,13 +7,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.testing.Ports;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -46,9 +46,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 @Tag("integration")
 class ClusterMistakesTests {
 
-	/** A random part of the loopback network, so that no free ports are needed. */
-	private final String network = "127.%d.%d.".formatted(ThreadLocalRandom.current().nextInt(1, 255),
-			ThreadLocalRandom.current().nextInt(1, 255));
+	private final String network = Ports.reserveNetwork();
 
 	private final List<ConfigurableApplicationContext> running = new ArrayList<>();
 

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.value.KvCodec;
@@ -14,6 +13,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,12 +34,10 @@ class GrowthWithASecretTests {
 
 	private static final String SECRET = "--kv.cluster.secret=0123456789abcdef0123456789abcdef";
 
-	/** A random part of the loopback network, so that no free ports are needed. */
-	private final String network = "127.%d.%d".formatted(ThreadLocalRandom.current().nextInt(1, 255),
-			ThreadLocalRandom.current().nextInt(1, 255));
+	private final String network = Ports.reserveNetwork();
 
 	private final String members = "--kv.cluster.members=a=http://N.1:2380,b=http://N.2:2380,c=http://N.3:2380"
-		.replace("N", this.network);
+		.replace("N.", this.network);
 
 	private final List<ConfigurableApplicationContext> running = new ArrayList<>();
 

@@ -7,13 +7,13 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.testing.Ports;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -35,8 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("integration")
 class GuardedClusterTests {
 
-	private final String network = "127.%d.%d.".formatted(ThreadLocalRandom.current().nextInt(1, 255),
-			ThreadLocalRandom.current().nextInt(255));
+	private final String network = Ports.reserveNetwork();
 
 	private final RefusingAll interceptor = new RefusingAll();
 

@@ -11,11 +11,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -23,12 +28,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.config.autoconfigure.KvConfigAutoConfiguration;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
+import dev.kvserver.testing.Ports;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -57,8 +57,7 @@ class HeadlessServiceTests {
 	@Test
 	void podsRestoreAClusterByTheNamesOfTheServiceAndImportFromIt(@TempDir Path directory) throws Exception {
 		// The port is fixed, so each pod has an address in a random loopback network.
-		ThreadLocalRandom random = ThreadLocalRandom.current();
-		String network = "127." + random.nextInt(1, 255) + "." + random.nextInt(1, 255) + ".";
+		String network = Ports.reserveNetwork();
 		List<String> hosts = new ArrayList<>(List.of("127.0.0.1 localhost"));
 		for (int pod = 0; pod < PODS; pod++) {
 			// The first pod finds its name and the Service by the name of this machine.

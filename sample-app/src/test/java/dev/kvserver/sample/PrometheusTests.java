@@ -1,8 +1,6 @@
 package dev.kvserver.sample;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -17,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,6 +23,7 @@ import java.util.stream.Stream;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
 import dev.kvserver.testing.Promtool;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -222,7 +220,7 @@ class PrometheusTests {
 	}
 
 	private void startMembers() throws IOException {
-		String peers = "a=http://%s,b=http://%s,c=http://%s".formatted(freeAddress(), freeAddress(), freeAddress());
+		String peers = "a=http://%1$s1:2380,b=http://%1$s2:2380,c=http://%1$s3:2380".formatted(Ports.reserveNetwork());
 		for (String name : List.of("a", "b", "c")) {
 			start("--kv.cluster.name=" + name, "--kv.cluster.members=" + peers,
 					"--kv.backup.location=file:" + this.directory.resolve("backups"),
@@ -250,7 +248,7 @@ class PrometheusTests {
 				    static_configs:
 				      - targets: [%s]
 				""".formatted(targets));
-		this.prometheus = freeAddress();
+		this.prometheus = "127.0.0.1:" + Ports.reserve();
 		this.processes.add(new ProcessBuilder("prometheus", "--config.file=" + configuration,
 				"--storage.tsdb.path=" + this.directory.resolve("prometheus"),
 				"--web.listen-address=" + this.prometheus)
@@ -259,15 +257,6 @@ class PrometheusTests {
 			.start());
 		await("Prometheus, see target/prometheus.log").ignoreExceptions()
 			.until(() -> get("/-/ready").statusCode() == 200 && query("kv_leader == 1").size() == 3);
-	}
-
-	/** The address is needed before it is bound. Nothing else uses a random host. */
-	private static String freeAddress() throws IOException {
-		ThreadLocalRandom random = ThreadLocalRandom.current();
-		String host = "127." + random.nextInt(1, 255) + "." + random.nextInt(1, 255) + "." + random.nextInt(1, 255);
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host))) {
-			return host + ":" + socket.getLocalPort();
-		}
 	}
 
 }

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
-
+import dev.kvserver.testing.Ports;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -43,8 +42,7 @@ class TwoReplicasTests {
 
 	private static final String SECRET = "3q2+7wX9kLmN0pQrStUvYzAbCdEfGhIj5lMnOpQ8sTu=";
 
-	private final String network = "127.%d.%d.".formatted(ThreadLocalRandom.current().nextInt(1, 255),
-			ThreadLocalRandom.current().nextInt(1, 255));
+	private final String network = Ports.reserveNetwork();
 
 	private final String two = "app-1=http://%1$s1:2380,app-2=http://%1$s2:2380".formatted(this.network);
 

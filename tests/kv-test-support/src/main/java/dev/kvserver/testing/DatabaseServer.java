@@ -2,8 +2,6 @@ package dev.kvserver.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +37,7 @@ public abstract class DatabaseServer implements AutoCloseable {
 	/** Has the data, the sockets and the file {@code log}. */
 	final Path directory;
 
-	private final int port = freePort();
+	private final int port = Ports.reserve();
 
 	private @Nullable Process process;
 
@@ -47,15 +45,6 @@ public abstract class DatabaseServer implements AutoCloseable {
 		try {
 			this.directory = Files.createTempDirectory("kv-database");
 			Files.setPosixFilePermissions(this.directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-	}
-
-	static int freePort() {
-		try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-			return socket.getLocalPort();
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

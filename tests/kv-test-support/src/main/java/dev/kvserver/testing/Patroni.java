@@ -38,7 +38,7 @@ public final class Patroni extends DatabaseServer {
 				  authentication:
 				    superuser: {username: %7$s, password: %8$s}
 				    replication: {username: standby, password: %8$s}
-				""".formatted(name(), etcdPort, freePort(), port(), this.directory,
+				""".formatted(name(), etcdPort, Ports.reserve(), port(), this.directory,
 				Path.of(Postgres.program("postgres")).getParent(), USER, PASSWORD));
 	}
 

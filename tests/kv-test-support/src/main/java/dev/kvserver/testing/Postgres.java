@@ -124,7 +124,7 @@ public final class Postgres extends DatabaseServer {
 
 	/** Starts PgBouncer in transaction mode, and returns its port. */
 	public int startPgBouncer() {
-		int port = freePort();
+		int port = Ports.reserve();
 		String configuration = """
 				[databases]
 				* = host=127.0.0.1 port=%d

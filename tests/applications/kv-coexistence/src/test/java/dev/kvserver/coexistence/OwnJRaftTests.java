@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Filter;
 import java.util.logging.Logger;
 
@@ -25,6 +24,7 @@ import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -60,8 +60,7 @@ class OwnJRaftTests {
 		System.setProperty("jraft.byte_buf.size", "4321");
 		PROTOBUF.setFilter(FILTER);
 		own = new OwnNode(directory);
-		// A random part of the loopback network, so that no free ports are needed.
-		String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + ".1.";
+		String network = Ports.reserveNetwork();
 		Map<String, List<String>> members = new TreeMap<>();
 		for (int i = 1; i <= 3; i++) {
 			members.put("m" + i, List.of("http://" + network + i + ":2380"));

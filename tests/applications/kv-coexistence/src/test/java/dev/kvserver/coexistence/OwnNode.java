@@ -1,7 +1,6 @@
 package dev.kvserver.coexistence;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +18,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.CliOptions;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import dev.kvserver.testing.Ports;
 
 import static dev.kvserver.testing.Waiting.await;
 
@@ -34,7 +34,7 @@ final class OwnNode extends StateMachineAdapter {
 	private final Node node;
 
 	OwnNode(Path directory) throws IOException {
-		PeerId self = new PeerId("127.0.0.1", freePort());
+		PeerId self = new PeerId("127.0.0.1", Ports.reserve());
 		this.members = new Configuration(List.of(self));
 		NodeOptions options = new NodeOptions();
 		options.setFsm(this);
@@ -44,12 +44,6 @@ final class OwnNode extends StateMachineAdapter {
 		this.service = new RaftGroupService(GROUP, self, options);
 		this.node = this.service.start();
 		await().until(this.node::isLeader);
-	}
-
-	private static int freePort() throws IOException {
-		try (ServerSocket socket = new ServerSocket(0)) {
-			return socket.getLocalPort();
-		}
 	}
 
 	/** Appends an entry, and waits until it is applied. */

@@ -9,13 +9,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.test.util.TestSocketUtils;
 
 import static dev.kvserver.testing.Waiting.await;
 
@@ -28,7 +28,7 @@ class ThreeMembersFailureTests extends FailureContract {
 	@BeforeAll
 	static void start(@TempDir Path directory) {
 		String peers = IntStream.range(0, 3)
-			.mapToObj((i) -> "m" + i + "=http://localhost:" + TestSocketUtils.findAvailableTcpPort())
+			.mapToObj((i) -> "m" + i + "=http://localhost:" + Ports.reserve())
 			.collect(Collectors.joining(","));
 		List<CompletableFuture<ConfigurableApplicationContext>> starts = IntStream.range(0, 3)
 			.mapToObj((i) -> CompletableFuture.supplyAsync(

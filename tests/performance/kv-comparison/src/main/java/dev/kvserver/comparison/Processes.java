@@ -1,9 +1,7 @@
 package dev.kvserver.comparison;
 
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
 import org.springframework.util.FileSystemUtils;
 
@@ -35,11 +33,6 @@ final class Processes implements AutoCloseable {
 			--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED
 			--add-opens java.management/sun.management=ALL-UNNAMED
 			--add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED""";
-
-	/**
-	 * Below the ports of outgoing connections, which could take one before its server.
-	 */
-	private static final AtomicInteger NEXT_PORT = new AtomicInteger(7100);
 
 	private final Path directory;
 
@@ -74,17 +67,6 @@ final class Processes implements AutoCloseable {
 		}));
 	}
 
-	int freePort() throws IOException {
-		while (true) {
-			try (ServerSocket socket = new ServerSocket(NEXT_PORT.getAndIncrement())) {
-				return socket.getLocalPort();
-			}
-			catch (BindException ex) {
-				// Another program has it.
-			}
-		}
-	}
-
 	Path newDirectory() throws IOException {
 		return Files.createTempDirectory(this.data, "");
 	}
@@ -110,7 +92,7 @@ final class Processes implements AutoCloseable {
 
 	/** Starts Redis or a sentinel with lines of configuration, and returns its port. */
 	int redis(boolean sentinel, String configuration) throws IOException {
-		int port = freePort();
+		int port = Ports.reserve();
 		Path home = newDirectory();
 		Files.writeString(home.resolve("redis.conf"), "bind %s\nport %d\n%s\n".formatted(HOST, port, configuration));
 		List<String> command = sentinel ? List.of("redis-server", "redis.conf", "--sentinel")

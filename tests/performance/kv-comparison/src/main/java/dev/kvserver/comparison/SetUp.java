@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.UUID;
 
+import dev.kvserver.testing.Ports;
+
 import static dev.kvserver.comparison.Processes.HOST;
 
 /** The columns of the tables. */
@@ -64,7 +66,7 @@ enum SetUp {
 			case KV -> List.of(processes.application("kv", NO_PORT, dataDirectory(processes)));
 			case KV_MEMORY -> List.of(processes.application("kv", NO_PORT));
 			case KV_EXTERNAL -> {
-				String address = HOST + ":" + processes.freePort();
+				String address = HOST + ":" + Ports.reserve();
 				processes.application("kv", "kv.server.listen.addresses=" + address, SECRET, dataDirectory(processes))
 					.ask("leads");
 				yield List.of(processes.application("kv", "kv.server.mode=external", SECRET,
@@ -74,8 +76,8 @@ enum SetUp {
 					"redis.uri=redis://" + HOST + ":" + processes.redis(false, (this == REDIS) ? "" : SYNCED)));
 			case THREE_KV -> kvCluster(processes);
 			case THREE_REDIS, THREE_REDIS_SYNCED -> redisCluster(processes, this == THREE_REDIS_SYNCED);
-			case HAZELCAST -> hazelcast(processes, List.of(processes.freePort()));
-			case THREE_HAZELCAST -> hazelcast(processes, threePorts(processes));
+			case HAZELCAST -> hazelcast(processes, List.of(Ports.reserve()));
+			case THREE_HAZELCAST -> hazelcast(processes, threePorts());
 			case DATABASE_KV, DATABASE_JDBC -> withDatabase(processes, Duration.ZERO);
 			case DISTANT_KV, DISTANT_JDBC -> withDatabase(processes, Duration.ofMillis(2));
 		};
@@ -98,12 +100,12 @@ enum SetUp {
 		return "kv.server.store.data-dir=" + processes.newDirectory();
 	}
 
-	private static List<Integer> threePorts(Processes processes) throws IOException {
-		return List.of(processes.freePort(), processes.freePort(), processes.freePort());
+	private static List<Integer> threePorts() {
+		return List.of(Ports.reserve(), Ports.reserve(), Ports.reserve());
 	}
 
 	private static List<Instance> kvCluster(Processes processes) throws IOException {
-		List<Integer> ports = threePorts(processes);
+		List<Integer> ports = threePorts();
 		List<String> members = ports.stream().map((port) -> "m" + port + "=http://" + HOST + ":" + port).toList();
 		List<Instance> instances = new ArrayList<>();
 		for (int port : ports) {

@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
@@ -50,8 +50,7 @@ class FloodTests {
 	/** So many visitors arrive while every other user fills in the login form. */
 	private int visitsWhileTyping = 100;
 
-	private final String network = "127.%d.%d.".formatted(ThreadLocalRandom.current().nextInt(1, 255),
-			ThreadLocalRandom.current().nextInt(1, 255));
+	private final String network = Ports.reserveNetwork();
 
 	private final List<Instance> started = new ArrayList<>();
 

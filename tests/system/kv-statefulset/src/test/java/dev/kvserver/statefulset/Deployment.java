@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -85,7 +86,7 @@ final class Deployment implements AutoCloseable {
 	private void start() throws IOException {
 		ThreadLocalRandom random = ThreadLocalRandom.current();
 		String name = "app-%08x".formatted(random.nextInt());
-		String host = "127.%d.%d.%d".formatted(random.nextInt(1, 200), random.nextInt(256), random.nextInt(1, 255));
+		String host = Ports.reserveNetwork() + 1;
 		String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
 			.filter(OTHER_LIBRARIES.asPredicate().negate())
 			.collect(Collectors.joining(File.pathSeparator));

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,6 +28,7 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
+import dev.kvserver.testing.Ports;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,8 +45,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 @Tag("integration")
 class ClusterBackupTests extends BackupFixture {
 
-	private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."
-			+ ThreadLocalRandom.current().nextInt(1, 255) + ".";
+	private final String network = Ports.reserveNetwork();
 
 	private final Map<Integer, KvServer> members = new ConcurrentHashMap<>();
 

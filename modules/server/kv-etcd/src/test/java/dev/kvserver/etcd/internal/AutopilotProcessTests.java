@@ -21,6 +21,7 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.NextRelease;
 import dev.kvserver.server.report.KvClusterStatus.Role;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class AutopilotProcessTests {
 	@Test
 	void replicasAreReadyInTheirRolesAndSurviveDamageAndRemoval() throws Exception {
 		for (String name : List.of("a", "b", "c")) {
-			this.ports.put(name, MemberFlags.freePort());
+			this.ports.put(name, Ports.reserve());
 		}
 		for (String name : List.of("a", "b", "c", "client")) {
 			start(name);
@@ -90,7 +91,7 @@ class AutopilotProcessTests {
 
 	@Test
 	void replicaThatStartsBeforeAClusterOfALaterReleaseIsRefused() throws Exception {
-		this.ports.put("a", MemberFlags.freePort());
+		this.ports.put("a", Ports.reserve());
 		start("client");
 		FlagValues flags = flags("a");
 		try (KvServer later = NextRelease.open(ServerOptions.of(flags, EtcdDirectories.of(flags), null))) {
@@ -108,7 +109,7 @@ class AutopilotProcessTests {
 	}
 
 	private FlagValues flags(String name) throws Exception {
-		FlagValues flags = MemberFlags.of(this.directory, name, this.ports.getOrDefault(name, MemberFlags.freePort()));
+		FlagValues flags = MemberFlags.of(this.directory, name, this.ports.getOrDefault(name, Ports.reserve()));
 		flags.set(EtcdFlag.AUTOPILOT, "true");
 		flags.set(EtcdFlag.CLUSTER_SIZE, Integer.toString(this.ports.size()));
 		flags.set(EtcdFlag.INITIAL_CLUSTER,

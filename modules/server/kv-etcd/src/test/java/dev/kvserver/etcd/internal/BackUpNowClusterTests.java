@@ -23,6 +23,7 @@ import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.testing.Ports;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -83,11 +84,10 @@ class BackUpNowClusterTests {
 
 	private void start(boolean autopilot, String... names) throws Exception {
 		for (String name : List.of("a", "b", "c")) {
-			this.ports.put(name, MemberFlags.freePort());
+			this.ports.put(name, Ports.reserve());
 		}
 		for (String name : names) {
-			FlagValues flags = MemberFlags.of(this.directory, name,
-					this.ports.getOrDefault(name, MemberFlags.freePort()));
+			FlagValues flags = MemberFlags.of(this.directory, name, this.ports.getOrDefault(name, Ports.reserve()));
 			flags.set(EtcdFlag.AUTOPILOT, Boolean.toString(autopilot));
 			flags.set(EtcdFlag.BACKUP_LOCATION, "file:" + this.directory.resolve("backups"));
 			flags.set(EtcdFlag.BACKUP_INTERVAL, "1h");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.Ports;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -54,7 +55,7 @@ class BackupProcessTests {
 				"--listen-client-urls=http://127.0.0.1:0", "--advertise-client-urls=http://127.0.0.1:0",
 				"--log-level=error", "--backup-interval=50ms", "--backup-restore=if-empty");
 		await("a backup").until(() -> Call.of(this.directory, variables(), "backup", "verify").code() == 0);
-		FlagValues flags = flags("next", MemberFlags.freePort());
+		FlagValues flags = flags("next", Ports.reserve());
 		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> start(flags))
 			.withMessageContaining("conflict with the backups");
 		assertThat(old.isAlive()).isTrue();
@@ -67,7 +68,7 @@ class BackupProcessTests {
 
 	@Test
 	void aClusterWithAnAutopilotReturns() throws Exception {
-		FlagValues flags = flags("a", MemberFlags.freePort());
+		FlagValues flags = flags("a", Ports.reserve());
 		flags.set(EtcdFlag.AUTOPILOT, "true");
 		backUp(flags);
 		Files.move(this.directory.resolve("a"), this.directory.resolve("lost"));

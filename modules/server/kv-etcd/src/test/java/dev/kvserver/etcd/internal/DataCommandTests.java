@@ -31,6 +31,7 @@ import dev.kvserver.server.KvDataDirectory.SetAside;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.testing.Ports;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -164,7 +165,7 @@ class DataCommandTests {
 
 	private void voters(String... names) throws IOException {
 		for (String name : names) {
-			this.ports.put(name, MemberFlags.freePort());
+			this.ports.put(name, Ports.reserve());
 		}
 	}
 

@@ -23,6 +23,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.options.DnsMembers;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +43,7 @@ class DiscoveryTests {
 
 	@Test
 	void membersOfADomainFormACluster() throws IOException, FlagException, FatalException, InterruptedException {
-		List<Integer> ports = List.of(MemberFlags.freePort(), MemberFlags.freePort(), MemberFlags.freePort());
+		List<Integer> ports = List.of(Ports.reserve(), Ports.reserve(), Ports.reserve());
 		List<KvServer> servers = new ArrayList<>();
 		try (DnsServer dns = new DnsServer(Map.of("_etcd-server-blue._tcp.example.test",
 				ports.stream().map((port) -> "localhost:" + port).toList()))) {
@@ -64,7 +65,7 @@ class DiscoveryTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void memberThatIsRestartedBeforeTheOthersStartDoesNotContinueAlone(boolean killed) throws Exception {
-		int port = MemberFlags.freePort();
+		int port = Ports.reserve();
 		try (DnsServer dns = new DnsServer(
 				Map.of("_etcd-server-blue._tcp.example.test", List.of("localhost:" + port, "localhost:1")))) {
 			dns.use();
@@ -148,7 +149,7 @@ class DiscoveryTests {
 	}
 
 	private KvServer service() throws IOException, FlagException, FatalException {
-		FlagValues flags = MemberFlags.of(this.directory, "service", MemberFlags.freePort());
+		FlagValues flags = MemberFlags.of(this.directory, "service", Ports.reserve());
 		flags.set(EtcdFlag.LISTEN_CLIENT_URLS, "https://127.0.0.1:0");
 		flags.set(EtcdFlag.AUTO_TLS, "true");
 		return new ServerProcess(flags, Map.of()).start();
@@ -163,7 +164,7 @@ class DiscoveryTests {
 	}
 
 	private FlagValues flagsWithService(String name, KvServer service) throws IOException, FlagException {
-		FlagValues flags = MemberFlags.of(this.directory, name, MemberFlags.freePort());
+		FlagValues flags = MemberFlags.of(this.directory, name, Ports.reserve());
 		flags.set(EtcdFlag.DISCOVERY_TOKEN, "blue");
 		flags.set(EtcdFlag.DISCOVERY_ENDPOINTS, "127.0.0.1:" + service.port());
 		flags.set(EtcdFlag.DISCOVERY_CACERT,

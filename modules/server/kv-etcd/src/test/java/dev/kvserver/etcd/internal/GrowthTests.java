@@ -15,6 +15,7 @@ import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,8 +36,8 @@ class GrowthTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void singleServerBecomesTheFirstMemberOfACluster(boolean restarted) throws Exception {
-		int port = MemberFlags.freePort();
-		int added = MemberFlags.freePort();
+		int port = Ports.reserve();
+		int added = Ports.reserve();
 		ServerProcess first = new ServerProcess(MemberFlags.of(this.directory, "first", port), Map.of());
 		KvServer server = first.start();
 		try {
@@ -67,12 +68,12 @@ class GrowthTests {
 	/** Otherwise, it could not be opened again. */
 	@Test
 	void serverWithRequestsThatAreTooLargeForMembersStaysAlone() throws Exception {
-		int port = MemberFlags.freePort();
+		int port = Ports.reserve();
 		FlagValues flags = MemberFlags.of(this.directory, "first", port);
 		flags.set(EtcdFlag.MAX_REQUEST_BYTES, Integer.toString(32 << 20));
 		try (KvServer server = new ServerProcess(flags, Map.of()).start()) {
 			long term = server.status().term();
-			add(server, MemberFlags.freePort(), false);
+			add(server, Ports.reserve(), false);
 			HttpRequest members = HttpRequest
 				.newBuilder(URI.create("http://127.0.0.1:" + port + "/members?linearizable=true"))
 				.build();

@@ -1,11 +1,6 @@
 package dev.kvserver.etcd.internal;
 
-import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
 
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
@@ -28,22 +23,6 @@ final class MemberFlags {
 		flags.set(EtcdFlag.LOG_OUTPUTS, directory.resolve("log").toString());
 		LogOutputs.configure(flags);
 		return flags;
-	}
-
-	/**
-	 * Operating systems assign no ports of this range, so it is still free when its
-	 * member starts.
-	 */
-	static int freePort() throws IOException {
-		while (true) {
-			int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-			try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-				return free.getLocalPort();
-			}
-			catch (BindException ex) {
-				// Another program uses it.
-			}
-		}
 	}
 
 }

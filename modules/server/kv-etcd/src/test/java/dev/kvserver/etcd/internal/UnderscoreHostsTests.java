@@ -25,6 +25,7 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.testing.Ports;
 import io.grpc.TlsChannelCredentials;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,7 +81,7 @@ class UnderscoreHostsTests {
 		}
 		else {
 			trustInJvm(directory);
-			second = MemberFlags.of(directory, "stack_etcd_2", MemberFlags.freePort());
+			second = MemberFlags.of(directory, "stack_etcd_2", Ports.reserve());
 		}
 		KvServer existing = new ServerProcess(first, Map.of()).start();
 		existing.store().put("key", ByteString.copyFromUtf8("value"), TIMEOUT);
@@ -92,7 +93,7 @@ class UnderscoreHostsTests {
 
 		second.set(EtcdFlag.INITIAL_CLUSTER, "stack_etcd_1=" + url(first) + ",stack_etcd_2=" + url(second) + ",");
 		second.set(EtcdFlag.INITIAL_CLUSTER_STATE, "existing");
-		second.set(EtcdFlag.LISTEN_CLIENT_URLS, "https://127.0.0.1:" + MemberFlags.freePort());
+		second.set(EtcdFlag.LISTEN_CLIENT_URLS, "https://127.0.0.1:" + Ports.reserve());
 		second.set(EtcdFlag.CERT_FILE, first.text(EtcdFlag.PEER_CERT_FILE));
 		second.set(EtcdFlag.KEY_FILE, first.text(EtcdFlag.PEER_KEY_FILE));
 		ServerProcess joining = new ServerProcess(second, Map.of());
@@ -120,7 +121,7 @@ class UnderscoreHostsTests {
 	}
 
 	private static FlagValues flags(Path directory, String host) throws FlagException, IOException {
-		int port = MemberFlags.freePort();
+		int port = Ports.reserve();
 		FlagValues flags = MemberFlags.of(directory, host, port);
 		flags.set(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS, "https://" + host + ":" + port);
 		flags.set(EtcdFlag.LISTEN_PEER_URLS, "https://127.0.0.1:" + port);

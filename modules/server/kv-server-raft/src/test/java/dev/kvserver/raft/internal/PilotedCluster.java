@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
@@ -29,6 +28,7 @@ import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Ports;
 import org.jspecify.annotations.Nullable;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -43,8 +43,7 @@ final class PilotedCluster implements AutoCloseable {
 		.tlsForAllUrls(true)
 		.build();
 
-	private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."
-			+ ThreadLocalRandom.current().nextInt(1, 255) + ".";
+	private final String network = Ports.reserveNetwork();
 
 	private final Map<Integer, KvServer> servers = new ConcurrentHashMap<>();
 

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -33,6 +32,7 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Ports;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,6 @@ final class ServerCluster implements AutoCloseable {
 
 	private final Path directory;
 
-	/** A random part of the loopback network, so that no free ports are needed. */
 	private final String network;
 
 	/** The TLS options of the members by their number; {@code null} for plaintext. */
@@ -69,8 +68,7 @@ final class ServerCluster implements AutoCloseable {
 
 	ServerCluster(Path directory, int size) {
 		this.directory = directory;
-		ThreadLocalRandom random = ThreadLocalRandom.current();
-		this.network = "127." + random.nextInt(1, 255) + "." + random.nextInt(1, 255) + ".";
+		this.network = Ports.reserveNetwork();
 		for (int i = 0; i < size; i++) {
 			add();
 		}

@@ -7,7 +7,6 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,6 +25,7 @@ import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.proto.etcdserverpb.MemberListResponse;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
+import dev.kvserver.testing.Ports;
 import io.grpc.MethodDescriptor;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -41,8 +41,7 @@ final class RecordedCluster implements AutoCloseable {
 	private static final HttpClient HTTP = HttpClient.newHttpClient();
 
 	/** Each cluster has its own addresses, so that no free ports are needed. */
-	private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."
-			+ ThreadLocalRandom.current().nextInt(1, 255) + ".";
+	private final String network = Ports.reserveNetwork();
 
 	private final Kind kind;
 

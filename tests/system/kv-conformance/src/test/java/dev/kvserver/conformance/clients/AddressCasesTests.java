@@ -1,8 +1,6 @@
 package dev.kvserver.conformance.clients;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +19,7 @@ import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +36,7 @@ class AddressCasesTests {
 	@Test
 	void tlsBelongsToAnAddressAsInEtcd(@TempDir Path directory) throws IOException, FlagException {
 		TlsFiles files = new TlsFiles(directory);
-		int metrics = freePort();
+		int metrics = Ports.reserve();
 		try (EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference(), "--client-cert-auth",
 				"--cert-file=" + files.server().certificate(), "--key-file=" + files.server().key(),
 				"--trusted-ca-file=" + files.authority(), "--listen-metrics-urls=http://127.0.0.1:" + metrics);
@@ -83,12 +82,6 @@ class AddressCasesTests {
 		command.add(scheme + "://127.0.0.1:" + port + path);
 		String status = CommandLine.run(command, "").output().strip();
 		return (status.equals("000") || status.equals("400")) ? "refused" : status;
-	}
-
-	private static int freePort() throws IOException {
-		try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return free.getLocalPort();
-		}
 	}
 
 }

@@ -34,6 +34,7 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.MariaDb;
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -143,7 +144,7 @@ class DatabaseToolsTests {
 			Postgres postgres = this.cluster.postgres();
 			List<String> flags = new ArrayList<>(DatabaseCluster.flags(postgres.url(postgres.createDatabase())));
 			flags.add("--restore-from=" + snapshot);
-			try (CommandProcess restored = new CommandProcess(CommandProcess.randomNetwork() + 1, flags)) {
+			try (CommandProcess restored = new CommandProcess(Ports.reserveNetwork() + 1, flags)) {
 				restored.start();
 				restored.awaitLog(READY);
 				assertThat(data(restored.name())).isEqualTo(data);
@@ -176,7 +177,7 @@ class DatabaseToolsTests {
 	void anotherDriverCanBeAdded(@TempDir Path copy) throws URISyntaxException {
 		Path driver = Path
 			.of(org.mariadb.jdbc.Driver.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-		String url = "http://" + CommandProcess.randomNetwork() + "1:2379";
+		String url = "http://" + Ports.reserveNetwork() + "1:2379";
 		try (MariaDb mariaDb = MariaDb.create()) {
 			List<String> command = new ArrayList<>(List.of("sh", "-c", """
 					cp -Rp ../../../modules/server/kv-etcd/target/etcd/* "$0" &&

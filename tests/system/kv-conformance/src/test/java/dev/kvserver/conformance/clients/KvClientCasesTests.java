@@ -145,7 +145,7 @@ class KvClientCasesTests {
 			awaitStart(watch);
 			client.put("p/a", "1");
 			this.etcd.kill();
-			this.etcd.startAgain();
+			this.etcd.start();
 			client.put("p/a", "2");
 			assertThat(this.notifications.values(2)).containsExactly("1", "2");
 			int port = this.etcd.port();
@@ -197,7 +197,7 @@ class KvClientCasesTests {
 			this.etcd.kill();
 			assertThat(Notifications.next(lost)).isSameAs(cutOff);
 			assertThat(cutOff.isAlive()).isFalse();
-			this.etcd.startAgain();
+			this.etcd.start();
 		}
 	}
 
@@ -212,7 +212,7 @@ class KvClientCasesTests {
 			assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> client.put("b", "1"))
 				.withMessage("etcdserver: permission denied");
 			this.etcd.kill();
-			this.etcd.startAgain();
+			this.etcd.start();
 			client.put("a/1", "2");
 			assertThat(requireNonNull(client.get("a/1")).text()).isEqualTo("2");
 			assertThat(this.notifications.values(2)).containsExactly("1", "2");

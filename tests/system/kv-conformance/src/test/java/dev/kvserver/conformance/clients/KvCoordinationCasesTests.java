@@ -160,7 +160,7 @@ class KvCoordinationCasesTests {
 			lost.get(30, TimeUnit.SECONDS);
 			assertThat(first.leadership()).isNull();
 			assertThat(second.leadership()).isNull();
-			server.startAgain();
+			server.start();
 			assertThat(terms.poll(30, TimeUnit.SECONDS)).isNotNull()
 				.satisfies((next) -> assertThat(next.token()).isGreaterThan(leader.token()));
 			assertThat(terms).isEmpty();

@@ -27,6 +27,7 @@ import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.S3Process;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -170,7 +171,7 @@ class S3BackupTests {
 
 	@Test
 	void etcdutlRestoresAnUnpackedSnapshot() throws IOException {
-		CommandProcess server = new CommandProcess(CommandProcess.randomNetwork() + 1,
+		CommandProcess server = new CommandProcess(Ports.reserveNetwork() + 1,
 				List.of("--backup-location=" + s3.location("backups/single")));
 		this.members.add(server);
 		server.start();
@@ -189,7 +190,7 @@ class S3BackupTests {
 	}
 
 	private List<String> startCluster(List<String> flags) {
-		String network = CommandProcess.randomNetwork();
+		String network = Ports.reserveNetwork();
 		List<String> hosts = List.of(network + 1, network + 2, network + 3);
 		String cluster = hosts.stream()
 			.map((host) -> host + "=http://" + host + ":2380")

@@ -166,7 +166,7 @@ class SnapshotToolsTests {
 			etcd.kill();
 			try (KvServer ours = ours("ours", etcd.dataDirectory().resolve("member/snap/db"))) {
 				assertThat(ours.status().revision()).isEqualTo(201);
-				etcd.startAgain();
+				etcd.start();
 				assertThat(SavedData.of(ours.port())).isEqualTo(SavedData.of(etcd.port()));
 			}
 		}

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.testing.Ports;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,7 +49,7 @@ class WholeRevisionTests {
 
 	private static final ByteSequence PREFIX = ByteSequence.from("a", UTF_8);
 
-	private final String network = CommandProcess.randomNetwork();
+	private final String network = Ports.reserveNetwork();
 
 	private final CommandProcess member = replica(1);
 

@@ -20,6 +20,7 @@ import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -38,7 +39,7 @@ public final class DatabaseCluster extends ServerGroup {
 
 	private final String database = this.postgres.createDatabase();
 
-	private final String network = CommandProcess.randomNetwork();
+	private final String network = Ports.reserveNetwork();
 
 	private final List<DatabaseProxy> proxies = new ArrayList<>();
 

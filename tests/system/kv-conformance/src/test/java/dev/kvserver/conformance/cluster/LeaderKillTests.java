@@ -35,6 +35,7 @@ import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.testing.Ports;
 
 import static dev.kvserver.testing.Waiting.await;
 
@@ -53,7 +54,7 @@ class LeaderKillTests {
 	/** A machine that runs other tests beside this load can stall for seconds. */
 	private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("kv.failover.timeout", 30));
 
-	private final String network = CommandProcess.randomNetwork();
+	private final String network = Ports.reserveNetwork();
 
 	@TempDir
 	private Path directory;
@@ -106,7 +107,7 @@ class LeaderKillTests {
 				members.get(i).start();
 			}
 			else {
-				members.get(i).startAgain();
+				members.get(i).start();
 			}
 			return new Connection(members.get(i).port());
 		})) {

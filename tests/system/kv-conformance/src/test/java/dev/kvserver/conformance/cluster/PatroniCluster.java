@@ -11,6 +11,7 @@ import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Patroni;
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 
 /**
@@ -32,7 +33,7 @@ final class PatroniCluster extends ServerGroup {
 
 	PatroniCluster() {
 		super(3);
-		String network = CommandProcess.randomNetwork();
+		String network = Ports.reserveNetwork();
 		List<String> flags = DatabaseCluster
 			.flags("jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/shop?targetServerType=primary"
 				.formatted(primary().port(), standby().port()));

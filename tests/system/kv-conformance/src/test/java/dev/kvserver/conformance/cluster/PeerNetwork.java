@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 
 /**
@@ -22,8 +22,6 @@ public final class PeerNetwork implements AutoCloseable {
 
 	/** The port of all members and proxies. */
 	public static final int PORT = 2380;
-
-	private static final int ATTEMPTS = 20;
 
 	private final int members;
 
@@ -45,21 +43,9 @@ public final class PeerNetwork implements AutoCloseable {
 	}
 
 	public static PeerNetwork open(int members) {
-		for (int attempt = 1;; attempt++) {
-			ThreadLocalRandom random = ThreadLocalRandom.current();
-			PeerNetwork network = new PeerNetwork(members,
-					"127." + random.nextInt(1, 255) + "." + random.nextInt(255) + ".");
-			try {
-				network.heal();
-				return network;
-			}
-			catch (UncheckedIOException ex) {
-				network.close();
-				if (attempt == ATTEMPTS) {
-					throw ex;
-				}
-			}
-		}
+		PeerNetwork network = new PeerNetwork(members, Ports.reserveNetwork());
+		network.heal();
+		return network;
 	}
 
 	/** Returns the address on which a member listens for the others. */

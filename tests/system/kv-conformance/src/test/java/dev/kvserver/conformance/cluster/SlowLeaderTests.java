@@ -21,6 +21,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -115,7 +116,7 @@ class SlowLeaderTests {
 
 		EtcdMembers() {
 			super(3);
-			String network = CommandProcess.randomNetwork();
+			String network = Ports.reserveNetwork();
 			List<String> hosts = all().stream().map((member) -> network + (member + 1)).toList();
 			String peers = hosts.stream()
 				.map((host) -> host + "=http://" + host + ":2380")

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -37,12 +36,6 @@ public final class CommandProcess extends RestartableProcess {
 	public CommandProcess withHeap(String size) {
 		this.javaOptions = " -Xmx" + size;
 		return this;
-	}
-
-	/** Returns the beginning of loopback addresses that no other test uses. */
-	public static String randomNetwork() {
-		return "127." + ThreadLocalRandom.current().nextInt(1, 255) + "." + ThreadLocalRandom.current().nextInt(1, 255)
-				+ ".";
 	}
 
 	/** Returns the command line for these arguments. */

@@ -1,26 +1,22 @@
 package dev.kvserver.conformance.process;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import dev.kvserver.testing.Ports;
+
 /**
  * A real etcd, by default with one member. It needs its ports in advance, since it
- * advertises them. If another process takes one of them, others are tried.
+ * advertises them.
  */
 public final class EtcdProcess extends RestartableProcess {
 
 	private static final Pattern READY = Pattern.compile("ready to serve client requests|serving client traffic");
 
 	private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-
-	private static final int START_ATTEMPTS = 5;
 
 	private final EtcdBinary binary;
 
@@ -86,30 +82,10 @@ public final class EtcdProcess extends RestartableProcess {
 		return "etcd " + this.binary.version();
 	}
 
+	/** Keeps the port of an earlier start, so that clients can reconnect. */
 	@Override
 	public void start() {
-		for (int attempt = 1;; attempt++) {
-			List<Integer> ports = freePorts();
-			servesOn(ports.get(0));
-			try {
-				run(command(ports.get(0), ports.get(1)), READY, START_TIMEOUT);
-				return;
-			}
-			catch (AssertionError ex) {
-				boolean taken = String.join("\n", output()).contains("address already in use");
-				if (!taken || attempt == START_ATTEMPTS) {
-					throw ex;
-				}
-			}
-		}
-	}
-
-	/**
-	 * Restarts the member on its last port, so that clients can reconnect.
-	 * @throws AssertionError see {@link #startAt}
-	 */
-	public void startAgain() {
-		startAt(port());
+		startAt((port() != 0) ? port() : Ports.reserve());
 	}
 
 	/**
@@ -120,7 +96,7 @@ public final class EtcdProcess extends RestartableProcess {
 	 */
 	public void startAt(int port) {
 		servesOn(port);
-		run(command(port, freePorts().get(1)), READY, START_TIMEOUT);
+		run(command(port, Ports.reserve()), READY, START_TIMEOUT);
 	}
 
 	private List<String> command(int clientPort, int peerPort) {
@@ -134,18 +110,6 @@ public final class EtcdProcess extends RestartableProcess {
 						"--initial-advertise-peer-urls=" + peerUrl, "--initial-cluster=default=" + peerUrl));
 		command.addAll(this.flags);
 		return command;
-	}
-
-	/** Returns ports that were free a moment ago. */
-	static List<Integer> freePorts() {
-		InetAddress loopback = InetAddress.getLoopbackAddress();
-		try (ServerSocket client = new ServerSocket(0, 1, loopback);
-				ServerSocket peer = new ServerSocket(0, 1, loopback)) {
-			return List.of(client.getLocalPort(), peer.getLocalPort());
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
 	}
 
 }

@@ -7,8 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.spi.ToolProvider;
+
+import dev.kvserver.testing.Ports;
 
 /**
  * The classes of {@link MemberProcess} with an archive of the JVM, which halves the
@@ -28,8 +29,7 @@ final class MemberClasses {
 		Runtime.getRuntime().addShutdownHook(new Thread(DIRECTORY::delete));
 		String classPath = jars();
 		Path archive = DIRECTORY.path().resolve("archive");
-		ThreadLocalRandom random = ThreadLocalRandom.current();
-		String host = "127." + random.nextInt(1, 255) + "." + random.nextInt(1, 255) + ".1";
+		String host = Ports.reserveNetwork() + 1;
 		try (MemberProcess member = new MemberProcess("m0", host, "m0=http://" + host + ":2380",
 				"127.0.0.1 localhost\n")) {
 			member.start(List.of("-XX:ArchiveClassesAtExit=" + archive, "-cp", classPath));

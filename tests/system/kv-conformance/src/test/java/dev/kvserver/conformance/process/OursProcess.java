@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.kvserver.testing.Ports;
 import org.jspecify.annotations.Nullable;
 
 /** This server, without Spring, in its own JVM. */
@@ -110,8 +110,7 @@ public final class OursProcess extends RestartableProcess {
 	 * @return this
 	 */
 	public OursProcess forwarding() {
-		ThreadLocalRandom random = ThreadLocalRandom.current();
-		String network = "127." + random.nextInt(1, 255) + "." + random.nextInt(1, 255) + ".";
+		String network = Ports.reserveNetwork();
 		this.upstream = new OursProcess(true, this.progressNotifyInterval, this.authToken);
 		this.upstream.replica = network + 1;
 		this.replica = network + 2;

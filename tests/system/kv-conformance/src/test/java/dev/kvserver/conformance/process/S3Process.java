@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import com.google.common.hash.Hashing;
+import dev.kvserver.testing.Ports;
 
 import static dev.kvserver.testing.Waiting.await;
 
@@ -28,7 +29,7 @@ public final class S3Process extends RestartableProcess {
 	private final String program;
 
 	/** SeaweedFS needs eight ports, so the server has an address of its own. */
-	private final String host = CommandProcess.randomNetwork() + 1;
+	private final String host = Ports.reserveNetwork() + 1;
 
 	/**
 	 * Creates a server without starting it.

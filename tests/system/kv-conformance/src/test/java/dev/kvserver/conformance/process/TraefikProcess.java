@@ -12,6 +12,7 @@ import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
+import dev.kvserver.testing.Ports;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,7 +63,7 @@ public final class TraefikProcess extends RestartableProcess {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-		servesOn(EtcdProcess.freePorts().get(0));
+		servesOn(Ports.reserve());
 		// By default, Traefik ends each stream after a minute.
 		run(List.of(EXECUTABLE.toAbsolutePath().toString(), "--entryPoints.kv.address=127.0.0.1:" + port(),
 				"--entryPoints.kv.transport.respondingTimeouts.readTimeout=0", "--providers.file.filename=" + routes,

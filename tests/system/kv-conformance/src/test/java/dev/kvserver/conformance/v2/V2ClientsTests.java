@@ -13,6 +13,7 @@ import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
+import dev.kvserver.testing.Ports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,7 +61,7 @@ class V2ClientsTests {
 	}
 
 	private String startCluster() {
-		List<String> hosts = Stream.of("1", "2", "3").map(CommandProcess.randomNetwork()::concat).toList();
+		List<String> hosts = Stream.of("1", "2", "3").map(Ports.reserveNetwork()::concat).toList();
 		String cluster = hosts.stream()
 			.map((host) -> host + "=http://" + host + ":2380")
 			.collect(Collectors.joining(","));

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import dev.kvserver.conformance.process.CommandProcess;
+import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -39,7 +40,7 @@ class V2MemoryTests {
 
 	private static final String WATCH = "GET /d?wait=true&recursive=true&stream=true&waitIndex=1";
 
-	private final String host = CommandProcess.randomNetwork() + "1";
+	private final String host = Ports.reserveNetwork() + "1";
 
 	@AutoClose
 	private final CommandProcess server = new CommandProcess(this.host, List.of("--enable-v2", "--v2-prefix=old/"))

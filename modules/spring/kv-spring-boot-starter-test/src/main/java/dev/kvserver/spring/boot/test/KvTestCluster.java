@@ -21,6 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
@@ -32,8 +34,6 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -55,9 +55,9 @@ public final class KvTestCluster implements AutoCloseable {
 
 	private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-	private static final int PORT_MIN = 10_000;
+	private static final int PORT_MIN = 20_000;
 
-	private static final int PORTS = 22_768;
+	private static final int PORTS = 12_768;
 
 	private static final AtomicInteger nextPort = new AtomicInteger((int) ProcessHandle.current().pid() * 101);
 
@@ -145,7 +145,7 @@ public final class KvTestCluster implements AutoCloseable {
 	 * is still free when its member starts again. Each process begins elsewhere, so that
 	 * tests can run at the same time.
 	 */
-	static int freePort() throws IOException {
+	private static int freePort() throws IOException {
 		while (true) {
 			int port = PORT_MIN + Math.floorMod(nextPort.getAndIncrement(), PORTS);
 			try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,8 +28,8 @@ class DnsDiscoveryTests {
 
 	@Test
 	void instancesOfADomainFormACluster(@TempDir Path directory) throws IOException {
-		int first = KvTestCluster.freePort();
-		int second = KvTestCluster.freePort();
+		int first = Ports.reserve();
+		int second = Ports.reserve();
 		try (SrvRecords records = new SrvRecords("_etcd-server-blue._tcp.example.test", List.of(first, second))) {
 			records.use();
 			instance("a", first, directory).run((a) -> instance("b", second, directory).run((b) -> {

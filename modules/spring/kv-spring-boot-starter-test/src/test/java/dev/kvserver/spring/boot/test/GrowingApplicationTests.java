@@ -8,12 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.server.KvServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.Ports;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -42,8 +43,8 @@ class GrowingApplicationTests {
 
 	@Test
 	void singleInstanceBecomesAMember() throws Exception {
-		String url = "http://localhost:" + KvTestCluster.freePort();
-		String added = "http://localhost:" + KvTestCluster.freePort();
+		String url = "http://localhost:" + Ports.reserve();
+		String added = "http://localhost:" + Ports.reserve();
 		try (ConfigurableApplicationContext first = start("first", url)) {
 			KvClient client = first.getBean(KvClient.class);
 			client.put("before", "a");

@@ -10,12 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.testing.Ports;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -57,10 +58,10 @@ class MutualTlsTests {
 	void membersUseMutualTlsAndClientsNone() throws Exception {
 		// All members have the same certificate, which they trust.
 		new SelfSigned(this.directory, Set.of("localhost")).load();
-		int port = KvTestCluster.freePort();
+		int port = Ports.reserve();
 		List<String> members = new ArrayList<>(List.of("app-0=https://localhost:" + port));
 		for (int i = 1; i < INSTANCES; i++) {
-			members.add("app-" + i + "=https://localhost:" + KvTestCluster.freePort());
+			members.add("app-" + i + "=https://localhost:" + Ports.reserve());
 		}
 		List<ConfigurableApplicationContext> instances = new ArrayList<>();
 		try {

@@ -9,13 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.ConfigurableApplicationContext;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
@@ -24,6 +17,14 @@ import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.testing.Ports;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,8 +44,8 @@ class PrivateStoreAdviceTests {
 		assertThat(output).contains("APPLICATION FAILED TO START", "2. A cluster", "3. An external", "4. Only one");
 		assertThat(data).isEmptyDirectory();
 		int logged = output.length();
-		String members = "kv.cluster.members=a=https://127.0.0.1:%d,b=https://127.0.0.1:%d"
-			.formatted(KvTestCluster.freePort(), KvTestCluster.freePort());
+		String members = "kv.cluster.members=a=https://127.0.0.1:%d,b=https://127.0.0.1:%d".formatted(Ports.reserve(),
+				Ports.reserve());
 		String secret = "kv.cluster.secret=" + UUID.randomUUID();
 		try (ConfigurableApplicationContext first = deploy(members, secret, "kv.cluster.name=a", directory + "/a");
 				ConfigurableApplicationContext second = deploy(members, secret, "kv.cluster.name=b",

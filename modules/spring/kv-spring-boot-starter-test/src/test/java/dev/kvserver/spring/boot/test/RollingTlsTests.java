@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.shared.tls.SelfSigned;
+import dev.kvserver.testing.Ports;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -47,8 +48,8 @@ class RollingTlsTests {
 	@Test
 	void clusterServesInEachMixedState() throws Exception {
 		new SelfSigned(this.directory, Set.of("localhost")).load();
-		this.urls.add("http://localhost:" + KvTestCluster.freePort());
-		this.urls.add("http://localhost:" + KvTestCluster.freePort());
+		this.urls.add("http://localhost:" + Ports.reserve());
+		this.urls.add("http://localhost:" + Ports.reserve());
 		this.instances.add(start(0));
 		this.instances.add(start(1));
 

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +60,7 @@ class RollingUpdateTests {
 	@Test
 	void noCallOfAnyInstanceFails() throws Exception {
 		for (int i = 0; i < INSTANCES; i++) {
-			this.members.add("app-" + i + "=http://localhost:" + KvTestCluster.freePort());
+			this.members.add("app-" + i + "=http://localhost:" + Ports.reserve());
 		}
 		List<ConfigurableApplicationContext> instances = new ArrayList<>();
 		try {
