@@ -18,10 +18,6 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.Postgres;
 
-import static dev.kvserver.jdbc.Instances.get;
-import static dev.kvserver.jdbc.Instances.join;
-import static dev.kvserver.jdbc.Instances.put;
-import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -34,17 +30,17 @@ class DatabaseFailureTests extends OnPostgres {
 
 	@Test
 	void promotedStandbyThatLaggedContinuesAboveAllRevisions() {
-		KvServer first = this.instances.start();
-		KvServer second = this.instances.start();
+		KvServer first = startInstance();
+		KvServer second = startInstance();
 		put(first, "kept", "on both");
 		try (Postgres standby = server.laggingStandby()) {
 			long given = put(first, "lost", "on the primary");
 			assertThat(value(second, "lost")).isNotEmpty();
 			CompletableFuture<RuntimeException> ended = watchUntilEnd(second);
 
-			this.instances.redirect(standby.port());
+			this.database.redirect(standby.port());
 			await("an outage").until(() -> first.health().reason().contains("cannot be used"));
-			assertThat(Instances.metric(first, LOSSES)).isZero();
+			assertThat(metric(first, LOSSES)).isZero();
 			standby.promote();
 
 			assertThat(putWhenPossible(second, "next")).isGreaterThan(given);
@@ -52,7 +48,7 @@ class DatabaseFailureTests extends OnPostgres {
 			assertThat(List.of(first, second)).allSatisfy((instance) -> {
 				assertThat(value(instance, "kept")).isEqualTo("on both");
 				assertThat(value(instance, "lost")).isEmpty();
-				assertThat(Instances.metric(instance, LOSSES)).isEqualTo(1);
+				assertThat(metric(instance, LOSSES)).isEqualTo(1);
 				assertThat(instance.status().compactRevision()).isGreaterThan(given);
 			});
 			assertThat(ended).isCompleted();
@@ -86,38 +82,38 @@ class DatabaseFailureTests extends OnPostgres {
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void instanceThatHasLostNothingWaitsForOneThatHas(boolean startsLater) {
-		KvServer ahead = this.instances.start();
-		KvServer running = this.instances.start();
-		this.instances.network(running).freeze();
+		KvServer ahead = startInstance();
+		KvServer running = startInstance();
+		this.database.network(running).freeze();
 		try (Postgres standby = server.laggingStandby()) {
 			long given = put(ahead, "lost", "");
 			standby.promote();
-			this.instances.network(ahead).freeze();
-			this.instances.redirect(standby.port());
-			this.instances.network(running).thaw();
-			KvServer behind = startsLater ? this.instances.start() : running;
-			awaitDatabase(behind);
+			this.database.network(ahead).freeze();
+			this.database.redirect(standby.port());
+			this.database.network(running).thaw();
+			KvServer behind = startsLater ? startInstance() : running;
+			this.cluster.awaitReady(behind);
 			assertThat(value(behind, "lost")).isEmpty();
 
 			CompletableFuture<PutResponse> write = behind.store().put(putOf("next", ""));
 			assertThat(value(behind, "next")).isEmpty();
-			this.instances.network(ahead).thaw();
+			this.database.network(ahead).thaw();
 
 			assertThat(join(write).getHeader().getRevision()).isGreaterThan(given);
-			assertThat(Instances.metric(behind, LOSSES)).isZero();
+			assertThat(metric(behind, LOSSES)).isZero();
 		}
 	}
 
 	@Test
 	void lossIsFoundAlthoughAnotherInstanceHasWrittenMoreSince() {
-		KvServer survivor = this.instances.start();
+		KvServer survivor = startInstance();
 		long given = loseAWriteUnnoticed(survivor);
-		KvServer fresh = this.instances.start();
+		KvServer fresh = startInstance();
 		for (int i = 0; i < 20; i++) {
 			put(fresh, "new", "");
 		}
 
-		this.instances.network(survivor).thaw();
+		this.database.network(survivor).thaw();
 
 		assertThat(putWhenPossible(survivor, "next")).isGreaterThan(given + 1_000_000);
 		assertThat(value(survivor, "lost")).isEmpty();
@@ -126,27 +122,27 @@ class DatabaseFailureTests extends OnPostgres {
 
 	/** Freezes an instance and deletes its last write, whose revision is returned. */
 	private long loseAWriteUnnoticed(KvServer instance) {
-		long restored = this.instances.number("SELECT MAX(seq) FROM kv_log");
+		long restored = this.database.number("SELECT MAX(seq) FROM kv_log");
 		long given = put(instance, "lost", "old");
-		this.instances.network(instance).freeze();
-		this.instances.execute("DELETE FROM kv_log WHERE seq > " + restored);
+		this.database.network(instance).freeze();
+		this.database.execute("DELETE FROM kv_log WHERE seq > " + restored);
 		return given;
 	}
 
 	@Test
 	void instancesLeaveTheTablesAloneDuringARestore() {
-		KvServer instance = this.instances.start();
+		KvServer instance = startInstance();
 		put(instance, "kept", "in the backup");
 		List<String> tables = List.of("kv_log", "kv_snapshot", "kv_store");
-		tables.forEach((table) -> this.instances.execute("CREATE TABLE saved_%1$s AS TABLE %1$s".formatted(table)));
+		tables.forEach((table) -> this.database.execute("CREATE TABLE saved_%1$s AS TABLE %1$s".formatted(table)));
 		long given = put(instance, "lost", "");
 
-		this.instances.execute("TRUNCATE " + String.join(", ", tables),
+		this.database.execute("TRUNCATE " + String.join(", ", tables),
 				"ALTER TABLE kv_store DROP CONSTRAINT kv_store_pkey");
 		await().until(() -> instance.health().reason().contains("as during a restore"));
 		assertThat(instance.health().up()).as("an outage, and no failure").isTrue();
-		assertThatThrownBy(this.instances::start).hasMessageContaining("as during a restore");
-		tables.forEach((table) -> this.instances.execute("INSERT INTO %1$s TABLE saved_%1$s".formatted(table)));
+		assertThatThrownBy(this::startInstance).hasMessageContaining("as during a restore");
+		tables.forEach((table) -> this.database.execute("INSERT INTO %1$s TABLE saved_%1$s".formatted(table)));
 
 		assertThat(putWhenPossible(instance, "next")).isGreaterThan(given);
 		assertThat(value(instance, "kept")).isEqualTo("in the backup");
@@ -154,98 +150,97 @@ class DatabaseFailureTests extends OnPostgres {
 
 	@Test
 	void lossIsFoundAlthoughASnapshotHasReplacedTheRowsSince() {
-		KvServer survivor = this.instances.start();
+		KvServer survivor = startInstance();
 		long given = loseAWriteUnnoticed(survivor);
-		KvServer fresh = this.instances.start();
+		KvServer fresh = startInstance();
 		await("a new term").until(() -> fresh.status().leaderId() == fresh.status().memberId());
 		IntStream.range(0, 20).forEach((i) -> put(fresh, "new", ""));
-		long written = this.instances.number("SELECT MAX(seq) FROM kv_log");
-		this.instances.execute("UPDATE kv_snapshot SET payload = payload || '0'::BYTEA");
+		long written = this.database.number("SELECT MAX(seq) FROM kv_log");
+		this.database.execute("UPDATE kv_snapshot SET payload = payload || '0'::BYTEA");
 		await("a snapshot in place of the damaged one").until(() -> {
-			this.instances.execute("UPDATE kv_snapshot SET created = '2020-01-01' WHERE part = 0");
-			return this.instances.number("SELECT MIN(seq) FROM kv_log") >= written;
+			this.database.execute("UPDATE kv_snapshot SET created = '2020-01-01' WHERE part = 0");
+			return this.database.number("SELECT MIN(seq) FROM kv_log") >= written;
 		});
 
-		this.instances.network(survivor).thaw();
+		this.database.network(survivor).thaw();
 
 		assertThat(putWhenPossible(survivor, "next")).isGreaterThan(given + 1_000_000);
 	}
 
 	@Test
 	void databaseThatRefusesWritesIsAnOutage() {
-		KvServer instance = this.instances.start();
-		this.instances.execute("ALTER TABLE kv_log ADD CONSTRAINT full_disk CHECK (seq < 0) NOT VALID");
+		KvServer instance = startInstance();
+		this.database.execute("ALTER TABLE kv_log ADD CONSTRAINT full_disk CHECK (seq < 0) NOT VALID");
 
 		await().until(() -> instance.health().reason().contains("full_disk"));
 
-		this.instances.execute("ALTER TABLE kv_log DROP CONSTRAINT full_disk");
-		awaitDatabase(instance);
+		this.database.execute("ALTER TABLE kv_log DROP CONSTRAINT full_disk");
+		this.cluster.awaitReady(instance);
 		assertThat(put(instance, "key", "")).isEqualTo(2);
 	}
 
 	@Test
 	void connectionOnWhichNothingCanBeSentIsGivenUp() {
-		this.instances.rewriteUrls((url) -> url + "?sendBufferSize=8192");
-		KvServer instance = this.instances.start();
-		CompletableFuture<Boolean> frozen = this.instances.network(instance).freezeWithin("blocked", 1);
+		this.database.rewriteUrls((url) -> url + "?sendBufferSize=8192");
+		KvServer instance = startInstance();
+		CompletableFuture<Boolean> frozen = this.database.network(instance).freezeWithin("blocked", 1);
 
 		CompletableFuture<PutResponse> write = instance.store().put(putOf("blocked", "x".repeat(1 << 20)));
 		join(frozen);
 
-		await().until(() -> Instances.metric(instance, "kvserver_database_failures_total") > 0);
+		await().until(() -> metric(instance, "kvserver_database_failures_total") > 0);
 		assertThat(write.isDone() && !write.isCompletedExceptionally()).as("acknowledged").isFalse();
 	}
 
 	@Test
 	void procedureThatADumpOfTheTablesLacksIsCreatedAgain() {
-		this.instances.start().close();
-		this.instances.execute("DROP PROCEDURE kv_append");
+		startInstance().close();
+		this.database.execute("DROP PROCEDURE kv_append");
 
-		assertThat(put(this.instances.start(), "key", "")).isEqualTo(2);
+		assertThat(put(startInstance(), "key", "")).isEqualTo(2);
 	}
 
 	@Test
 	void minRevisionRaisesTheRevisionOnce() {
-		KvServer first = this.instances.start();
+		KvServer first = startInstance();
 		put(first, "key", "kept");
 		long term = first.status().term();
 
-		KvServer raised = this.instances.start((database, options) -> database.minRevision(5_000));
+		KvServer raised = startInstance((database, options) -> database.minRevision(5_000));
 
 		assertThat(put(raised, "next", "")).isEqualTo(5_001);
 		assertThat(value(raised, "key")).isEqualTo("kept");
 		await("a new term for the leases").until(() -> raised.status().term() > term);
-		assertThat(put(this.instances.start((database, options) -> database.minRevision(5_000)), "next", ""))
-			.isEqualTo(5_002);
+		assertThat(put(startInstance((database, options) -> database.minRevision(5_000)), "next", "")).isEqualTo(5_002);
 	}
 
 	@Test
 	void rowThatArrivesAfterItsConnectionWasGivenUpIsNotAppliedAgain() {
-		KvServer instance = this.instances.start();
+		KvServer instance = startInstance();
 		put(instance, "key", "once");
-		this.instances.execute("""
+		this.database.execute("""
 				INSERT INTO kv_snapshot (id, part, seq, row_id, checksum, payload)
 				SELECT 0, -1, seq, id, 0, payload FROM kv_log WHERE POSITION('once'::BYTEA IN payload) > 0""", """
 				DO 'DECLARE late kv_snapshot; BEGIN SELECT * INTO late FROM kv_snapshot WHERE part = -1;
 				CALL kv_append(late.row_id, 0, late.payload,
 					(EXTRACT(EPOCH FROM pg_postmaster_start_time()) * 1000)::BIGINT); END'""");
 
-		assertThat(this.instances.number("SELECT COUNT(*) FROM kv_log WHERE POSITION('once'::BYTEA IN payload) > 0"))
+		assertThat(this.database.number("SELECT COUNT(*) FROM kv_log WHERE POSITION('once'::BYTEA IN payload) > 0"))
 			.isEqualTo(2);
 		assertThat(get(instance, "key").getVersion()).isEqualTo(1);
 	}
 
 	@Test
 	void damagedRowStopsARunningInstanceUntilItIsRepaired() {
-		KvServer writer = this.instances.start();
-		KvServer reader = this.instances.start();
+		KvServer writer = startInstance();
+		KvServer reader = startInstance();
 		reader.listen();
-		this.instances.network(reader).freeze();
+		this.database.network(reader).freeze();
 		put(writer, "first", "");
 		put(writer, "key", "intact");
 		String row = " WHERE POSITION('intact'::BYTEA IN payload) > 0";
-		this.instances.execute("UPDATE kv_log SET payload = payload || '0'::BYTEA" + row);
-		this.instances.network(reader).thaw();
+		this.database.execute("UPDATE kv_log SET payload = payload || '0'::BYTEA" + row);
+		this.database.network(reader).thaw();
 
 		await().until(() -> !reader.health().up());
 		assertThat(reader.health().reason()).contains("of the table kv_log is damaged");
@@ -254,21 +249,21 @@ class DatabaseFailureTests extends OnPostgres {
 		assertThat(Thread.getAllStackTraces().keySet()).as("a thread that keeps the JVM running")
 			.anyMatch((thread) -> thread.getName().startsWith("kv-") && !thread.isDaemon());
 
-		this.instances.execute("UPDATE kv_log SET payload = SUBSTRING(payload FOR LENGTH(payload) - 1)" + row);
+		this.database.execute("UPDATE kv_log SET payload = SUBSTRING(payload FOR LENGTH(payload) - 1)" + row);
 		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> value(reader, "key").equals("intact"));
 	}
 
 	@Test
 	void commitsAreDurableWhateverTheDefaultOfTheDatabase() {
 		try (Postgres careless = Postgres.create("synchronous_commit=off", "wal_writer_delay=10s");
-				Instances onIt = new Instances(careless)) {
-			KvServer instance = onIt.start();
+				SharedDatabase onIt = new SharedDatabase(careless)) {
+			KvServer instance = this.cluster.join(onIt.instance());
 			put(instance, "key", "acknowledged");
 
 			careless.crash();
 			careless.start();
 
-			assertThat(value(onIt.start(), "key")).isEqualTo("acknowledged");
+			assertThat(value(this.cluster.join(onIt.instance()), "key")).isEqualTo("acknowledged");
 		}
 	}
 

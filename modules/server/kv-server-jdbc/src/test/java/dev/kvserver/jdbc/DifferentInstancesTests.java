@@ -36,11 +36,6 @@ import dev.kvserver.testing.FormatFixtures;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static dev.kvserver.jdbc.Instances.get;
-import static dev.kvserver.jdbc.Instances.grant;
-import static dev.kvserver.jdbc.Instances.join;
-import static dev.kvserver.jdbc.Instances.put;
-import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -59,7 +54,7 @@ class DifferentInstancesTests extends OnPostgres {
 
 	@Test
 	void smallestHeapLimitsTheWritesOfAllInstances() {
-		KvServer large = this.instances.start();
+		KvServer large = startInstance();
 		KvServer small = startSmall();
 		long capacity = MemoryPlan.of(small.options()).bytes(MemoryShare.DATA);
 		assertThat(value(large, "key")).isEmpty();
@@ -77,7 +72,7 @@ class DifferentInstancesTests extends OnPostgres {
 		IntStream.range(0, 8)
 			.mapToObj((i) -> putOf("key" + i, "").toBuilder().setIgnoreValue(true))
 			.forEach((copy) -> copies.addSuccessBuilder().setRequestPut(copy));
-		IntStream.range(8, 40).forEach((i) -> large.store().delete("key" + i, Instances.TIMEOUT));
+		IntStream.range(8, 40).forEach((i) -> large.store().delete("key" + i, TIMEOUT));
 		large.admin().compact();
 		await().until(() -> large.status().alarms().isEmpty());
 		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> join(large.store().txn(copies.build())));
@@ -94,7 +89,7 @@ class DifferentInstancesTests extends OnPostgres {
 	}
 
 	private KvServer startSmall() {
-		return this.instances.start((database, options) -> options.memoryBytes(MemoryPlan.SMALL_BYTES));
+		return startInstance((database, options) -> options.memoryBytes(MemoryPlan.SMALL_BYTES));
 	}
 
 	@Test
@@ -105,13 +100,13 @@ class DifferentInstancesTests extends OnPostgres {
 		first.close();
 
 		KvServer second = startWithQuota();
-		second.store().delete("key", Instances.TIMEOUT);
+		second.store().delete("key", TIMEOUT);
 
 		await().ignoreExceptionsInstanceOf(EtcdException.class).until(() -> put(second, "more", LARGE) > 0);
 	}
 
 	private KvServer startWithQuota() {
-		return this.instances.start((database, options) -> options.earlyCompaction(true)
+		return startInstance((database, options) -> options.earlyCompaction(true)
 			.store(options.build().store().toBuilder().quotaBytes(3 << 19).build()));
 	}
 
@@ -164,54 +159,54 @@ class DifferentInstancesTests extends OnPostgres {
 	}
 
 	private KvServer start(Build build, int maxLevel) {
-		return this.instances.start((database, options) -> options.maxFormatLevel(maxLevel),
-				(options) -> OtherRelease.open(options, build));
+		this.cluster.openWith((member, options) -> OtherRelease.open(options.build(), build));
+		return startInstance((database, options) -> options.maxFormatLevel(maxLevel));
 	}
 
 	@Test
 	void snapshotOfAnInstanceRestoresIntoEmptyTablesOnce(@TempDir Path directory) throws IOException {
-		KvServer source = this.instances.start();
+		KvServer source = startInstance();
 		long revision = put(source, "key", "saved");
 		long lease = grant(source, 600);
-		this.instances.execute("CREATE SCHEMA \"My-Shop\"");
+		this.database.execute("CREATE SCHEMA \"My-Shop\"");
 		Path file = source.saveSnapshot(directory.resolve("snapshot.db")).file();
 		BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> restoring = (database, options) -> {
 			database.tablePrefix("\"My-Shop\".restored_");
 			options.store(options.build().store().toBuilder().restore(RestoreOptions.of(file)).build());
 		};
 
-		KvServer first = this.instances.start(restoring);
+		KvServer first = startInstance(restoring);
 
 		assertThat(get(first, "key").getModRevision()).isEqualTo(revision);
 		assertThat(join(first.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(600);
 		put(first, "key", "changed");
-		assertThat(value(this.instances.start(restoring), "key")).isEqualTo("changed");
+		assertThat(value(startInstance(restoring), "key")).isEqualTo("changed");
 		assertThat(value(source, "key")).isEqualTo("saved");
 	}
 
 	@Test
 	void shippedScriptAndTheDocumentedPrivilegesSuffice() throws IOException {
-		String user = this.instances.database() + "_user";
+		String user = this.database.name() + "_user";
 		BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> restricted = (database, options) -> database
 			.initializeSchema(false);
-		this.instances.configurePools((pool) -> pool.setUsername(user));
-		this.instances.execute("CREATE USER %s PASSWORD '%s'".formatted(user, DatabaseServer.PASSWORD));
+		this.database.configurePools((pool) -> pool.setUsername(user));
+		this.database.execute("CREATE USER %s PASSWORD '%s'".formatted(user, DatabaseServer.PASSWORD));
 		String script = "dev/kvserver/jdbc/schema-postgresql.sql";
-		assertThatExceptionOfType(StorageException.class).isThrownBy(() -> this.instances.start(restricted))
+		assertThatExceptionOfType(StorageException.class).isThrownBy(() -> startInstance(restricted))
 			.withMessageContainingAll("tables of the store are missing", script);
-		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
+		assertThatExceptionOfType(StorageException.class).isThrownBy(this::startInstance)
 			.withMessageContainingAll("permission denied", script);
 
-		this.instances.execute(Resources.toString(Resources.getResource(script), StandardCharsets.UTF_8),
+		this.database.execute(Resources.toString(Resources.getResource(script), StandardCharsets.UTF_8),
 				"GRANT SELECT, INSERT, UPDATE, DELETE ON kv_store, kv_log, kv_snapshot TO " + user);
 
-		assertThat(put(this.instances.start(restricted), "key", "")).isEqualTo(2);
+		assertThat(put(startInstance(restricted), "key", "")).isEqualTo(2);
 	}
 
 	@Test
 	void membersCannotBeChanged() {
-		KvServer first = this.instances.start();
-		String other = this.instances.start().options().name();
+		KvServer first = startInstance();
+		String other = startInstance().options().name();
 		assertThat(value(first, "key")).isEmpty();
 
 		assertThatThrownBy(() -> first.admin().remove(other)).hasMessageContaining("the store is in a database");
@@ -225,7 +220,7 @@ class DifferentInstancesTests extends OnPostgres {
 			put(source, "in the snapshot", "1");
 			Path file = source.saveSnapshot(work.resolve("snapshot.db")).file();
 			source.close();
-			try (KvServer writer = this.instances.start((database, options) -> options.name("fixture")
+			try (KvServer writer = startInstance((database, options) -> options.name("fixture")
 				.store(options.build().store().toBuilder().restore(RestoreOptions.of(file)).build()))) {
 				put(writer, "in the log", "2");
 				join(writer.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build()));
@@ -233,10 +228,10 @@ class DifferentInstancesTests extends OnPostgres {
 			}
 			Files.write(directory.resolve("rows.sql"), dump());
 		}, (level, directory) -> {
-			this.instances.start().close();
-			this.instances.execute("TRUNCATE kv_store, kv_log, kv_snapshot",
+			startInstance().close();
+			this.database.execute("TRUNCATE kv_store, kv_log, kv_snapshot",
 					Files.readString(directory.resolve("rows.sql")));
-			try (KvServer reader = this.instances.start()) {
+			try (KvServer reader = startInstance()) {
 				assertThat(value(reader, "in the snapshot")).isEqualTo("1");
 				assertThat(value(reader, "in the log")).isEqualTo("2");
 				assertThat(join(reader.store().leaseKeepAlive(7)).getTTL()).isEqualTo(600);
@@ -247,7 +242,7 @@ class DifferentInstancesTests extends OnPostgres {
 	private List<String> dump() throws SQLException {
 		List<String> lines = new ArrayList<>();
 		for (String table : List.of("kv_store", "kv_log", "kv_snapshot")) {
-			try (Connection connection = server.connect(this.instances.database());
+			try (Connection connection = server.connect(this.database.name());
 					ResultSet rows = connection.createStatement().executeQuery("SELECT t::TEXT FROM " + table + " t")) {
 				while (rows.next()) {
 					lines.add("INSERT INTO %1$s SELECT ('%2$s'::%1$s).*;".formatted(table, rows.getString(1)));

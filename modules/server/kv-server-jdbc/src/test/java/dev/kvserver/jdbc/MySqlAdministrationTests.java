@@ -21,9 +21,6 @@ import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.MariaDb;
 import dev.kvserver.testing.MySql;
 
-import static dev.kvserver.jdbc.Instances.get;
-import static dev.kvserver.jdbc.Instances.join;
-import static dev.kvserver.jdbc.Instances.put;
 import static dev.kvserver.jdbc.OnPostgres.putOf;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -65,15 +62,15 @@ class MySqlAdministrationTests {
 
 		@Test
 		void waitForAReplicaThatIsGivenUpEndsOnTheServer() {
-			this.instances.rewriteUrls((url) -> withDriver("mariadb", url));
-			KvServer instance = this.instances.start();
+			this.database.rewriteUrls((url) -> withDriver("mariadb", url));
+			KvServer instance = startInstance();
 			set("rpl_semi_sync_master_wait_point = AFTER_COMMIT");
 			set("rpl_semi_sync_master_timeout = 4294967295");
 			set("rpl_semi_sync_master_enabled = ON");
 
-			await().until(() -> Instances.metric(instance, "kvserver_database_failures_total") >= 3);
+			await().until(() -> metric(instance, "kvserver_database_failures_total") >= 3);
 
-			assertThat(this.instances
+			assertThat(this.database
 				.number("SELECT COUNT(*) FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'"))
 				.isLessThan(2);
 		}
@@ -82,11 +79,9 @@ class MySqlAdministrationTests {
 
 	/** The server has a binary log, and no replica. */
 	@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-	abstract static class Advice {
+	abstract static class Advice extends OnDatabase {
 
 		private DatabaseServer server;
-
-		Instances instances;
 
 		abstract DatabaseServer createServer();
 
@@ -105,7 +100,7 @@ class MySqlAdministrationTests {
 
 		@BeforeEach
 		void createDatabase() {
-			this.instances = new Instances(this.server);
+			this.database = new SharedDatabase(this.server);
 		}
 
 		@AfterEach
@@ -113,25 +108,25 @@ class MySqlAdministrationTests {
 			set(semiSynchronous() + "enabled = OFF");
 			set("binlog_format = 'ROW'");
 			set("read_only = OFF");
-			this.instances.close();
+			closeClusterAndDatabase();
 		}
 
 		void set(String assignment) {
-			this.instances.execute("SET GLOBAL " + assignment);
+			this.database.execute("SET GLOBAL " + assignment);
 		}
 
 		@Test
 		void documentedPrivilegesSuffice() {
-			this.instances.execute("CREATE USER shop IDENTIFIED BY '" + DatabaseServer.PASSWORD + "'",
+			this.database.execute("CREATE USER shop IDENTIFIED BY '" + DatabaseServer.PASSWORD + "'",
 					"GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON * TO shop");
 			// This driver prefers the user of the URL.
-			this.instances
+			this.database
 				.rewriteUrls((url) -> withDriver("mariadb", url) + (url.contains("?") ? "&" : "?") + "user=shop");
-			this.instances.start().close();
-			this.instances.execute("REVOKE CREATE ON * FROM shop");
+			startInstance().close();
+			this.database.execute("REVOKE CREATE ON * FROM shop");
 
-			assertThat(put(this.instances.start(), "key", "")).isEqualTo(2);
-			assertThat(this.instances.number("SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'shop'"))
+			assertThat(put(startInstance(), "key", "")).isEqualTo(2);
+			assertThat(this.database.number("SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'shop'"))
 				.isPositive();
 		}
 
@@ -142,16 +137,16 @@ class MySqlAdministrationTests {
 		@Test
 		void binaryLogMustNotConsistOfStatements() {
 			set("binlog_format = 'STATEMENT'");
-			assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
+			assertThatExceptionOfType(StorageException.class).isThrownBy(this::startInstance)
 				.withMessageMatching("(?is).*binlog_format.*");
 
 			set("binlog_format = 'MIXED'");
-			assertThat(put(this.instances.start(), "key", "")).isEqualTo(2);
+			assertThat(put(startInstance(), "key", "")).isEqualTo(2);
 		}
 
 		@Test
 		void readOnlyServerConfirmsNoWriteEvenOfAPrivilegedUser() {
-			KvServer instance = this.instances.start();
+			KvServer instance = startInstance();
 
 			set("read_only = ON");
 
@@ -160,7 +155,7 @@ class MySqlAdministrationTests {
 
 		@Test
 		void writeIsConfirmedWithoutAReplicaAfterTheTimeoutOfTheDatabase() {
-			KvServer instance = this.instances.start();
+			KvServer instance = startInstance();
 
 			waitForAReplica(500);
 
@@ -170,7 +165,7 @@ class MySqlAdministrationTests {
 		@ParameterizedTest
 		@ValueSource(strings = { "mysql", "mariadb" })
 		void noWriteIsConfirmedWhileTheDatabaseWaitsForAReplica(String driver) {
-			this.instances.rewriteUrls((url) -> withDriver(driver, url));
+			this.database.rewriteUrls((url) -> withDriver(driver, url));
 			assertUnconfirmedDespite(() -> {
 			});
 		}
@@ -179,19 +174,18 @@ class MySqlAdministrationTests {
 		void killOfTheWaitingConnectionConfirmsNothing() {
 			String waiting = "SELECT id FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%' "
 					+ "AND db = DATABASE()";
-			assertUnconfirmedDespite(() -> this.instances.execute("KILL CONNECTION "
-					+ await("the commit").until(() -> this.instances.number(waiting), (id) -> id != 0)));
+			assertUnconfirmedDespite(() -> this.database.execute("KILL CONNECTION "
+					+ await("the commit").until(() -> this.database.number(waiting), (id) -> id != 0)));
 		}
 
 		private void assertUnconfirmedDespite(Runnable meanwhile) {
-			KvServer instance = this.instances.start();
-			CompletableFuture<Boolean> held = this.instances.network(instance)
-				.freezeWithin("unsafe", Integer.MAX_VALUE);
+			KvServer instance = startInstance();
+			CompletableFuture<Boolean> held = this.database.network(instance).freezeWithin("unsafe", Integer.MAX_VALUE);
 			CompletableFuture<PutResponse> write = instance.store().put(putOf("key", "unsafe"));
 			join(held);
 
 			waitForAReplica(4_294_967_295L);
-			this.instances.network(instance).thaw();
+			this.database.network(instance).thaw();
 			meanwhile.run();
 
 			assertThatExceptionOfType(KvException.class).isThrownBy(() -> join(write));

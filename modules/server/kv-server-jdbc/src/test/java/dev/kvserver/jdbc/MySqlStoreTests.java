@@ -17,7 +17,7 @@ class MySqlStoreTests extends SharedStoreContract {
 	}
 
 	@Override
-	void connect(Instances next) {
+	void connect(SharedDatabase next) {
 		AtomicInteger started = new AtomicInteger();
 		next.rewriteUrls((url) -> ((started.incrementAndGet() % 2 == 0) ? url.replace("mysql", "mariadb") : url));
 	}

@@ -12,21 +12,15 @@ import org.junit.jupiter.api.Tag;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.Postgres;
 
-import static dev.kvserver.jdbc.Instances.join;
-import static dev.kvserver.jdbc.Instances.value;
-import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** A database of its own for each test, on one server for each class. */
 @Tag("database")
-abstract class OnPostgres {
+abstract class OnPostgres extends OnDatabase {
 
 	static Postgres server;
-
-	Instances instances;
 
 	@BeforeAll
 	static void startServer() {
@@ -40,23 +34,18 @@ abstract class OnPostgres {
 
 	@BeforeEach
 	void createDatabase() {
-		this.instances = new Instances(server);
+		this.database = new SharedDatabase(server);
 	}
 
 	@AfterEach
 	void stopInstances() {
-		this.instances.close();
+		closeClusterAndDatabase();
 	}
 
 	static void assertFails(CompletableFuture<?> call, EtcdError error) {
 		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> join(call))
 			.extracting(EtcdException::error)
 			.isEqualTo(error);
-	}
-
-	/** After a long outage, calls are refused until the instance has connected again. */
-	static void awaitDatabase(KvServer instance) {
-		await("the database").until(() -> instance.status().leaderId() != 0);
 	}
 
 	static PutRequest putOf(String key, String value) {

@@ -19,7 +19,7 @@ class PgBouncerStoreTests extends SharedStoreContract {
 	}
 
 	@Override
-	void connect(Instances next) {
+	void connect(SharedDatabase next) {
 		next.redirect(this.port);
 	}
 

@@ -24,8 +24,6 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
 
-import static dev.kvserver.jdbc.Instances.put;
-import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,17 +36,17 @@ class PooledConnectionTests extends OnPostgres {
 
 	@Test
 	void rotatedPasswordIsRefusedUntilTheTemplateHasIt() {
-		String user = this.instances.database();
-		this.instances.execute("CREATE USER %s SUPERUSER PASSWORD '%s'".formatted(user, DatabaseServer.PASSWORD));
+		String user = this.database.name();
+		this.database.execute("CREATE USER %s SUPERUSER PASSWORD '%s'".formatted(user, DatabaseServer.PASSWORD));
 		CompletableFuture<HikariConfig> template = new CompletableFuture<>();
-		this.instances.configurePools((config) -> {
+		this.database.configurePools((config) -> {
 			config.setUsername(user);
 			template.complete(config);
 		});
-		KvServer instance = this.instances.start();
+		KvServer instance = startInstance();
 
-		this.instances.execute("ALTER USER %s PASSWORD 'next'".formatted(user));
-		this.instances.network(instance).cut();
+		this.database.execute("ALTER USER %s PASSWORD 'next'".formatted(user));
+		this.database.network(instance).cut();
 		await().until(() -> instance.health().reason().contains("password authentication failed"));
 		assertThatThrownBy(() -> StoreTable.hasStore(database(instance), 5))
 			.hasCauseInstanceOf(SQLInvalidAuthorizationSpecException.class);
@@ -58,19 +56,19 @@ class PooledConnectionTests extends OnPostgres {
 		template.join().setPassword("next");
 		await().ignoreExceptionsInstanceOf(StorageException.class)
 			.until(() -> StoreTable.hasStore(database(instance), 5));
-		awaitDatabase(instance);
+		this.cluster.awaitReady(instance);
 		assertThat(put(instance, "key", "")).isEqualTo(2);
 	}
 
 	@Test
 	void renewalWithASlowLoginDisturbsNothing() throws SQLException {
 		Semaphore logins = new Semaphore(2);
-		this.instances.configurePools((config) -> config.setCredentialsProvider(() -> {
+		this.database.configurePools((config) -> config.setCredentialsProvider(() -> {
 			logins.acquireUninterruptibly();
 			return config.getCredentials();
 		}));
-		KvServer instance = this.instances.start();
-		awaitDatabase(instance);
+		KvServer instance = startInstance();
+		this.cluster.awaitReady(instance);
 		long term = instance.status().term();
 		StorePool pool = pool(instance);
 
@@ -83,20 +81,20 @@ class PooledConnectionTests extends OnPostgres {
 		}
 
 		assertThat(instance.status().term()).isEqualTo(term);
-		assertThat(Instances.metric(instance, FAILURES)).isZero();
+		assertThat(metric(instance, FAILURES)).isZero();
 	}
 
 	@Test
 	void loginThatHangsInAWrappingDriverIsOvertaken() throws IOException {
-		this.instances.rewriteUrls((url) -> url.replace("jdbc:", "jdbc:aws-wrapper:") + "?sslmode=disable");
-		KvServer instance = this.instances.start();
+		this.database.rewriteUrls((url) -> url.replace("jdbc:", "jdbc:aws-wrapper:") + "?sslmode=disable");
+		KvServer instance = startInstance();
 		put(instance, "key", "kept");
 
 		try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-			this.instances.redirect(silent.getLocalPort());
+			this.database.redirect(silent.getLocalPort());
 			try (Socket hanging = silent.accept()) {
 				assertThat(hanging.getInputStream().read()).isNotNegative();
-				this.instances.network(instance).move(server.port());
+				this.database.network(instance).move(server.port());
 				await().ignoreExceptionsInstanceOf(KvException.class)
 					.until(() -> value(instance, "key").equals("kept"));
 			}
@@ -105,8 +103,8 @@ class PooledConnectionTests extends OnPostgres {
 
 	@Test
 	void instanceFollowsAMovedDatabaseWhoseOldServerStaysUp() {
-		this.instances.configurePools((config) -> config.setMaxLifetime(40_000));
-		KvServer instance = this.instances.start();
+		this.database.configurePools((config) -> config.setMaxLifetime(40_000));
+		KvServer instance = startInstance();
 		put(instance, "key", "kept");
 		assertThat(pool(instance).getMaxLifetime()).isEqualTo(40_000);
 		// Only a running pool accepts less than 30 seconds.
@@ -115,12 +113,12 @@ class PooledConnectionTests extends OnPostgres {
 
 		try (Postgres moved = server.laggingStandby()) {
 			moved.promote();
-			this.instances.network(instance).move(moved.port());
+			this.database.network(instance).move(moved.port());
 
 			await().until(() -> backends() == 0);
 			await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(instance, "next", "moved") > 0);
 			assertThat(value(instance, "key")).isEqualTo("kept");
-			assertThat(moved.number(this.instances.database(),
+			assertThat(moved.number(this.database.name(),
 					"SELECT COUNT(*) FROM kv_log WHERE POSITION('moved'::BYTEA IN payload) > 0"))
 				.isPositive();
 		}
@@ -128,29 +126,27 @@ class PooledConnectionTests extends OnPostgres {
 
 	@Test
 	void restoreThatLocksTheTablesCollectsNoBackends() throws SQLException {
-		KvServer instance = this.instances.start();
-		try (Connection restore = server.connect(this.instances.database());
+		KvServer instance = startInstance();
+		try (Connection restore = server.connect(this.database.name());
 				Statement statement = restore.createStatement()) {
 			restore.setAutoCommit(false);
 			statement.execute("LOCK TABLE kv_store, kv_snapshot, kv_log");
-			await().until(() -> Instances.metric(instance, FAILURES) >= 2);
+			await().until(() -> metric(instance, FAILURES) >= 2);
 			await().until(() -> backends() <= 2);
 			instance.close();
-			await().until(() -> this.instances.number("SELECT COUNT(*) FROM pg_locks WHERE NOT granted") == 0);
+			await().until(() -> this.database.number("SELECT COUNT(*) FROM pg_locks WHERE NOT granted") == 0);
 		}
 	}
 
 	@Test
 	void cancelledStatementsNeedNoNewLogin() throws SQLException {
-		this.instances.execute("ALTER DATABASE %s SET statement_timeout = 1000".formatted(this.instances.database()));
-		KvServer instance = this.instances.start();
-		try (Connection other = server.connect(this.instances.database());
-				Statement statement = other.createStatement()) {
-			server.execute("postgres",
-					"ALTER DATABASE %s ALLOW_CONNECTIONS false".formatted(this.instances.database()));
+		this.database.execute("ALTER DATABASE %s SET statement_timeout = 1000".formatted(this.database.name()));
+		KvServer instance = startInstance();
+		try (Connection other = server.connect(this.database.name()); Statement statement = other.createStatement()) {
+			server.execute("postgres", "ALTER DATABASE %s ALLOW_CONNECTIONS false".formatted(this.database.name()));
 			other.setAutoCommit(false);
 			statement.execute("LOCK TABLE kv_store");
-			await().until(() -> Instances.metric(instance, FAILURES) >= 3);
+			await().until(() -> metric(instance, FAILURES) >= 3);
 		}
 
 		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(instance, "key", "") > 0);
@@ -159,7 +155,7 @@ class PooledConnectionTests extends OnPostgres {
 	@Test
 	void uncheckedExceptionOfTheDriverOnlyFailsOneRound() {
 		AtomicBoolean failing = new AtomicBoolean();
-		this.instances.useDataSources((config) -> new HikariDataSource(config) {
+		this.database.useDataSources((config) -> new HikariDataSource(config) {
 			@Override
 			public Connection getConnection() throws SQLException {
 				if (Thread.currentThread().getName().equals("kv-apply") && failing.getAndSet(false)) {
@@ -168,28 +164,28 @@ class PooledConnectionTests extends OnPostgres {
 				return super.getConnection();
 			}
 		});
-		KvServer instance = this.instances.start();
+		KvServer instance = startInstance();
 
 		failing.set(true);
 
 		assertThat(put(instance, "key", "")).isEqualTo(2);
 		assertThat(value(instance, "key")).isEmpty();
-		assertThat(Instances.metric(instance, FAILURES)).isOne();
+		assertThat(metric(instance, FAILURES)).isOne();
 	}
 
 	@Test
 	void emptiedTablesAreExplained() {
-		KvServer instance = this.instances.start();
-		this.instances.execute("DELETE FROM kv_store", "DELETE FROM kv_log", "DELETE FROM kv_snapshot");
+		KvServer instance = startInstance();
+		this.database.execute("DELETE FROM kv_store", "DELETE FROM kv_log", "DELETE FROM kv_snapshot");
 		await().until(() -> instance.health().reason().contains("cleanup of a test"));
 
 		instance.close();
-		this.instances.execute("TRUNCATE kv_store, kv_log, kv_snapshot");
-		assertThat(put(this.instances.start(), "key", "")).isEqualTo(2);
+		this.database.execute("TRUNCATE kv_store, kv_log, kv_snapshot");
+		assertThat(put(startInstance(), "key", "")).isEqualTo(2);
 	}
 
 	private long backends() {
-		return this.instances.number("SELECT COUNT(*) FROM pg_stat_activity WHERE application_name = 'kv-server'");
+		return this.database.number("SELECT COUNT(*) FROM pg_stat_activity WHERE application_name = 'kv-server'");
 	}
 
 	private static JdbcDatabase database(KvServer instance) {

@@ -18,10 +18,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.testing.DatabaseProxy;
 
-import static dev.kvserver.jdbc.Instances.grant;
-import static dev.kvserver.jdbc.Instances.join;
-import static dev.kvserver.jdbc.Instances.put;
-import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -42,7 +38,7 @@ class SharedLeaseTests extends OnPostgres {
 	}
 
 	private KvServer start() {
-		return this.instances.start((database, options) -> options.clock(this.clock));
+		return startInstance((database, options) -> options.clock(this.clock));
 	}
 
 	/** Returns a lease whose time the leader has started. */
@@ -113,7 +109,7 @@ class SharedLeaseTests extends OnPostgres {
 	@Test
 	void renewalBeforeALateRevocationKeepsTheLease() {
 		long lease = lease("key", 10);
-		DatabaseProxy network = this.instances.network(this.leader);
+		DatabaseProxy network = this.database.network(this.leader);
 		ByteString ids = LeaseExpireRequest.newBuilder().addIDs(lease).build().toByteString();
 		CompletableFuture<Boolean> held = network.freezeWithin(ids.toString(StandardCharsets.ISO_8859_1), 10_000);
 		await("the revocation").until(() -> {
@@ -132,15 +128,15 @@ class SharedLeaseTests extends OnPostgres {
 	@Test
 	void silentLeaderIsReplacedAndDelaysNeitherWritesNorRenewals() {
 		long lease = lease("key", 10);
-		this.instances.network(this.leader).freeze();
+		this.database.network(this.leader).freeze();
 
 		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
 		put(this.follower, "other", "");
 
 		advanceUntilGone(this.follower, "key");
 		await("its removal").until(() -> this.follower.status().members().size() == 1);
-		this.instances.network(this.leader).thaw();
-		awaitDatabase(this.leader);
+		this.database.network(this.leader).thaw();
+		this.cluster.awaitReady(this.leader);
 		put(this.leader, "back", "");
 		assertThat(value(this.leader, "key")).isEmpty();
 		assertThat(this.leader.status().members()).hasSize(2);
@@ -149,7 +145,7 @@ class SharedLeaseTests extends OnPostgres {
 	@Test
 	void waitForASilentInstanceAfterAnOutageExpiresNoLease() {
 		long lease = lease("key", 10);
-		this.instances.network(start()).freeze();
+		this.database.network(start()).freeze();
 		server.crash();
 		// Writes and renewals wait for six seconds after the start of the database.
 		long withinTheWait = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
@@ -162,7 +158,7 @@ class SharedLeaseTests extends OnPostgres {
 		});
 
 		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(this.leader, "after", "") > 0);
-		awaitDatabase(this.follower);
+		this.cluster.awaitReady(this.follower);
 		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
 	}
 
@@ -183,16 +179,15 @@ class SharedLeaseTests extends OnPostgres {
 				.isOne();
 			assertThat(this.leader.health().reason()).contains("The database jdbc:postgresql:", "cannot be used");
 			assertThat(this.leader.health().live()).isTrue();
-			assertThat(Instances.metric(this.leader, "kvserver_database_up")).isZero();
-			await("the timeout of the write")
-				.until(() -> Instances.metric(this.follower, "etcd_server_proposals_pending") == 0);
+			assertThat(metric(this.leader, "kvserver_database_up")).isZero();
+			await("the timeout of the write").until(() -> metric(this.follower, "etcd_server_proposals_pending") == 0);
 		}
 		finally {
 			server.start();
 		}
 
 		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> remaining(this.follower, lease) >= 10);
-		awaitDatabase(this.leader);
+		this.cluster.awaitReady(this.leader);
 		assertThat(value(this.leader, "key")).isEqualTo("leased");
 		assertThat(value(this.leader, "late")).isEmpty();
 		assertThat(this.leader.health().reason()).isEmpty();

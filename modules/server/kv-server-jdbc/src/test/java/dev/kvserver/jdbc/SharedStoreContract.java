@@ -30,11 +30,6 @@ import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
 
-import static dev.kvserver.jdbc.Instances.get;
-import static dev.kvserver.jdbc.Instances.grant;
-import static dev.kvserver.jdbc.Instances.join;
-import static dev.kvserver.jdbc.Instances.put;
-import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,18 +37,16 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** What holds on each database, and on each way to it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class SharedStoreContract {
+abstract class SharedStoreContract extends OnDatabase {
 
 	private static final String LARGE = "x".repeat(1 << 20);
 
 	private DatabaseServer server;
 
-	private Instances instances;
-
 	abstract DatabaseServer createServer();
 
 	/** Changes how the instances of a test reach the database. */
-	void connect(Instances next) {
+	void connect(SharedDatabase next) {
 	}
 
 	/** Returns SQL for a payload with other bytes. */
@@ -71,18 +64,18 @@ abstract class SharedStoreContract {
 
 	@BeforeEach
 	void createDatabase() {
-		this.instances = new Instances(this.server);
-		connect(this.instances);
+		this.database = new SharedDatabase(this.server);
+		connect(this.database);
 	}
 
 	@AfterEach
 	void stopInstances() {
-		this.instances.close();
+		closeClusterAndDatabase();
 	}
 
 	@Test
 	void instancesThatStartTogetherShareOneStore() {
-		List<KvServer> all = Stream.generate(() -> CompletableFuture.supplyAsync(this.instances::start, this::inThread))
+		List<KvServer> all = Stream.generate(() -> CompletableFuture.supplyAsync(this::startInstance, this::inThread))
 			.limit(4)
 			.toList()
 			.stream()
@@ -104,12 +97,12 @@ abstract class SharedStoreContract {
 
 	@Test
 	void storeSurvivesWithoutAnyInstance() {
-		KvServer first = this.instances.start();
+		KvServer first = startInstance();
 		long revision = put(first, "key", "kept");
 		long lease = grant(first, 600);
 		first.close();
 
-		KvServer second = this.instances.start();
+		KvServer second = startInstance();
 
 		assertThat(get(second, "key").getModRevision()).isEqualTo(revision);
 		assertThat(join(second.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(600);
@@ -120,31 +113,31 @@ abstract class SharedStoreContract {
 	@Test
 	void writeWhoseAnswerWasLostIsFoundAndAppliedOnce() {
 		long revision = 1;
-		for (KvServer instance : List.of(this.instances.start(), this.instances.start())) {
-			CompletableFuture<Boolean> cut = this.instances.network(instance).cutAfter("unanswered");
+		for (KvServer instance : List.of(startInstance(), startInstance())) {
+			CompletableFuture<Boolean> cut = this.database.network(instance).cutAfter("unanswered");
 
 			assertThat(put(instance, "key", "unanswered")).isEqualTo(++revision);
 
 			assertThat(cut).isCompleted();
 		}
-		assertThat(get(this.instances.start(), "key").getVersion()).isEqualTo(2);
+		assertThat(get(startInstance(), "key").getVersion()).isEqualTo(2);
 	}
 
 	@Test
 	void readWaitsForAQueryOfItsOwnAndForAllOfItsPages() {
-		KvServer writer = this.instances.start();
-		KvServer reader = this.instances.start();
-		this.instances.network(reader).delay(Duration.ofMillis(300));
+		KvServer writer = startInstance();
+		KvServer reader = startInstance();
+		this.database.network(reader).delay(Duration.ofMillis(300));
 
 		for (int i = 0; i < 3; i++) {
 			put(writer, "key", "value " + i);
 			assertThat(value(reader, "key")).isEqualTo("value " + i);
 		}
-		this.instances.network(reader).freeze();
+		this.database.network(reader).freeze();
 		for (int i = 0; i < 5; i++) {
 			put(writer, "large", i + LARGE);
 		}
-		this.instances.network(reader).thaw();
+		this.database.network(reader).thaw();
 		assertThat(await().ignoreExceptionsInstanceOf(KvOutageException.class)
 			.until(() -> get(reader, "large").getVersion(), (first) -> true)).isEqualTo(5);
 	}
@@ -153,9 +146,9 @@ abstract class SharedStoreContract {
 	@ParameterizedTest
 	@ValueSource(ints = { 5, 700 })
 	void instanceThatPausesInAnAppendDelaysNoOther(int heldBytes) {
-		KvServer other = this.instances.start();
-		KvServer paused = this.instances.start();
-		DatabaseProxy network = this.instances.network(paused);
+		KvServer other = startInstance();
+		KvServer paused = startInstance();
+		DatabaseProxy network = this.database.network(paused);
 		CompletableFuture<Boolean> frozen = network.freezeWithin("interrupted", heldBytes);
 		CompletableFuture<PutResponse> write = paused.store()
 			.put(PutRequest.newBuilder()
@@ -176,40 +169,40 @@ abstract class SharedStoreContract {
 
 	@Test
 	void snapshotReplacesTheLogAndAnInstanceThatWasBehindReloads() {
-		KvServer leader = this.instances.start();
-		KvServer behind = this.instances.start();
-		this.instances.network(behind).freeze();
-		long first = this.instances.number("SELECT MAX(seq) FROM kv_log");
+		KvServer leader = startInstance();
+		KvServer behind = startInstance();
+		this.database.network(behind).freeze();
+		long first = this.database.number("SELECT MAX(seq) FROM kv_log");
 		for (int i = 0; i < 9; i++) {
 			put(leader, "key", i + LARGE);
 		}
 
 		awaitDeletedLog(first + 9);
 
-		assertThat(this.instances.number("SELECT SUM(LENGTH(payload)) FROM kv_log")).isLessThan(2 << 20);
-		assertThat(value(this.instances.start(), "key")).isEqualTo(8 + LARGE);
-		this.instances.network(behind).thaw();
+		assertThat(this.database.number("SELECT SUM(LENGTH(payload)) FROM kv_log")).isLessThan(2 << 20);
+		assertThat(value(startInstance(), "key")).isEqualTo(8 + LARGE);
+		this.database.network(behind).thaw();
 		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> value(behind, "key").startsWith("8"));
 		assertThat(put(behind, "key", "")).isEqualTo(11);
-		assertThat(Instances.metric(behind, "kvserver_database_losses_total")).isZero();
+		assertThat(metric(behind, "kvserver_database_losses_total")).isZero();
 
 		leader.admin().compact();
 		await("a small snapshot").ignoreExceptionsInstanceOf(IllegalStateException.class).until(() -> {
 			ageSnapshots();
-			return this.instances.number("SELECT SUM(LENGTH(payload)) FROM kv_snapshot") < 1 << 20;
+			return this.database.number("SELECT SUM(LENGTH(payload)) FROM kv_snapshot") < 1 << 20;
 		});
 	}
 
 	private void awaitDeletedLog(long seq) {
 		await("a snapshot").ignoreExceptionsInstanceOf(IllegalStateException.class).until(() -> {
 			ageSnapshots();
-			return this.instances.number("SELECT MIN(seq) FROM kv_log") >= seq;
+			return this.database.number("SELECT MIN(seq) FROM kv_log") >= seq;
 		});
 	}
 
 	/** Fails if the leader deletes a snapshot at the same time. */
 	private void ageSnapshots() {
-		this.instances.execute("UPDATE kv_snapshot SET created = '2020-01-01 00:00:00' WHERE part = 0");
+		this.database.execute("UPDATE kv_snapshot SET created = '2020-01-01 00:00:00' WHERE part = 0");
 	}
 
 	@ParameterizedTest
@@ -223,29 +216,29 @@ abstract class SharedStoreContract {
 			DELETE FROM kv_store                                | The row of the table kv_store is missing
 			""")
 	void damageFailsTheStart(String damage, String message) {
-		try (KvServer first = this.instances.start()) {
+		try (KvServer first = startInstance()) {
 			put(first, "a", "");
 			put(first, "b", "");
 		}
-		this.instances.execute(damage.replace("OTHER", otherPayload()));
+		this.database.execute(damage.replace("OTHER", otherPayload()));
 
-		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
+		assertThatExceptionOfType(StorageException.class).isThrownBy(this::startInstance)
 			.withMessageContainingAll(message, "restore");
 	}
 
 	@Test
 	void anotherApplicationIsRefusedUnlessItFollowsTheAdvice() {
-		put(this.instances.start((database, options) -> options.cluster(named("shop"))), "key", "of the shop");
+		put(startInstance((database, options) -> options.cluster(named("shop"))), "key", "of the shop");
 
 		assertThatExceptionOfType(StorageException.class)
-			.isThrownBy(() -> this.instances.start((database, options) -> options.cluster(named("billing"))))
+			.isThrownBy(() -> startInstance((database, options) -> options.cluster(named("billing"))))
 			.withMessageContainingAll("belongs to the application 'shop'", "table-prefix", "kv.cluster.token");
 
-		assertThat(value(this.instances.start((database, options) -> {
+		assertThat(value(startInstance((database, options) -> {
 			database.tablePrefix("billing_kv_");
 			options.cluster(named("billing"));
 		}), "key")).isEmpty();
-		assertThat(value(this.instances.start((database, options) -> options.cluster(named("shop"))), "key"))
+		assertThat(value(startInstance((database, options) -> options.cluster(named("shop"))), "key"))
 			.isEqualTo("of the shop");
 	}
 
@@ -255,23 +248,23 @@ abstract class SharedStoreContract {
 
 	@Test
 	void wrongPasswordFailsTheStartWithoutShowingIt() {
-		this.instances.rewriteUrls((url) -> url + (url.contains("?") ? "&" : "?") + "password=not-this-one");
-		this.instances.configurePools((pool) -> pool.setPassword("not-this-one"));
+		this.database.rewriteUrls((url) -> url + (url.contains("?") ? "&" : "?") + "password=not-this-one");
+		this.database.configurePools((pool) -> pool.setPassword("not-this-one"));
 
-		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
+		assertThatExceptionOfType(StorageException.class).isThrownBy(this::startInstance)
 			.withMessageContaining("cannot be used")
 			.satisfies((ex) -> assertThat(Throwables.getStackTraceAsString(ex)).doesNotContain("not-this-one"));
 	}
 
 	@Test
 	void poolWithOtherDefaultsWorks() {
-		this.instances.useDataSources((config) -> {
+		this.database.useDataSources((config) -> {
 			config.setAutoCommit(false);
 			config.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
 			config.setMaximumPoolSize(2);
 			return new HikariDataSource(config);
 		});
-		List<KvServer> both = List.of(this.instances.start(), this.instances.start());
+		List<KvServer> both = List.of(startInstance(), startInstance());
 
 		both.stream()
 			.map((each) -> CompletableFuture.runAsync(() -> IntStream.range(0, 50).forEach((i) -> put(each, "key", "")),
@@ -280,22 +273,21 @@ abstract class SharedStoreContract {
 			.forEach(CompletableFuture::join);
 
 		assertThat(both).allSatisfy((each) -> {
-			assertThat(Instances.get(each, "key").getVersion()).isEqualTo(100);
-			assertThat(Instances.metric(each, "kvserver_database_failures_total")).isZero();
+			assertThat(get(each, "key").getVersion()).isEqualTo(100);
+			assertThat(metric(each, "kvserver_database_failures_total")).isZero();
 			assertThat(requireNonNull(each.options().store().database()).location())
-				.endsWith("/" + this.instances.database() + " (kv_*)");
+				.endsWith("/" + this.database.name() + " (kv_*)");
 		});
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "kv_store", "kv_log", "kv_snapshot" })
 	void foreignTableNeedsAnotherPrefix(String table) {
-		this.instances.execute("CREATE TABLE " + table + " (name TEXT)");
+		this.database.execute("CREATE TABLE " + table + " (name TEXT)");
 
-		assertThatExceptionOfType(StorageException.class).isThrownBy(this.instances::start)
+		assertThatExceptionOfType(StorageException.class).isThrownBy(this::startInstance)
 			.withMessageContainingAll(table, "is not one of KV Server", "table-prefix");
-		assertThat(put(this.instances.start((database, options) -> database.tablePrefix("other_")), "key", ""))
-			.isEqualTo(2);
+		assertThat(put(startInstance((database, options) -> database.tablePrefix("other_")), "key", "")).isEqualTo(2);
 	}
 
 }

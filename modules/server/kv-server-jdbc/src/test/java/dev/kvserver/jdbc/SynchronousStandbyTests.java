@@ -6,12 +6,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
@@ -22,12 +16,12 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.jdbc.Instances.get;
-import static dev.kvserver.jdbc.Instances.grant;
-import static dev.kvserver.jdbc.Instances.join;
-import static dev.kvserver.jdbc.Instances.put;
-import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.jdbc.OnPostgres.putOf;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * If PostgreSQL stops waiting for its synchronous standby, a commit becomes visible
  * although a failover can lose it. No instance may confirm such a write.
  */
-class SynchronousStandbyTests {
+class SynchronousStandbyTests extends OnDatabase {
 
 	private static final ByteString LOCK = ByteString.copyFromUtf8("lock");
 
@@ -48,14 +42,17 @@ class SynchronousStandbyTests {
 
 	private final Postgres primary = Postgres.create("fsync=off");
 
-	private final Instances instances = new Instances(this.primary);
+	private final Postgres standby;
 
-	private final Postgres standby = this.primary.synchronousStandby();
+	SynchronousStandbyTests() {
+		this.database = new SharedDatabase(this.primary);
+		this.standby = this.primary.synchronousStandby();
+	}
 
 	@AfterEach
 	void stop() {
 		try (this.primary; this.standby) {
-			this.instances.close();
+			closeClusterAndDatabase();
 		}
 	}
 
@@ -63,10 +60,10 @@ class SynchronousStandbyTests {
 	@Tag("database")
 	void statementTimeoutConfirmsNoMoreThanForAPlainInsert() {
 		setForRole("statement_timeout = '2s'");
-		this.instances.execute("CREATE TABLE control (id INT)");
+		this.database.execute("CREATE TABLE control (id INT)");
 		Attempt attempt = lockWithoutStandby();
 		CompletableFuture<Void> control = CompletableFuture.runAsync(
-				() -> this.instances.execute("INSERT INTO control VALUES (1)"), (task) -> new Thread(task).start());
+				() -> this.database.execute("INSERT INTO control VALUES (1)"), (task) -> new Thread(task).start());
 
 		assertNothingIsConfirmed(attempt, "SELECT 1");
 
@@ -80,7 +77,7 @@ class SynchronousStandbyTests {
 	void roleThatGetsNoWarningsConfirmsNothing(boolean pooled) {
 		setForRole("client_min_messages = error");
 		if (pooled) {
-			this.instances.redirect(this.primary.startPgBouncer());
+			this.database.redirect(this.primary.startPgBouncer());
 		}
 		Attempt attempt = lockWithoutStandby();
 
@@ -104,7 +101,7 @@ class SynchronousStandbyTests {
 	@Tag("failovers")
 	void restartOfThePrimaryConfirmsNothing() {
 		Attempt attempt = lockWithoutStandby();
-		await("the commit").until(() -> this.instances.number("SELECT COUNT(*)" + WAITING) > 0);
+		await("the commit").until(() -> this.database.number("SELECT COUNT(*)" + WAITING) > 0);
 		this.primary.crash();
 		this.primary.start();
 
@@ -118,7 +115,7 @@ class SynchronousStandbyTests {
 	void writeCountsOnceWhenTheStandbyReturns() {
 		Attempt attempt = lockWithoutStandby();
 		awaitRow(attempt, "SELECT pg_cancel_backend(pid)" + WAITING);
-		this.instances.network(attempt.other()).thaw();
+		this.database.network(attempt.other()).thaw();
 
 		this.standby.start();
 
@@ -126,34 +123,34 @@ class SynchronousStandbyTests {
 		failOver(attempt);
 		assertThat(join(attempt.other().store().txn(lockFor("the second holder"))).getSucceeded()).isFalse();
 		assertThat(get(attempt.writer(), "lock").getVersion()).isOne();
-		assertThat(Instances.metric(attempt.writer(), "kvserver_database_losses_total")).isZero();
+		assertThat(metric(attempt.writer(), "kvserver_database_losses_total")).isZero();
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "IMMEDIATE", "DEFERRED" })
 	@Tag("failovers")
 	void harmlessWarningOfEachAppendStopsNothing(String time) {
-		KvServer instance = this.instances.start();
-		this.instances.execute("""
+		KvServer instance = startInstance();
+		this.database.execute("""
 				CREATE FUNCTION audit() RETURNS TRIGGER LANGUAGE plpgsql
 				AS 'BEGIN RAISE WARNING ''audited''; RETURN NULL; END'""", """
 				CREATE CONSTRAINT TRIGGER audit AFTER INSERT ON kv_log INITIALLY %s
 				FOR EACH ROW EXECUTE FUNCTION audit()""".formatted(time));
 
 		assertThat(put(instance, "key", "")).isEqualTo(2);
-		assertThat(put(this.instances.start(), "key", "")).isEqualTo(3);
+		assertThat(put(startInstance(), "key", "")).isEqualTo(3);
 		assertThat(this.primary.log()).contains("WARNING:  audited");
 	}
 
 	@Test
 	@Tag("database")
 	void readOfAnotherInstancesWriteFollowsACommitOfTheReader() {
-		KvServer writer = this.instances.start();
-		KvServer reader = this.instances.start();
+		KvServer writer = startInstance();
+		KvServer reader = startInstance();
 		for (int i = 0; i < 5; i++) {
 			put(writer, "key", "value-" + i);
 			assertThat(value(reader, "key")).isEqualTo("value-" + i);
-			assertThat(this.instances
+			assertThat(this.database
 				.number("SELECT POSITION('value-'::BYTEA IN payload) FROM kv_log ORDER BY seq DESC LIMIT 1"))
 				.as("the write in the last row")
 				.isZero();
@@ -161,8 +158,8 @@ class SynchronousStandbyTests {
 	}
 
 	private void setForRole(String setting) {
-		this.instances.execute("ALTER ROLE %s IN DATABASE %s SET %s".formatted(DatabaseServer.USER,
-				this.instances.database(), setting));
+		this.database.execute(
+				"ALTER ROLE %s IN DATABASE %s SET %s".formatted(DatabaseServer.USER, this.database.name(), setting));
 	}
 
 	/**
@@ -170,17 +167,17 @@ class SynchronousStandbyTests {
 	 * instance is left frozen, so that no heartbeat comes before it.
 	 */
 	private Attempt lockWithoutStandby() {
-		KvServer writer = this.instances.start();
-		KvServer other = this.instances.start();
+		KvServer writer = startInstance();
+		KvServer other = startInstance();
 		long lease = grant(writer, 600);
-		this.instances.network(other).freeze();
+		this.database.network(other).freeze();
 		put(writer, "kept", "on both");
-		CompletableFuture<Boolean> held = this.instances.network(writer).freezeWithin(HOLDER, Integer.MAX_VALUE);
+		CompletableFuture<Boolean> held = this.database.network(writer).freezeWithin(HOLDER, Integer.MAX_VALUE);
 		CompletableFuture<TxnResponse> lock = writer.store()
 			.txn(lockFor(HOLDER).toBuilder().setReceiptId(RECEIPT).build());
 		join(held);
 		this.standby.crash();
-		this.instances.network(writer).thaw();
+		this.database.network(writer).thaw();
 		return new Attempt(writer, other, lease, lock);
 	}
 
@@ -197,14 +194,14 @@ class SynchronousStandbyTests {
 	private void awaitRow(Attempt attempt, String meanwhile) {
 		String rows = "SELECT COUNT(*) FROM kv_log WHERE POSITION('%s'::BYTEA IN payload) > 0".formatted(HOLDER);
 		await("the row").until(() -> {
-			this.instances.execute(meanwhile);
-			return this.instances.number(rows) > 0 || attempt.lock().isDone();
+			this.database.execute(meanwhile);
+			return this.database.number(rows) > 0 || attempt.lock().isDone();
 		});
 	}
 
 	private void assertNothingIsConfirmed(Attempt attempt, String meanwhile) {
 		awaitRow(attempt, meanwhile);
-		this.instances.network(attempt.other()).thaw();
+		this.database.network(attempt.other()).thaw();
 		Map<String, CompletableFuture<Boolean>> calls = new LinkedHashMap<>();
 		calls.put("the lock", attempt.lock().thenApply(TxnResponse::getSucceeded));
 		Map.of("the writer", attempt.writer().store(), "the other", attempt.other().store()).forEach((name, store) -> {
@@ -216,10 +213,10 @@ class SynchronousStandbyTests {
 			calls.put("a put on " + name, store.put(putOf("key", "")).thenApply(PutResponse::hasHeader));
 		});
 		await("the end of the calls").pollInterval(Duration.ofMillis(200)).until(() -> {
-			this.instances.execute(meanwhile);
+			this.database.execute(meanwhile);
 			// A write with an unknown outcome is sent again until its own timeout.
 			return calls.values().stream().allMatch(CompletableFuture::isDone)
-					&& Instances.metric(attempt.writer(), "etcd_server_proposals_pending") == 0;
+					&& metric(attempt.writer(), "etcd_server_proposals_pending") == 0;
 		});
 		calls.values().removeIf((call) -> call.isCompletedExceptionally() || !call.join());
 		assertThat(calls.keySet()).as("confirmed without the standby").isEmpty();
@@ -237,7 +234,7 @@ class SynchronousStandbyTests {
 		this.standby.crash();
 		this.standby.start();
 		this.standby.promote();
-		this.instances.redirect(this.standby.port());
+		this.database.redirect(this.standby.port());
 		awaitWrites(attempt.writer());
 		awaitWrites(attempt.other());
 	}

@@ -23,10 +23,6 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 
-import static dev.kvserver.jdbc.Instances.get;
-import static dev.kvserver.jdbc.Instances.join;
-import static dev.kvserver.jdbc.Instances.put;
-import static dev.kvserver.jdbc.Instances.value;
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -169,7 +165,7 @@ class WeakInstanceTests extends OnPostgres {
 	}
 
 	private KvServer restore(Path file) {
-		return this.instances.start((database, options) -> options.memoryBytes(SMALL << 20)
+		return startInstance((database, options) -> options.memoryBytes(SMALL << 20)
 			.store(options.build().store().toBuilder().restore(RestoreOptions.of(file)).build()));
 	}
 
@@ -178,11 +174,11 @@ class WeakInstanceTests extends OnPostgres {
 		KvServer web = start(LARGE);
 		long size = size(web);
 		KvServer worker = start(SMALL);
-		this.instances.network(worker).redirect(1);
+		this.database.network(worker).redirect(1);
 		await("its removal").until(() -> size(web) == size);
 		fill(web, 22);
 
-		this.instances.network(worker).redirect(server.port());
+		this.database.network(worker).redirect(server.port());
 		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(worker, "back", "") > 0);
 		fill(web, 45);
 		await().until(() -> worker.health().reason().contains("too small"));
@@ -197,10 +193,10 @@ class WeakInstanceTests extends OnPostgres {
 		long early = put(web, "kept", "first");
 		put(web, "deleted", "");
 		put(web, "again", "old");
-		web.store().delete("again", Instances.TIMEOUT);
+		web.store().delete("again", TIMEOUT);
 		put(web, "again", "new");
 		IntStream.range(0, 4 * megabytes).forEach((i) -> put(web, "changing", QUARTER_MEGABYTE));
-		web.store().delete("deleted", Instances.TIMEOUT);
+		web.store().delete("deleted", TIMEOUT);
 		if (inSnapshot) {
 			awaitSnapshot();
 		}
@@ -231,7 +227,7 @@ class WeakInstanceTests extends OnPostgres {
 			fill(web, 45);
 			awaitSnapshot();
 			assertThat(refusedMegabytes(SMALL)).isBetween(LARGE, LARGE + 1);
-			IntStream.range(1, 180).forEach((i) -> web.store().delete("key" + i, Instances.TIMEOUT));
+			IntStream.range(1, 180).forEach((i) -> web.store().delete("key" + i, TIMEOUT));
 			awaitSnapshot();
 		}
 
@@ -239,7 +235,7 @@ class WeakInstanceTests extends OnPostgres {
 	}
 
 	private KvServer start(long megabytes) {
-		return this.instances.start((database, options) -> options.memoryBytes(megabytes << 20));
+		return startInstance((database, options) -> options.memoryBytes(megabytes << 20));
 	}
 
 	/** Expects a start to fail, and returns the memory that the message advises. */
@@ -263,8 +259,8 @@ class WeakInstanceTests extends OnPostgres {
 	}
 
 	private void awaitSnapshot() {
-		this.instances.execute("UPDATE kv_snapshot SET created = created - INTERVAL '1 hour'");
-		await("a snapshot").until(() -> this.instances
+		this.database.execute("UPDATE kv_snapshot SET created = created - INTERVAL '1 hour'");
+		await("a snapshot").until(() -> this.database
 			.number("SELECT COUNT(*) FROM kv_snapshot WHERE part = 0 AND created > now() - INTERVAL '1 hour'") > 0);
 	}
 

@@ -1,7 +1,6 @@
 package dev.kvserver.backup.internal;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,21 +14,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
 import dev.kvserver.api.KvException;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.options.AutopilotOptions;
-import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
-import dev.kvserver.testing.Ports;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,10 +43,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /** Three members with the autopilot. */
 @Tag("integration")
 class ClusterBackupTests extends BackupFixture {
-
-	private final String network = Ports.reserveNetwork();
-
-	private final Map<Integer, KvServer> members = new ConcurrentHashMap<>();
 
 	/** Each member has its own connection to the location. */
 	private final Map<Integer, FaultyLocation> locations = new ConcurrentHashMap<>();
@@ -64,13 +59,27 @@ class ClusterBackupTests extends BackupFixture {
 
 	private List<String> discarded = List.of();
 
+	@SuppressWarnings("NullAway.Init")
+	private ServerCluster cluster;
+
+	@BeforeEach
+	void createCluster() {
+		this.cluster = new ServerCluster(this.directory, 3);
+		this.cluster.openWith(this::open);
+	}
+
+	@AfterEach
+	void closeCluster() {
+		this.cluster.close();
+	}
+
 	@Test
 	void underLoadAndKillsOfTheLeaderEveryRevisionEqualsTheModel() {
 		long seed = Long.getLong("kv.seed", System.nanoTime());
 		SplittableRandom random = new SplittableRandom(seed);
 		startMembers(0, 1, 2);
 		awaitStatus(member(awaitLeader()), (status) -> status.lastVerified() != null);
-		StoreModel model = new StoreModel(random.split(), () -> this.members.values().iterator().next());
+		StoreModel model = new StoreModel(random.split(), () -> this.cluster.connected().iterator().next());
 		AtomicBoolean stopped = new AtomicBoolean();
 		CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
 			while (!stopped.get()) {
@@ -101,7 +110,7 @@ class ClusterBackupTests extends BackupFixture {
 				.isEqualTo(model.at(revision)));
 		assertThat(backups().verify(null).revision()).isEqualTo(model.revision());
 		assertThat(verifyAfter(leader, Duration.ofHours(6)).problems()).isEmpty();
-		this.members.values()
+		this.cluster.connected()
 			.forEach((member) -> awaitStatus(member, (status) -> status.archivedRevision() == model.revision()));
 	}
 
@@ -111,7 +120,7 @@ class ClusterBackupTests extends BackupFixture {
 		this.autopilot = autopilot;
 		startWithRareRounds();
 		Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-		List<CompletableFuture<Void>> writers = this.members.values().stream().map((member) -> inThread(() -> {
+		List<CompletableFuture<Void>> writers = this.cluster.connected().stream().map((member) -> inThread(() -> {
 			while (true) {
 				String key = UUID.randomUUID().toString();
 				put(member, key, "1");
@@ -119,7 +128,7 @@ class ClusterBackupTests extends BackupFixture {
 			}
 		})).toList();
 		await("writes").until(() -> acknowledged.size() > 50);
-		this.members.values()
+		this.cluster.connected()
 			.stream()
 			.map((member) -> inThread(member::close))
 			.toList()
@@ -166,7 +175,7 @@ class ClusterBackupTests extends BackupFixture {
 		int leader = startWithRareRounds();
 		KvServer behind = member((leader + 1) % 3);
 		put(behind, "a", "1");
-		behind.controls().isolate(true);
+		this.cluster.isolate((leader + 1) % 3);
 		put(member((leader + 2) % 3), "b", "1");
 		member((leader + 2) % 3).close();
 		location((leader + 1) % 3).written.clear();
@@ -199,13 +208,13 @@ class ClusterBackupTests extends BackupFixture {
 		lose(0, 1, 2);
 		this.reachable = false;
 		startMembers(0, 1);
-		awaitWarning("restores no backup until it knows that member-2 has none");
+		this.cluster.awaitWarning(0, "restores no backup until it knows that app-2 has none");
 		assertThat(location(0).listings).hasValue(0);
 		startMembers(2);
-		awaitWarning("The bucket does not respond");
+		this.cluster.awaitWarning(0, "The bucket does not respond");
 		this.locations.values().forEach(FaultyLocation::recover);
 		KvServer restored = member(awaitVoters());
-		this.members.values().forEach((member) -> assertThat(StoreContent.of(member)).isEqualTo(content));
+		this.cluster.connected().forEach((member) -> assertThat(StoreContent.of(member)).isEqualTo(content));
 		assertThat(restored.status().clusterId()).isEqualTo(clusterId);
 		assertThat(archive(restored, "b", "1")).isGreaterThan(1_000_000_000);
 		List<TimelineSummary> timelines = backups().list();
@@ -219,9 +228,9 @@ class ClusterBackupTests extends BackupFixture {
 		kill(2);
 		lose(0, 1);
 		startMembers(0, 1);
-		awaitWarning("member-2 has none");
+		this.cluster.awaitWarning(0, "app-2 has none");
 		startMembers(2);
-		awaitWarning("there is data on member-2");
+		this.cluster.awaitWarning(0, "there is data on app-2");
 		assertThat(location(0).listings).hasValue(0);
 	}
 
@@ -232,9 +241,9 @@ class ClusterBackupTests extends BackupFixture {
 		kill(0);
 		long token = archive(member(awaitLeader()), "lock", "1");
 		lose(1, 2);
-		this.forced = "member-0";
+		this.forced = "app-0";
 		startMembers(0, 1, 2);
-		this.discarded = List.of(branchIn(awaitWarning("(revision " + token + ", last write")));
+		this.discarded = List.of(branchIn(this.cluster.awaitWarning(0, "(revision " + token + ", last write")));
 		assertThat(status(member(0)).archivedRevision()).isEqualTo(token);
 		kill(0);
 		startMembers(0);
@@ -245,18 +254,18 @@ class ClusterBackupTests extends BackupFixture {
 	@Test
 	void oldCopiesOfAllVolumesDoNotServe() throws IOException {
 		startWithKey();
+		kill(0, 1, 2);
 		for (int number = 0; number < 3; number++) {
-			kill(number);
-			copy("member-" + number, "copy-" + number);
+			copy("app-" + number, "copy-" + number);
 		}
 		startMembers(0, 1, 2);
 		long token = archive(member(awaitVoters()), "lock", "1");
 		lose(0, 1, 2);
 		for (int number = 0; number < 3; number++) {
-			copy("copy-" + number, "member-" + number);
+			copy("copy-" + number, "app-" + number);
 		}
 		startMembers(0, 1, 2);
-		this.discarded = List.of(branchIn(awaitWarning("(revision " + token + ", last write")));
+		this.discarded = List.of(branchIn(this.cluster.awaitWarning(0, "(revision " + token + ", last write")));
 		assertThatExceptionOfType(KvException.class).isThrownBy(() -> get(member(0), "a"));
 		kill(0);
 		startMembers(0);
@@ -273,15 +282,15 @@ class ClusterBackupTests extends BackupFixture {
 		this.file = RestoreOptions.of(snapshot);
 		this.reachable = false;
 		startMembers(0, 1, 2);
-		awaitWarning("waits until its backup location can be read");
+		this.cluster.awaitWarning(0, "waits until its backup location can be read");
 		this.locations.values().forEach(FaultyLocation::recover);
-		awaitWarning("The backup has writes that this server lacks");
+		this.cluster.awaitWarning(0, "The backup has writes that this server lacks");
 		// The restored data is now on the disks.
-		IntStream.range(0, 3).parallel().forEach(this::kill);
+		kill(0, 1, 2);
 		startMembers(0, 1, 2);
-		awaitWarning("waits until its backup location can be read");
+		this.cluster.awaitWarning(0, "waits until its backup location can be read");
 		this.locations.values().forEach(FaultyLocation::recover);
-		awaitWarning("The backup has writes that this server lacks");
+		this.cluster.awaitWarning(0, "The backup has writes that this server lacks");
 	}
 
 	@Test
@@ -303,13 +312,9 @@ class ClusterBackupTests extends BackupFixture {
 
 	@Test
 	void anAutomaticRestoreNeedsTheAutopilot() {
-		PeerOptions peers = PeerOptions.builder(voters()).build();
-		assertThatIllegalArgumentException()
-			.isThrownBy(
-					() -> server("member-0", this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build())
-						.name("member-0")
-						.cluster(cluster(0, peers))
-						.build())
+		this.options = this.options.toBuilder().restore(BackupOptions.Restore.IF_EMPTY).build();
+		this.autopilot = false;
+		assertThatIllegalArgumentException().isThrownBy(() -> startMembers(0))
 			.withMessageContaining("with the autopilot");
 	}
 
@@ -320,7 +325,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	private KvServer member(int number) {
-		return requireNonNull(this.members.get(number));
+		return this.cluster.get(number);
 	}
 
 	private FaultyLocation location(int number) {
@@ -336,77 +341,50 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	private void startMembers(int... numbers) {
-		for (int number : numbers) {
-			FaultyLocation own = new FaultyLocation(bucket());
-			if (!this.reachable) {
-				own.failAll();
-			}
-			this.locations.put(number, own);
-			BackupOptions backup = BackupOptions.builder(own)
-				.interval(this.interval)
-				.restore(this.options.restore())
-				.build();
-			PeerOptions peers = PeerOptions.builder(voters())
-				.autopilot(this.autopilot ? AutopilotOptions.builder().forcedMember(this.forced).build() : null)
-				.build();
-			String name = "member-" + number;
-			this.members.put(number,
-					start(discarding(server(name, backup).restore(this.file), this.discarded).name(name)
-						.cluster(cluster(number, peers))));
-		}
-	}
-
-	private Map<String, List<String>> voters() {
-		return IntStream.range(0, 3).boxed().collect(Collectors.toMap((number) -> "member-" + number, this::urls));
-	}
-
-	private List<String> urls(int number) {
-		return List.of("http://" + this.network + (number + 1) + ":2380");
-	}
-
-	private ClusterOptions cluster(int number, PeerOptions peers) {
-		InetSocketAddress address = new InetSocketAddress(this.network + (number + 1), 2380);
-		return ClusterOptions.builder()
-			.peerUrls(urls(number))
-			.token("test")
-			.port(PortOptions.builder().addresses(List.of(address)).build())
-			.peers(peers)
+		PeerOptions peers = PeerOptions.builder(this.cluster.peerUrls())
+			.autopilot(this.autopilot ? AutopilotOptions.builder().forcedMember(this.forced).build() : null)
 			.build();
+		IntStream.of(numbers).forEach((number) -> this.cluster.launch(number, peers));
 	}
 
-	/** The member can neither hand over nor upload its last changes. */
-	private void kill(int number) {
-		location(number).failAll();
-		KvServer member = requireNonNull(this.members.remove(number));
-		member.controls().isolate(true);
-		member.close();
-	}
-
-	private void lose(int... numbers) throws IOException {
-		IntStream.of(numbers).parallel().forEach(this::kill);
-		for (int number : numbers) {
-			erase("member-" + number);
+	private KvServer open(int number, KvServerOptions.Builder member) {
+		FaultyLocation own = new FaultyLocation(bucket());
+		if (!this.reachable) {
+			own.failAll();
 		}
+		this.locations.put(number, own);
+		BackupOptions backup = BackupOptions.builder(own)
+			.interval(this.interval)
+			.restore(this.options.restore())
+			.build();
+		String name = ServerCluster.name(number);
+		return KvServer.open(discarding(server(name, backup).restore(this.file), this.discarded).name(name)
+			.cluster(member.build().cluster())
+			.build());
+	}
+
+	/** The members can neither hand over nor upload their last changes. */
+	private void kill(int... numbers) {
+		IntStream.of(numbers).forEach((number) -> location(number).failAll());
+		this.cluster.isolate(numbers);
+		this.cluster.stop(numbers);
+	}
+
+	private void lose(int... numbers) {
+		kill(numbers);
+		this.cluster.lose(numbers);
 	}
 
 	private int awaitLeader() {
-		return await("a leader").until(() -> this.members.keySet().stream().filter((number) -> {
+		return await("a leader").until(() -> this.cluster.running().stream().filter((number) -> {
 			KvBackupStatus status = member(number).backupStatus();
 			return status != null && status.uploading();
 		}).findAny(), Optional::isPresent).orElseThrow();
 	}
 
 	private int awaitVoters() {
-		await("three voters").until(() -> this.members.values()
-			.stream()
-			.map((member) -> requireNonNull(member.cluster()))
-			.allMatch((status) -> status.complete() && status.members().size() == 3));
+		this.cluster.awaitVoters(3);
 		return awaitLeader();
-	}
-
-	private String awaitWarning(String text) {
-		return await(text).until(() -> requireNonNull(member(0).cluster()).warnings().toString(),
-				(warnings) -> warnings.contains(text));
 	}
 
 }

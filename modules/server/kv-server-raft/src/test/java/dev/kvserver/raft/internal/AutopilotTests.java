@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -34,17 +35,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("integration")
 class AutopilotTests {
 
+	private final ReplicaTemplate template = new ReplicaTemplate();
+
 	@TempDir
 	Path directory;
 
 	@Test
 	void aReplicaBeyondTheSizeIsAClientWithoutData() throws IOException {
-		try (PilotedCluster cluster = new PilotedCluster(this.directory, 4, 3)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 4).customize(this.template.voters(3))) {
 			cluster.startAll();
 			assertThat(cluster.awaitVoters(3).failuresTolerated()).isOne();
 			cluster.put(3, "key");
 			assertThat(cluster.has(0, "key")).isTrue();
-			assertThat(cluster.status(3).role()).isEqualTo(Role.CLIENT);
+			assertThat(cluster.view(3).role()).isEqualTo(Role.CLIENT);
 			assertThat(cluster.directory(3)).doesNotExist();
 			await().until(() -> probe(cluster.get(3), "/readyz").startsWith("200"));
 			cluster.stop(0);
@@ -52,7 +55,7 @@ class AutopilotTests {
 			assertThat(cluster.has(3, "key")).isTrue();
 			assertThat(probe(cluster.get(3), "/readyz/fault_tolerance")).startsWith("503");
 			cluster.stop(1);
-			await().until(() -> cluster.status(3).failuresTolerated() == -1);
+			await().until(() -> cluster.view(3).failuresTolerated() == -1);
 			cluster.awaitWarning(3, "has no majority");
 			cluster.awaitWarning(2, "has no majority");
 			for (int replica : List.of(2, 3)) {
@@ -79,19 +82,19 @@ class AutopilotTests {
 
 	@Test
 	void membersWithLostAndDamagedDataAreReplaced() throws IOException {
-		try (PilotedCluster cluster = new PilotedCluster(this.directory, 3, 3)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3))) {
 			cluster.startAll();
 			List<Long> before = ids(cluster.awaitVoters(3));
 			cluster.put(0, "key");
 			cluster.get(2).controls().alarm(AlarmType.NOSPACE, true, Duration.ofMinutes(1));
 			cluster.lose(2);
-			cluster.start(2);
+			cluster.launch(2);
 			assertThat(cluster.has(2, "key")).isTrue();
 			cluster.put(2, "when the alarm of the lost member has ended");
 			await().until(() -> !ids(cluster.awaitVoters(3)).contains(before.get(2)));
 			cluster.stop(1);
 			Files.writeString(cluster.directory(1).resolve("progress"), "damaged");
-			cluster.start(1);
+			cluster.launch(1);
 			await().until(() -> !ids(cluster.awaitVoters(3)).contains(before.get(1)));
 			assertThat(cluster.directory(1).resolve("set-aside")).isDirectoryRecursivelyContaining("glob:**/meta");
 			cluster.stop(0);
@@ -101,15 +104,15 @@ class AutopilotTests {
 
 	@Test
 	void theOptionThatForcesAClusterWithoutAutopilotIsIgnored() {
-		try (PilotedCluster cluster = new PilotedCluster(this.directory, 2, 2)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 2).customize(this.template.voters(2))) {
 			cluster.startAll();
 			List<Long> before = ids(cluster.awaitVoters(2));
-			cluster.opener = (replica, options) -> {
+			cluster.openWith((replica, options) -> {
 				ClusterOptions configured = options.build().cluster();
 				PeerOptions forcing = requireNonNull(configured.peers()).toBuilder().forceNewCluster(true).build();
 				return KvServer.open(options.cluster(configured.toBuilder().peers(forcing).build()).build());
-			};
-			cluster.update(0);
+			});
+			cluster.restart(0);
 			cluster.put(0, "key");
 			assertThat(cluster.get(0).status().members()).hasSize(2);
 			assertThat(ids(cluster.awaitVoters(2))).isEqualTo(before);
@@ -122,40 +125,40 @@ class AutopilotTests {
 
 	@Test
 	void theSizeChangesWhenTheLastReplicaIsUpdated() {
-		try (PilotedCluster cluster = new PilotedCluster(this.directory, 3, 1)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(1))) {
 			cluster.start(2, 1, 0);
 			cluster.awaitVoters(1);
 			cluster.put(2, "key");
 			for (int[] sizes : new int[][] { { 1, 3 }, { 3, 1 } }) {
-				cluster.size = sizes[1];
-				cluster.update(2);
-				cluster.update(1);
+				this.template.size = sizes[1];
+				cluster.restart(2);
+				cluster.restart(1);
 				cluster.awaitWarning(1, "different sizes");
 				cluster.awaitVoters(sizes[0]);
-				cluster.update(0);
+				cluster.restart(0);
 				cluster.awaitVoters(sizes[1]);
 				assertThat(cluster.has(2, "key")).isTrue();
 			}
-			await().until(() -> cluster.status(2).role() == Role.CLIENT);
+			await().until(() -> cluster.view(2).role() == Role.CLIENT);
 		}
 	}
 
 	@Test
 	@SuppressWarnings("try") // the connection is only held
 	void aNewReplicaStartsAlthoughItsFirstPollHasMissedTheCluster() throws IOException {
-		try (PilotedCluster cluster = new PilotedCluster(this.directory, 4, 2)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 4).customize(this.template.voters(2))) {
 			cluster.start(3, 2, 1, 0);
 			cluster.put(0, "key");
 			cluster.awaitVoters(2);
 			cluster.stop(3, 2, 1, 0);
-			cluster.size = 4;
+			this.template.size = 4;
 			CompletableFuture<?> started;
 			// The poll waits for this port, while the members return.
 			try (ServerSocket silent = new ServerSocket()) {
-				silent.bind(cluster.peerAddress(3));
-				started = CompletableFuture.runAsync(() -> cluster.start(2), (task) -> new Thread(task).start());
+				silent.bind(cluster.address(3));
+				started = CompletableFuture.runAsync(() -> cluster.launch(2), (task) -> new Thread(task).start());
 				try (Socket clusterView = silent.accept()) {
-					cluster.start(0, 1);
+					cluster.launch(0, 1);
 				}
 			}
 			started.join();
@@ -165,52 +168,52 @@ class AutopilotTests {
 
 	@Test
 	void aLostMajorityIsOnlyRecoveredOnANamedMemberWithData() {
-		try (PilotedCluster cluster = new PilotedCluster(this.directory, 3, 3)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3))) {
 			cluster.startAll();
 			cluster.awaitVoters(3);
 			cluster.stop(2);
 			cluster.put(1, "key");
 			cluster.stop(1);
 			cluster.lose(0);
-			cluster.forced = "app-0";
-			cluster.start(1, 0);
+			this.template.forced = "app-0";
+			cluster.launch(1, 0);
 			cluster.awaitWarning(0, "it has no data, so no cluster is forced");
 			cluster.awaitWarning(0, "app-1 has the newest data");
 			cluster.stop(0, 1);
-			cluster.forced = "app-1";
-			cluster.start(0, 1);
-			await().until(() -> cluster.status(1).leaderId() != 0);
-			cluster.start(2);
+			this.template.forced = "app-1";
+			cluster.launch(0, 1);
+			await().until(() -> cluster.view(1).leaderId() != 0);
+			cluster.launch(2);
 			List<Long> ids = ids(cluster.awaitVoters(3));
 			assertThat(cluster.has(2, "key")).isTrue();
 			assertThat(cluster.directory(2).resolve("set-aside")).isDirectoryRecursivelyContaining("glob:**/meta");
 			cluster.stop(0, 1, 2);
-			cluster.start(1);
+			cluster.launch(1);
 			cluster.awaitWarning(1, "has no further effect");
-			cluster.start(0, 2);
+			cluster.launch(0, 2);
 			assertThat(ids(cluster.awaitVoters(3))).isEqualTo(ids);
 		}
 	}
 
 	@Test
 	void aSnapshotIsOnlyRestoredWhileNoReplicaHasData() throws IOException {
-		try (PilotedCluster cluster = new PilotedCluster(this.directory, 3, 3)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3))) {
 			cluster.startAll();
 			cluster.put(0, "saved");
 			cluster.awaitVoters(3);
-			cluster.snapshot = cluster.get(0).saveSnapshot(this.directory.resolve("backup.db")).file();
+			this.template.snapshot = cluster.get(0).saveSnapshot(this.directory.resolve("backup.db")).file();
 			cluster.lose(0, 1);
-			cluster.start(0, 1);
+			cluster.launch(0, 1);
 			cluster.awaitWarning(0, "forms no new cluster, since there is data on app-2");
 			cluster.lose(2);
-			cluster.start(2);
+			cluster.launch(2);
 			long replaced = ids(cluster.awaitVoters(3)).get(2);
 			cluster.put(0, "later");
 			assertThat(cluster.get(0).status().compactRevision()).as("the revision of the recovery")
 				.isGreaterThan(1_000_000);
-			cluster.update(1);
+			cluster.restart(1);
 			cluster.lose(2);
-			cluster.start(2);
+			cluster.launch(2);
 			await().until(() -> !ids(cluster.awaitVoters(3)).contains(replaced));
 			assertThat(cluster.has(2, "saved") && cluster.has(1, "later")).isTrue();
 		}

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -27,9 +28,11 @@ class ChangedAddressesTests {
 
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+	private final ReplicaTemplate template = new ReplicaTemplate();
+
 	@Test
 	void theAutopilotFollowsTheConfiguration(@TempDir Path directory) {
-		try (PilotedCluster cluster = new PilotedCluster(directory, 3, 3);
+		try (ServerCluster cluster = new ServerCluster(directory, 3).customize(this.template.voters(3));
 				LogMessages log = new LogMessages("dev.kvserver")) {
 			cluster.startAll();
 			List<Long> ids = cluster.awaitVoters(3).members().stream().map(MemberStatus::id).toList();
@@ -38,8 +41,8 @@ class ChangedAddressesTests {
 
 			// All move at once, and forcing a cluster is not needed.
 			cluster.stop(0, 1, 2);
-			cluster.hosts = (replica) -> replica + 11;
-			cluster.forced = "app-0";
+			cluster.move((replica) -> replica + 11);
+			this.template.forced = "app-0";
 			cluster.startAll();
 			assertThat(awaitConfiguredUrls(cluster)).isEqualTo(ids);
 			cluster.awaitWarning(0, "has no further effect, since the cluster has had a leader");
@@ -47,43 +50,39 @@ class ChangedAddressesTests {
 
 			// Each gets the address of another one.
 			cluster.stop(0, 1, 2);
-			cluster.hosts = (replica) -> (replica + 1) % 3 + 11;
-			cluster.forced = null;
+			cluster.move((replica) -> (replica + 1) % 3 + 11);
+			this.template.forced = null;
 			cluster.startAll();
 			assertThat(awaitConfiguredUrls(cluster)).isEqualTo(ids);
 
 			// One after the other moves, and the last one loses its volume.
-			cluster.hosts = (replica) -> replica + 21;
-			cluster.update(0);
-			cluster.update(1);
+			cluster.move((replica) -> replica + 21);
+			cluster.restart(0);
+			cluster.restart(1);
 			cluster.lose(2);
-			cluster.start(2);
+			cluster.launch(2);
 			assertThat(awaitConfiguredUrls(cluster)).startsWith(ids.get(0), ids.get(1));
 			assertThat(cluster.has(2, "key")).isTrue();
 		}
 	}
 
 	/** Returns the ids of the members. */
-	private static List<Long> awaitConfiguredUrls(PilotedCluster cluster) {
+	private static List<Long> awaitConfiguredUrls(ServerCluster cluster) {
 		List<List<String>> urls = IntStream.range(0, 3).mapToObj(cluster::urls).toList();
-		await("the new URLs").until(() -> cluster.status(0).members().stream().map(MemberStatus::peerUrls).toList(),
+		await("the new URLs").until(() -> cluster.view(0).members().stream().map(MemberStatus::peerUrls).toList(),
 				urls::equals);
 		return cluster.awaitVoters(3).members().stream().map(MemberStatus::id).toList();
 	}
 
 	@Test
 	void withoutTheAutopilotTheLogHasTheCommand(@TempDir Path directory) {
-		try (ServerCluster cluster = new ServerCluster(directory, 3);
+		try (ServerCluster cluster = new ServerCluster(directory, 3).startAll();
 				LogMessages log = new LogMessages("dev.kvserver")) {
 			cluster.get(cluster.leader()).store().put("key", ByteString.EMPTY, TIMEOUT);
-			await("all have run").until(() -> cluster.running()
-				.stream()
-				.flatMap((member) -> cluster.get(member).status().members().stream())
-				.noneMatch((member) -> member.getClientURLsCount() == 0));
 			String before = cluster.url(0);
-			cluster.killAll();
-			cluster.move();
-			IntStream.range(0, 3).forEach(cluster::start);
+			cluster.kill(0, 1, 2);
+			cluster.move((member) -> member + 11);
+			cluster.startAll();
 			assertThat(cluster.get(cluster.leader()).store().get("key", TIMEOUT)).isNotNull();
 			cluster.running().forEach((member) -> followAdvice(cluster, member, log));
 			assertThat(log.count("have changed from [" + before + "] to [" + cluster.url(0) + "]")).isOne();
@@ -96,13 +95,13 @@ class ChangedAddressesTests {
 	void aSingleServerThatCanGrowReportsItsMove(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 0);
 				LogMessages log = new LogMessages("dev.kvserver")) {
-			cluster.startAlone(cluster.add());
+			cluster.launchAlone(cluster.add());
 			cluster.stop(0);
-			cluster.move();
-			cluster.startAlone(0);
+			cluster.move((member) -> member + 11);
+			cluster.launchAlone(0);
 			followAdvice(cluster, 0, log);
 			cluster.stop(0);
-			cluster.startAlone(0);
+			cluster.launchAlone(0);
 			assertThat(log.count("have changed from")).isOne();
 		}
 	}

@@ -16,6 +16,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvServerStatus;
@@ -35,7 +36,7 @@ class ClusterMetricsTests {
 
 	@Test
 	void messagesFailuresAndSnapshotsAreCounted() {
-		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).startAll()) {
 			int leader = cluster.leader();
 			int follower = cluster.follower();
 			String from = Long.toHexString(cluster.get(leader).status().memberId());
@@ -53,7 +54,7 @@ class ClusterMetricsTests {
 			Waiting.await("a response").until(() -> cluster.get(leader).status().responding().contains(id));
 			assertThat(cluster.get(follower).status().responding()).isEmpty();
 
-			cluster.get(follower).controls().isolate(true);
+			cluster.isolate(follower);
 			Waiting.await("no response").until(() -> !cluster.get(leader).status().responding().contains(id));
 			sender.await("etcd_network_disconnected_peers_total", "Local", from, "Remote", to);
 			sender.await("etcd_network_peer_sent_failures_total", "To", to);
@@ -61,7 +62,7 @@ class ClusterMetricsTests {
 			assertThat(sender.value("etcd_network_active_peers", "Local", from, "Remote", to)).isZero();
 			cluster.shortenLog(leader);
 			cluster.shortenLog(leader);
-			cluster.get(follower).controls().isolate(false);
+			cluster.heal();
 			sender.await("etcd_network_snapshot_send_success", "To", to);
 			sender.await("etcd_network_snapshot_send_total_duration_seconds", "To", to);
 			receiver.await("etcd_network_snapshot_receive_success", "From", from);
@@ -78,14 +79,14 @@ class ClusterMetricsTests {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 0)) {
 			cluster.customize((options) -> options.clock(() -> System.nanoTime() + ahead.get()));
 			IntStream.range(0, 2).forEach((any) -> cluster.add());
-			IntStream.range(0, 2).forEach(cluster::start);
+			cluster.startAll();
 			int leader = cluster.leader();
 			write(cluster, leader);
 			Member member = new Member(cluster, leader);
 			List<String> names = List.of("etcd_server_proposals_failed_total", "etcd_server_slow_read_indexes_total",
 					"etcd_server_read_indexes_failed_total");
 			Map<String, Double> before = names.stream().collect(Collectors.toMap((name) -> name, member::value));
-			cluster.get(cluster.follower()).controls().isolate(true);
+			cluster.isolate(cluster.follower());
 			KvStore store = cluster.get(leader).store();
 			ByteString key = ByteString.copyFromUtf8("key");
 			List<CompletableFuture<?>> calls = List.of(store.put(PutRequest.newBuilder().setKey(key).build()),
@@ -100,15 +101,12 @@ class ClusterMetricsTests {
 
 	@Test
 	void memberThatWasAwayReceivesOnlyTheEntriesThatItHasMissed() {
-		try (ServerCluster cluster = new ServerCluster(this.directory, 0)) {
-			for (int i = 0; i < 3; i++) {
-				cluster.add();
-			}
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
 			// A new leader would not know which entries the member has.
 			Consumer<PeerOptions.Builder> options = (peers) -> peers.catchUpEntries(1_000_000)
 				.electionTimeout(Duration.ofSeconds(3));
 			for (int i = 0; i < 3; i++) {
-				cluster.start(i, options);
+				cluster.launch(i, options);
 			}
 			int leader = cluster.leader();
 			int away = cluster.follower();
@@ -130,14 +128,8 @@ class ClusterMetricsTests {
 	/** The first entry of a leader has the voting members, and no request. */
 	@Test
 	void idleMembersHaveAppliedAllEntriesAfterAChangeOfTheLeader() {
-		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).startAll()) {
 			int first = cluster.leader();
-			Waiting.await("the URLs of all members")
-				.until(() -> cluster.get(first)
-					.status()
-					.members()
-					.stream()
-					.allMatch((member) -> member.getClientURLsCount() > 0));
 			cluster.stop(first);
 			int leader = cluster.leader();
 			Member member = new Member(cluster, leader);

@@ -26,7 +26,6 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc.MaintenanceBlockingStub;
 import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
-import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
@@ -39,6 +38,8 @@ import dev.kvserver.raft.internal.peer.PeerReceiver;
 import dev.kvserver.raft.internal.peer.PeerRequests;
 import dev.kvserver.raft.internal.peer.PeerService;
 import dev.kvserver.raft.internal.peer.Peers;
+import dev.kvserver.server.FileTrees;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.SmallDisk;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -78,10 +79,7 @@ class ClusterSafetyTests {
 
 	@BeforeEach
 	void create() {
-		this.cluster = new ServerCluster(this.directory, 0);
-		for (int i = 0; i < 3; i++) {
-			this.cluster.add();
-		}
+		this.cluster = new ServerCluster(this.directory, 3);
 	}
 
 	@AfterEach
@@ -90,16 +88,8 @@ class ClusterSafetyTests {
 	}
 
 	private void startAll() {
-		for (int i = 0; i < 3; i++) {
-			this.cluster.start(i);
-		}
-		this.cluster.leader();
+		this.cluster.start(0, 1, 2);
 		put(0);
-		await("the client URLs of all members").until(() -> this.cluster.get(0)
-			.status()
-			.members()
-			.stream()
-			.allMatch((member) -> member.getClientURLsCount() == 1));
 	}
 
 	/**
@@ -109,7 +99,7 @@ class ClusterSafetyTests {
 	void newClusterFormsAfterAnInterruptedElection() {
 		List<PeerId> voters = new ArrayList<>();
 		for (int i = 0; i < 3; i++) {
-			this.cluster.start(i);
+			this.cluster.launch(i);
 			this.cluster.stop(i);
 			voters.add(MemberNames.of(MemberIdentity.ofFirstMember(List.of(this.cluster.url(i)), "test")));
 		}
@@ -131,16 +121,15 @@ class ClusterSafetyTests {
 	@Test
 	void newClusterFormsWithoutAMemberThatIsRemovedFromTheOptions() {
 		Map<String, List<String>> members = new TreeMap<>(
-				Map.of("m0", List.of(this.cluster.url(0)), "m1", List.of(this.cluster.url(1))));
+				Map.of("app-0", List.of(this.cluster.url(0)), "app-1", List.of(this.cluster.url(1))));
 		members.put("missing", List.of("http://missing.invalid:2380"));
 		customize(members);
-		awaitLog("dev.kvserver.raft.internal.topology.NoLeaderWarning", "m1 at " + this.cluster.url(1),
-				() -> this.cluster.start(0));
+		awaitLog("dev.kvserver.raft.internal.topology.NoLeaderWarning", "app-1 at " + this.cluster.url(1),
+				() -> this.cluster.launch(0));
 		this.cluster.stop(0);
 		members.remove("missing");
 		customize(members);
-		this.cluster.start(0);
-		this.cluster.start(1);
+		this.cluster.launch(0, 1);
 		put(0);
 		assertThat(count(1)).isEqualTo(1);
 	}
@@ -156,14 +145,14 @@ class ClusterSafetyTests {
 	@Test
 	void newClusterFormsBesideAMemberWithWrongOptions() {
 		customize("wrong");
-		this.cluster.start(2);
+		this.cluster.launch(2);
 		customize("test");
-		this.cluster.start(0);
+		this.cluster.launch(0);
 		awaitLog(IdentityCheck.class.getName(), "'kv.cluster.token' (etcd: --initial-cluster-token)",
-				() -> this.cluster.start(1));
+				() -> this.cluster.launch(1));
 		put(0);
 		this.cluster.stop(2);
-		this.cluster.start(2);
+		this.cluster.launch(2);
 		assertThat(count(2)).isEqualTo(1);
 	}
 
@@ -194,13 +183,12 @@ class ClusterSafetyTests {
 
 	@Test
 	void newMembersDoNotFormAClusterWithoutAServerThatHasData() {
-		this.cluster.startAlone(0);
+		this.cluster.launchAlone(0);
 		put(0);
 		this.cluster.stop(0);
-		this.cluster.start(1);
-		this.cluster.start(2);
+		this.cluster.launch(1, 2);
 		awaitLog("dev.kvserver.raft.internal.topology.NoLeaderWarning", "(cluster ID mismatch",
-				() -> this.cluster.start(0));
+				() -> this.cluster.launch(0));
 		assertThat(this.cluster.get(1).status().leaderId()).isZero();
 		assertThat(this.cluster.get(2).status().leaderId()).isZero();
 		assertThat(count(0)).isEqualTo(1);
@@ -208,44 +196,39 @@ class ClusterSafetyTests {
 
 	@Test
 	void serverWithDataWarnsThatItContinuesAlone() {
-		this.cluster.startAlone(0);
+		this.cluster.launchAlone(0);
 		this.cluster.stop(0);
 		awaitLog("dev.kvserver.server.internal.engine.supervision.SettingNotices", "its number of members is 1",
-				() -> this.cluster.start(0));
+				() -> this.cluster.launch(0));
 	}
 
 	/** Its own member is only in its log, not yet in its store. */
 	@Test
 	void serverThatWasKilledContinuesAlone() throws IOException {
-		this.cluster.startAlone(0);
+		this.cluster.launchAlone(0);
 		put(0);
 		FileTrees.copy(this.cluster.directory(0), this.directory.resolve("killed"));
-		this.cluster.stop(0);
 		this.cluster.lose(0);
 		Files.move(this.directory.resolve("killed"), this.cluster.directory(0));
-		this.cluster.start(0);
+		this.cluster.launch(0);
 		assertThat(count(0)).isEqualTo(1);
 	}
 
 	@Test
 	void serverWithDataDoesNotContinueBesideACluster() {
-		this.cluster.startAlone(0);
+		this.cluster.launchAlone(0);
 		put(0);
 		this.cluster.stop(0);
-		this.cluster.startAlone(1);
-		assertThatThrownBy(() -> this.cluster.start(0)).hasMessageContaining("belongs to a single server");
+		this.cluster.launchAlone(1);
+		assertThatThrownBy(() -> this.cluster.launch(0)).hasMessageContaining("belongs to a single server");
 	}
 
 	@Test
 	void memberThatHasLostItsDataDoesNotVoteWhenAllStartAgain() throws IOException {
 		startAll();
-		for (int i = 0; i < 3; i++) {
-			this.cluster.stop(i);
-		}
+		this.cluster.stop(0, 1, 2);
 		this.cluster.lose(1);
-		this.cluster.start(1);
-		this.cluster.start(0);
-		this.cluster.start(2);
+		this.cluster.launch(1, 0, 2);
 		awaitEnd(1, "has already been bootstrapped, and its data is gone");
 		assertThat(count(0)).isEqualTo(1);
 	}
@@ -254,34 +237,30 @@ class ClusterSafetyTests {
 	@Test
 	void memberThatHasLostItsLogDoesNotStart() throws IOException {
 		startAll();
-		for (int i = 0; i < 3; i++) {
-			this.cluster.stop(i);
-		}
+		this.cluster.stop(0, 1, 2);
 		Files.move(files(0), this.directory.resolve("lost"));
-		assertThatThrownBy(() -> this.cluster.start(0)).hasMessageContaining("vote is missing");
+		assertThatThrownBy(() -> this.cluster.launch(0)).hasMessageContaining("vote is missing");
 	}
 
 	@Test
 	void copiedDataIsNotThatOfAnotherMember() throws IOException {
 		startAll();
-		this.cluster.stop(1);
 		this.cluster.lose(1);
 		this.cluster.stop(0);
 		FileTrees.copy(this.cluster.directory(0), this.cluster.directory(1));
-		assertThatThrownBy(() -> this.cluster.start(1)).hasMessageContaining("must not be copied");
+		assertThatThrownBy(() -> this.cluster.launch(1)).hasMessageContaining("must not be copied");
 	}
 
 	/** SOFAJRaft rejects a second node in the same JVM, so this only opens its port. */
 	@Test
 	void secondProcessOfAMemberStops() {
-		this.cluster = new ServerCluster(this.directory.resolve("one"), 1);
-		this.cluster.leader();
+		this.cluster = new ServerCluster(this.directory.resolve("one"), 1).startAll();
 		put(0);
 		this.cluster.stop(0);
 		List<String> urls = List.of(this.cluster.url(0));
 		MemberIdentity identity = MemberIdentity.of(urls, List.of(urls), "test");
 		Peers peers = new Peers(new ClusterMember(identity, "3.7.0",
-				new FormatLevel(new MemoryStorage(), Build.CURRENT), PeerOptions.builder(Map.of("m0", urls)).build(),
+				new FormatLevel(new MemoryStorage(), Build.CURRENT), PeerOptions.builder(Map.of("app-0", urls)).build(),
 				null, this.directory, this.directory, new ProgressFiles(List.of(), identity, List.of(), () -> {
 				}), new FileDisk(), LogLimits.DEFAULTS, 256 << 20, System::nanoTime), 1, Runnable::run,
 				(id) -> List.of(), (id) -> {
@@ -302,7 +281,7 @@ class ClusterSafetyTests {
 					.peers(own.peers())
 					.build());
 			});
-			this.cluster.start(0);
+			this.cluster.launch(0);
 			awaitEnd(0, "another process already runs as member");
 		}
 	}
@@ -331,11 +310,10 @@ class ClusterSafetyTests {
 		startAll();
 		long removed = this.cluster.get(2).status().memberId();
 		this.cluster.stop(2);
-		this.cluster.leader();
 		ManagedChannel channel = this.cluster.channel(0);
 		ClusterGrpc.newBlockingStub(channel).memberRemove(MemberRemoveRequest.newBuilder().setID(removed).build());
 		channel.shutdownNow();
-		this.cluster.start(2);
+		this.cluster.launch(2);
 		awaitEnd(2, "the member has been permanently removed from the cluster");
 		RangeRequest read = RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
 		assertThatThrownBy(() -> this.cluster.get(2).store().range(read).join()).hasMessageContaining("stopped");
@@ -344,10 +322,8 @@ class ClusterSafetyTests {
 	@Test
 	void clusterIsForcedOnce() {
 		startAll();
-		this.cluster.stop(1);
-		this.cluster.stop(2);
-		this.cluster.stop(0);
-		this.cluster.start(0, (peers) -> peers.forceNewCluster(true));
+		this.cluster.stop(1, 2, 0);
+		this.cluster.launch(0, (peers) -> peers.forceNewCluster(true));
 		put(0);
 		await("the removal of the others").until(() -> this.cluster.get(0).status().members().size() == 1);
 		int added = this.cluster.add();
@@ -356,15 +332,8 @@ class ClusterSafetyTests {
 			.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(this.cluster.url(added)).build());
 		channel.shutdownNow();
 		this.cluster.start(added, (peers) -> peers.existing(true));
-		await("the new member").until(() -> this.cluster.get(0)
-			.status()
-			.members()
-			.stream()
-			.filter((member) -> !member.getName().isEmpty())
-			.count() == 2);
 		this.cluster.stop(0);
 		this.cluster.start(0, (peers) -> peers.forceNewCluster(true));
-		this.cluster.leader();
 		put(added);
 		assertThat(this.cluster.get(0).status().members()).hasSize(2);
 		assertThat(count(0)).isEqualTo(1);
@@ -373,17 +342,14 @@ class ClusterSafetyTests {
 	@Test
 	void versionOfTheClusterIsTheLowestOfItsMembers() {
 		this.cluster.customize((options) -> options.version("3.6.5"));
-		this.cluster.start(2);
+		this.cluster.launch(2);
 		this.cluster.customize((options) -> options.version("3.7.0"));
-		this.cluster.start(0);
-		this.cluster.start(1);
-		if (this.cluster.leader() == 2) {
-			long target = this.cluster.get(0).status().memberId();
-			maintain(2, (stub) -> stub.moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build()));
-		}
+		this.cluster.launch(0, 1);
+		this.cluster.awaitReady();
+		this.cluster.moveLeader(0);
 		awaitVersion("3.6.0");
 		this.cluster.stop(2);
-		this.cluster.start(2);
+		this.cluster.launch(2);
 		awaitVersion("3.7.0");
 	}
 
@@ -398,11 +364,9 @@ class ClusterSafetyTests {
 	@Test
 	void allMembersRejectWritesWhileOneHasNoSpace() {
 		SmallDisk disk = new SmallDisk();
-		this.cluster.start(0);
-		this.cluster.start(1);
-		this.cluster.openWith(disk::open);
+		this.cluster.launch(0, 1);
+		this.cluster.openWith((member, options) -> disk.open(options.build()));
 		this.cluster.start(2);
-		this.cluster.leader();
 		put(0);
 		disk.setFull(true);
 		await("the alarm").until(() -> !alarms(0).isEmpty());

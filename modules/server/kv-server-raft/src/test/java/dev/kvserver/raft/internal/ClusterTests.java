@@ -35,6 +35,7 @@ import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.report.KvServerStatus;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -59,7 +60,7 @@ class ClusterTests {
 
 	@BeforeAll
 	static void start(@TempDir Path directory) {
-		cluster = new ServerCluster(directory, 3);
+		cluster = new ServerCluster(directory, 3).startAll();
 	}
 
 	@AfterAll
@@ -80,10 +81,6 @@ class ClusterTests {
 
 	@Test
 	void membersKnowEachOther() {
-		await("names and client URLs").until(() -> cluster.running()
-			.stream()
-			.allMatch((member) -> members(member).stream()
-				.allMatch((other) -> !other.getName().isEmpty() && other.getClientURLsCount() == 1)));
 		assertThat(members(0)).hasSize(3).isEqualTo(members(1)).isEqualTo(members(2));
 	}
 
@@ -98,7 +95,7 @@ class ClusterTests {
 		int second = cluster.leader();
 		assertThat(second).isNotEqualTo(first);
 		put(second, "watched", "2");
-		cluster.start(first);
+		cluster.launch(first);
 		assertThat(get(first, "watched")).isEqualTo("2");
 		put(first, "watched", "3");
 		List<String> seen = new ArrayList<>();
@@ -207,9 +204,8 @@ class ClusterTests {
 		put(0, "key", "value");
 		assertThat(metric(0, "etcd_server_has_leader")).isEqualTo(1);
 		double changes = metric(0, "etcd_server_leader_changes_seen_total");
-		cluster.stop(1);
-		cluster.stop(2);
-		await("the loss of the leader").until(() -> cluster.get(0).status().leaderId() == 0);
+		cluster.stop(1, 2);
+		cluster.awaitNoLeader();
 		ManagedChannel channel = cluster.channel(0);
 		Metadata headers = new Metadata();
 		headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
@@ -232,9 +228,7 @@ class ClusterTests {
 		assertThat(httpGet(0, "/readyz")).startsWith("503 ")
 			.contains("[-]linearizable_read failed: etcdserver: request timed out", "[+]serializable_read ok",
 					"[-]server failed: The cluster has no leader", "Waiting for");
-		cluster.start(1);
-		cluster.start(2);
-		cluster.leader();
+		cluster.start(1, 2);
 		put(1, "key", "other value");
 		assertSameDataOnAllMembers();
 		assertThat(metric(0, "etcd_server_has_leader")).isEqualTo(1);

@@ -10,6 +10,7 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
@@ -37,7 +38,7 @@ class CorruptionCheckTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void alarmIsRaisedForTheMemberWithOtherData(boolean initial) throws InvalidProtocolBufferException {
-		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).startAll()) {
 			int corrupt = cluster.follower();
 			cluster.get(corrupt).store().put("key", ByteString.copyFromUtf8("value"), TIMEOUT);
 			long id = cluster.get(corrupt).status().memberId();
@@ -45,8 +46,8 @@ class CorruptionCheckTests {
 			change(cluster.directory(corrupt).resolve("db"));
 			int healthy = cluster.follower();
 			cluster.stop(healthy);
-			cluster.start(healthy, (options) -> check(options, initial));
-			cluster.start(corrupt, (options) -> check(options, initial));
+			cluster.launch(healthy, (options) -> check(options, initial));
+			cluster.launch(corrupt, (options) -> check(options, initial));
 			int leader = cluster.leader();
 			await("an alarm").until(() -> cluster.get(leader).controls().hasAlarm(AlarmType.CORRUPT));
 			assertThat(cluster.get(leader).status().alarms())

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.options.PeerOptions;
@@ -48,9 +49,9 @@ class DamagedMemberTests {
 
 	@Test
 	void leaderWithADamagedStoreLeavesAndTheOthersContinue() throws IOException {
-		try (ServerCluster cluster = new ServerCluster(this.directory, 0)) {
-			IntStream.range(0, 3).forEach((member) -> cluster.add());
-			IntStream.range(0, 3).forEach((member) -> cluster.start(member, DamagedMemberTests::shortLog));
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
+			IntStream.range(0, 3).forEach((member) -> cluster.launch(member, DamagedMemberTests::shortLog));
+			cluster.awaitReady();
 			int behind = stopFollower(cluster);
 			put(cluster, cluster.leader(), SNAPSHOT_ENTRIES, VALUE);
 			// A snapshot removes the entries before the previous one.
@@ -60,14 +61,14 @@ class DamagedMemberTests {
 			int damaged = cluster.leader();
 			long id = cluster.get(damaged).status().memberId();
 			changeValues(cluster.directory(damaged).resolve("db"));
-			cluster.start(behind, DamagedMemberTests::shortLog);
+			cluster.launch(behind, DamagedMemberTests::shortLog);
 
 			await("the end of the leader").until(() -> !cluster.get(damaged).health().up());
 			assertThat(cluster.get(damaged).health().toString()).contains("the store is damaged", ".sst",
 					"etcdctl member remove " + Long.toHexString(id));
 			awaitService(cluster, behind, damaged);
 			cluster.stop(damaged);
-			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> cluster.start(damaged))
+			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> cluster.launch(damaged))
 				.withMessageContaining("the store is damaged")
 				.withMessageContaining("etcdctl member remove")
 				.withCauseInstanceOf(MembershipException.class);
@@ -76,13 +77,13 @@ class DamagedMemberTests {
 
 	@Test
 	void leaderWithADamagedLogLeavesAndTheOthersContinue() throws IOException {
-		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).startAll()) {
 			int behind = stopFollower(cluster);
 			int damaged = cluster.leader();
 			// More than the leader can have in its buffers.
 			put(cluster, damaged, 300, VALUE);
 			changeValues(cluster.directory(damaged).resolve("log"));
-			cluster.start(behind);
+			cluster.launch(behind);
 			await("a failed attempt to return")
 				.until(() -> cluster.get(damaged).health().reason().contains("is damaged at offset"));
 			awaitService(cluster, behind, damaged);
@@ -95,7 +96,6 @@ class DamagedMemberTests {
 
 	private static int stopFollower(ServerCluster cluster) {
 		int follower = cluster.follower();
-		await("its name").until(() -> cluster.get(follower).hasJoined());
 		cluster.stop(follower);
 		return follower;
 	}

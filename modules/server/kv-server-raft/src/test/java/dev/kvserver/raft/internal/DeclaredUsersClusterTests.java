@@ -20,6 +20,7 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredUser;
@@ -57,8 +58,7 @@ class DeclaredUsersClusterTests {
 
 	@BeforeEach
 	void addMembers() {
-		this.cluster = new ServerCluster(this.directory, 0);
-		ALL.forEach((member) -> this.cluster.add());
+		this.cluster = new ServerCluster(this.directory, 3);
 	}
 
 	@AfterEach
@@ -134,7 +134,7 @@ class DeclaredUsersClusterTests {
 	private void start(int member, AuthDeclaration declaration) {
 		this.cluster
 			.customize((options) -> options.auth(AuthOptions.builder().bcryptCost(4).declaration(declaration).build()));
-		this.cluster.start(member);
+		this.cluster.launch(member);
 	}
 
 	/** Returns when the member serves calls. */

@@ -10,8 +10,10 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
+import dev.kvserver.server.FileTrees;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.Release;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.shared.report.KvBuild;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -72,7 +74,7 @@ class FormatLevelTests {
 
 	@Test
 	void clusterThatSkipsAReleaseKeepsTheWayBack(@TempDir Path directory) {
-		try (PilotedCluster cluster = new PilotedCluster(directory, 2, 2)) {
+		try (ServerCluster cluster = new ServerCluster(directory, 2).customize(new ReplicaTemplate().voters(2))) {
 			start(cluster, Release.FIRST, 0, 1);
 			cluster.put(0, "key");
 			for (int restart = 0; restart < 2; restart++) {
@@ -85,16 +87,16 @@ class FormatLevelTests {
 			cluster.stop(1);
 			start(cluster, Release.FIRST, 1);
 			assertThat(cluster.has(1, "key")).isTrue();
-			cluster.opener = (replica, options) -> Release.THIRD.open(options.maxFormatLevel(2).build());
-			cluster.update(0);
-			cluster.update(1);
+			cluster.openWith((replica, options) -> Release.THIRD.open(options.maxFormatLevel(2).build()));
+			cluster.restart(0);
+			cluster.restart(1);
 			await("level 2").until(() -> cluster.get(0).formats().level() == 2);
 		}
 	}
 
 	@Test
 	void levelRisesWhenAllMembersAreReady(@TempDir Path directory) throws IOException {
-		try (PilotedCluster cluster = new PilotedCluster(directory, 4, 3)) {
+		try (ServerCluster cluster = new ServerCluster(directory, 4).customize(new ReplicaTemplate().voters(3))) {
 			start(cluster, Release.THIRD, 0, 1, 3);
 			start(cluster, Release.SECOND, 2);
 			long memberId = cluster.awaitVoters(3).members().get(2).id();
@@ -105,8 +107,8 @@ class FormatLevelTests {
 				.allMatch(new KvBuild("SECOND", 1, 1, 2)::equals));
 			cluster.stop(2);
 			assertLevelStays(cluster, "while a member is down");
-			cluster.opener = (replica, options) -> Release.THIRD.open(options.maxFormatLevel(1).build());
-			cluster.start(2);
+			cluster.openWith((replica, options) -> Release.THIRD.open(options.maxFormatLevel(1).build()));
+			cluster.launch(2);
 			cluster.awaitVoters(3);
 			assertLevelStays(cluster, "while the option holds it");
 
@@ -131,22 +133,22 @@ class FormatLevelTests {
 				start(cluster, Release.FIRST, 2);
 				cluster.stop(2);
 			}).isInstanceOf(UnsupportedFormatException.class).hasMessageContainingAll("THIRD", "FIRST"));
-			assertThat(cluster.status(0).members()).extracting(KvClusterStatus.MemberStatus::id).contains(memberId);
+			assertThat(cluster.view(0).members()).extracting(KvClusterStatus.MemberStatus::id).contains(memberId);
 		}
 	}
 
 	@Test
 	void addedMemberNeedsTheLevelAndTakesItFromASnapshot(@TempDir Path directory) {
 		try (ServerCluster cluster = new ServerCluster(directory, 0)) {
-			cluster.openWith(Release.THIRD::open);
-			cluster.start(cluster.add());
+			cluster.openWith((member, options) -> Release.THIRD.open(options.build()));
+			cluster.launch(cluster.add());
 			await("level 2").until(() -> cluster.get(0).formats().level() == 2);
 			cluster.shortenLog(0);
 			cluster.shortenLog(0);
 			addLearner(cluster);
 
-			cluster.openWith(Release.FIRST::open);
-			cluster.start(1, (peers) -> peers.existing(true));
+			cluster.openWith((member, options) -> Release.FIRST.open(options.build()));
+			cluster.launch(1, (peers) -> peers.existing(true));
 			await("the refusal").untilAsserted(() -> assertThatThrownBy(cluster.get(1)::requireMember)
 				.isInstanceOf(UnsupportedFormatException.class)
 				.hasMessageContainingAll("level 2", "FIRST"));
@@ -154,8 +156,8 @@ class FormatLevelTests {
 			cluster.stop(1);
 			assertThat(cluster.directory(1).resolve("meta")).content().contains("level 1");
 
-			cluster.openWith(Release.SECOND::open);
-			cluster.start(1, (peers) -> peers.existing(true));
+			cluster.openWith((member, options) -> Release.SECOND.open(options.build()));
+			cluster.launch(1, (peers) -> peers.existing(true));
 			await("level 2").until(() -> cluster.get(1).formats().level() == 2);
 			assertThat(cluster.directory(1).resolve("meta")).content().contains("level 2");
 		}
@@ -183,12 +185,12 @@ class FormatLevelTests {
 		}
 	}
 
-	private static void start(PilotedCluster cluster, Release release, int... replicas) {
-		cluster.opener = (replica, options) -> release.open(options.build());
-		cluster.start(replicas);
+	private static void start(ServerCluster cluster, Release release, int... replicas) {
+		cluster.openWith((replica, options) -> release.open(options.build()));
+		cluster.launch(replicas);
 	}
 
-	private static void assertLevelStays(PilotedCluster cluster, String when) {
+	private static void assertLevelStays(ServerCluster cluster, String when) {
 		cluster.put(0, when);
 		await("level 1 " + when).during(CHECK).until(() -> cluster.get(0).formats().level() == 1);
 	}

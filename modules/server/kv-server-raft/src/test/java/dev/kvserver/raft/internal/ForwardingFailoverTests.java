@@ -2,7 +2,6 @@ package dev.kvserver.raft.internal;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +13,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.ServerCluster;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,19 +32,13 @@ class ForwardingFailoverTests {
 
 	@Test
 	void aReadIsRepeatedAndAWriteIsGivenUpBeforeTheyTimeOut(@TempDir Path directory) {
-		try (PilotedCluster cluster = new PilotedCluster(directory, 4, 3)) {
+		try (ServerCluster cluster = new ServerCluster(directory, 4).customize(new ReplicaTemplate().voters(3))) {
 			cluster.startAll();
 			// On a busy machine, an election can take as long as the calls may.
 			await("a failover in time").untilAsserted(() -> {
 				cluster.awaitVoters(3);
 				cluster.put(FORWARDER, "before");
-				long leaderId = cluster.status(FORWARDER).leaderId();
-				KvServer leader = IntStream.range(0, 3)
-					.mapToObj(cluster::get)
-					.filter((member) -> member.status().memberId() == leaderId)
-					.findAny()
-					.orElseThrow(() -> new AssertionError("There is no leader"));
-				failOver(leader, cluster.get(FORWARDER).store());
+				failOver(cluster.get(cluster.leader()), cluster.get(FORWARDER).store());
 			});
 		}
 	}

@@ -61,6 +61,7 @@ import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.server.KvAdmin;
 import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.access.KvGrpcServices;
@@ -139,6 +140,8 @@ class ForwardingTests {
 
 	private static final Metadata.Key<String> COUNTED = key("counted");
 
+	private final ReplicaTemplate template = new ReplicaTemplate();
+
 	private final List<AutoCloseable> opened = new ArrayList<>();
 
 	private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -149,7 +152,7 @@ class ForwardingTests {
 	/** Applied between the next decision of the guard and its request. */
 	private final AtomicReference<@Nullable PutRequest> afterGuard = new AtomicReference<>();
 
-	private PilotedCluster cluster;
+	private ServerCluster cluster;
 
 	private X509Bundle ca;
 
@@ -165,19 +168,19 @@ class ForwardingTests {
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.plaintextToo(true)
 			.build();
-		this.cluster = new PilotedCluster(directory, 5, 3);
-		this.cluster.clientPort = (port) -> port.tls(tls).maxBufferedBytes(4 << 20);
-		this.cluster.auth = AuthOptions.builder()
+		this.cluster = new ServerCluster(directory, 5).customize(this.template.voters(3));
+		this.template.clientPort = (port) -> port.tls(tls).maxBufferedBytes(4 << 20);
+		this.template.auth = AuthOptions.builder()
 			.bcryptCost(4)
 			.declaration(AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/")))
 				.withUser("alice", new DeclaredUser("secret", null, Set.of("a"))))
 			.build();
-		this.cluster.extensions = KvServerExtensions.builder()
+		this.cluster.extend(KvServerExtensions.builder()
 			.interceptors(List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant")),
 					KvInterceptors.guard(this::allows), new MessageCheck()))
 			.authenticator((call, headers) -> user(headers))
 			.webUi(EmptyWebUi.UI)
-			.build();
+			.build());
 		this.cluster.start(0, 1, 2, CLIENT);
 		this.cluster.awaitVoters(3);
 		this.root = with(plain(CLIENT), KNOWN, "root");
@@ -378,10 +381,10 @@ class ForwardingTests {
 			.addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(text("carried-out"))))
 			.addSuccess(RequestOp.newBuilder().setRequestRange(read))
 			.build();
-		UnaryOperator<PortOptions.Builder> usual = this.cluster.clientPort;
-		this.cluster.clientPort = (port) -> port.maxRequestBytes(1 << 10).maxBufferedBytes(550_000);
-		this.cluster.start(SMALL_CLIENT);
-		this.cluster.clientPort = usual;
+		UnaryOperator<PortOptions.Builder> usual = this.template.clientPort;
+		this.template.clientPort = (port) -> port.maxRequestBytes(1 << 10).maxBufferedBytes(550_000);
+		this.cluster.launch(SMALL_CLIENT);
+		this.template.clientPort = usual;
 		try {
 			KVGrpc.KVBlockingStub small = KVGrpc.newBlockingStub(with(plain(SMALL_CLIENT), KNOWN, "root"));
 
@@ -526,8 +529,8 @@ class ForwardingTests {
 				EtcdError.MEMBER_NOT_FOUND.text());
 		await().until(() -> {
 			assertThat(outcome(() -> put(channel, "a/key"))).isEqualTo("OK");
-			List<MemberStatus> members = this.cluster.status(0).members();
-			return this.cluster.status(0).complete() && members.stream().noneMatch((each) -> each.id() == removed);
+			List<MemberStatus> members = this.cluster.view(0).members();
+			return this.cluster.view(0).complete() && members.stream().noneMatch((each) -> each.id() == removed);
 		});
 	}
 

@@ -15,6 +15,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.server.HangingDisk;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.ServerCluster;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -37,12 +38,12 @@ class HungDiskProbeTests {
 	void probesFailUntilTheDiskReturns(boolean single, @TempDir Path directory) throws IOException {
 		HangingDisk disk = new HangingDisk();
 		try (ServerCluster cluster = new ServerCluster(directory, 0)) {
-			cluster.openWith(disk::open);
+			cluster.openWith((member, options) -> disk.open(options.build()));
 			if (single) {
-				cluster.startAlone(cluster.add());
+				cluster.launchAlone(cluster.add());
 			}
 			else {
-				cluster.start(cluster.add());
+				cluster.launch(cluster.add());
 			}
 			ManagedChannel channel = cluster.channel(cluster.leader());
 			try {

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.ServerCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,7 @@ class IdleThreadsTests {
 	@Test
 	void onlyTheListedThreadsRemain(@TempDir Path directory) {
 		Set<Thread> before = Thread.getAllStackTraces().keySet();
-		try (ServerCluster cluster = new ServerCluster(directory, MEMBERS)) {
+		try (ServerCluster cluster = new ServerCluster(directory, MEMBERS).startAll()) {
 			cluster.get(cluster.leader()).store().put("key", ByteString.EMPTY, Duration.ofMinutes(1));
 			await("idle members").untilAsserted(() -> assertThat(keptThreads(before))
 				.containsEntry("kv-scheduler", MEMBERS)

@@ -19,6 +19,16 @@ import com.google.protobuf.Int64Value;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
+import dev.kvserver.api.internal.format.Build;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.replicapb.LeaderRequest;
+import dev.kvserver.raft.internal.peer.PeerRequests;
+import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.report.KvServerStatus;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -29,16 +39,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import dev.kvserver.api.internal.format.Build;
-import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.replicapb.LeaderRequest;
-import dev.kvserver.raft.internal.peer.PeerRequests;
-import dev.kvserver.server.internal.replication.consensus.LeaderCall;
-import dev.kvserver.server.report.KvServerStatus;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,8 +76,7 @@ class InvalidProposalTests {
 	private long lastId;
 
 	InvalidProposalTests(@TempDir Path directory) {
-		this.cluster = new ServerCluster(directory, 1);
-		await("the start").until(this.cluster.get(0)::hasJoined);
+		this.cluster = new ServerCluster(directory, 1).startAll();
 		this.channel = ManagedChannelBuilder.forAddress(this.cluster.host(0), this.cluster.address(0).getPort())
 			.usePlaintext()
 			.build();
@@ -240,7 +239,7 @@ class InvalidProposalTests {
 		});
 		this.channel.shutdownNow();
 		this.cluster.stop(0);
-		this.cluster.start(0);
+		this.cluster.launch(0);
 		assertThat(this.cluster.leader()).isZero();
 	}
 

@@ -17,6 +17,8 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.raft.internal.files.MemberProgress;
 import dev.kvserver.raft.internal.files.ProgressFiles;
 import dev.kvserver.raft.internal.peer.MemberNames;
+import dev.kvserver.server.FileTrees;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
@@ -68,16 +70,15 @@ class LostFilesTests {
 	@BeforeAll
 	void write(@TempDir Path temporary) {
 		this.directory = temporary;
-		try (ServerCluster other = new ServerCluster(temporary.resolve("other"), 1)) {
+		try (ServerCluster other = new ServerCluster(temporary.resolve("other"), 1).startAll()) {
 			other.shortenLog(DAMAGED);
 		}
-		this.cluster = new ServerCluster(temporary, 3);
-		this.cluster.leader();
+		this.cluster = new ServerCluster(temporary, 3).startAll();
 		this.cluster.shortenLog(DAMAGED);
 		this.cluster.stop(DAMAGED);
 		FileTrees.copy(this.cluster.directory(DAMAGED), temporary.resolve("older"));
 		this.cluster.stop(BEHIND);
-		this.cluster.start(DAMAGED);
+		this.cluster.launch(DAMAGED);
 		this.cluster.shortenLog(DAMAGED);
 		this.cluster.get(DAMAGED).store().put("key", NEW, TIMEOUT);
 		this.cluster.close();
@@ -120,7 +121,7 @@ class LostFilesTests {
 			FileTrees.copy(saved(DAMAGED), this.cluster.directory(DAMAGED));
 			parts.forEach((part) -> lose(loss, part));
 			try {
-				this.cluster.start(DAMAGED);
+				this.cluster.launch(DAMAGED);
 				this.cluster.stop(DAMAGED);
 			}
 			catch (StorageException | MembershipException ex) {
@@ -146,7 +147,7 @@ class LostFilesTests {
 			case EMPTIED -> FileTrees.empty(path);
 			case OLDER -> FileTrees.copy(this.directory.resolve("older").resolve(part), path);
 			case OF_OTHER_MEMBER -> FileTrees.copy(saved(BEHIND).resolve(part), path);
-			case OF_OTHER_CLUSTER -> FileTrees.copy(this.directory.resolve("other/m0").resolve(part), path);
+			case OF_OTHER_CLUSTER -> FileTrees.copy(this.directory.resolve("other/app-0").resolve(part), path);
 		}
 	}
 
@@ -162,7 +163,7 @@ class LostFilesTests {
 	@Test
 	void memberWithoutTheFilesOfItsLogIsToldToBeReplaced() {
 		FileTrees.empty(this.cluster.directory(DAMAGED).resolve("log"));
-		assertThatThrownBy(() -> this.cluster.start(DAMAGED)).hasMessageContaining("is missing")
+		assertThatThrownBy(() -> this.cluster.launch(DAMAGED)).hasMessageContaining("is missing")
 			.hasCauseInstanceOf(MembershipException.class)
 			.hasMessageContaining("etcdctl member remove");
 	}
@@ -170,7 +171,7 @@ class LostFilesTests {
 	@Test
 	void memberWhoseStoreCannotBeOpenedIsToldToBeReplaced() throws IOException {
 		Files.write(this.cluster.directory(DAMAGED).resolve("db/CURRENT"), new byte[3]);
-		assertThatThrownBy(() -> this.cluster.start(DAMAGED)).hasMessageContaining("the store is damaged")
+		assertThatThrownBy(() -> this.cluster.launch(DAMAGED)).hasMessageContaining("the store is damaged")
 			.hasCauseInstanceOf(MembershipException.class)
 			.hasMessageContaining("etcdctl member remove");
 	}
@@ -183,7 +184,7 @@ class LostFilesTests {
 			first.seek(520);
 			first.writeLong(-1);
 		}
-		assertThatThrownBy(() -> this.cluster.start(DAMAGED)).hasMessageContaining("is damaged at offset")
+		assertThatThrownBy(() -> this.cluster.launch(DAMAGED)).hasMessageContaining("is damaged at offset")
 			.hasMessageContaining("etcdctl member remove")
 			.hasMessageNotContaining("backup");
 	}
@@ -194,15 +195,14 @@ class LostFilesTests {
 		lose(Loss.OLDER, "db");
 		lose(Loss.OLDER, "snapshot");
 		try (LogMessages votes = new LogMessages(NodeImpl.class.getName(), Level.INFO)) {
-			this.cluster.start(DAMAGED);
-			this.cluster.start(BEHIND);
+			this.cluster.launch(DAMAGED, BEHIND);
 			String candidate = "received PreVoteResponse from "
 					+ MemberNames.of(this.cluster.get(DAMAGED).status().memberId());
 			await("two elections")
 				.until(() -> votes.count(candidate) >= 2 || this.cluster.get(BEHIND).status().leaderId() != 0);
 		}
 		assertThat(this.cluster.get(BEHIND).status().leaderId()).isZero();
-		this.cluster.start(COMPLETE);
+		this.cluster.launch(COMPLETE);
 		await("the last write").ignoreExceptionsInstanceOf(KvException.class)
 			.until(() -> NEW.equals(this.cluster.get(DAMAGED).store().get("key", TIMEOUT)));
 		this.cluster.stop(COMPLETE);
@@ -213,7 +213,7 @@ class LostFilesTests {
 	@Test
 	void lastMemberContinuesWithItsStoreIfAClusterIsForced() {
 		FileTrees.delete(this.cluster.directory(DAMAGED).resolve("log"));
-		this.cluster.start(DAMAGED, (peers) -> peers.forceNewCluster(true));
+		this.cluster.launch(DAMAGED, (peers) -> peers.forceNewCluster(true));
 		assertThat(this.cluster.get(DAMAGED).store().get("key", TIMEOUT)).isEqualTo(NEW);
 	}
 

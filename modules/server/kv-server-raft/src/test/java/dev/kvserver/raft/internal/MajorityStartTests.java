@@ -7,12 +7,10 @@ import java.util.Map;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
-import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
-import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.options.PeerOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -39,10 +37,7 @@ class MajorityStartTests {
 
 	@BeforeEach
 	void create() {
-		this.cluster = new ServerCluster(this.directory, 0);
-		for (int i = 0; i < 3; i++) {
-			this.cluster.add();
-		}
+		this.cluster = new ServerCluster(this.directory, 3);
 	}
 
 	@AfterEach
@@ -50,19 +45,19 @@ class MajorityStartTests {
 		this.cluster.close();
 	}
 
-	private void start(int member) {
-		this.cluster.start(member, (peers) -> peers.startWithMajority(true).strictReconfigCheck(false));
+	private void launch(int member) {
+		this.cluster.launch(member, (peers) -> peers.startWithMajority(true).strictReconfigCheck(false));
 	}
 
 	@Test
 	void majorityFormsTheClusterAndTheLastMemberJoinsIt() {
-		start(0);
+		launch(0);
 		assertThat(this.cluster.get(0).health().reason()).contains("when a majority of its initial members");
 		assertThat(this.cluster.get(0).hasJoined()).isFalse();
-		start(1);
+		launch(1);
 		this.cluster.get(0).store().put("key", VALUE, TIMEOUT);
-		start(2);
-		await("the name of the last member").until(this.cluster.get(2)::hasJoined);
+		launch(2);
+		this.cluster.awaitReady();
 		this.cluster.stop(0);
 		assertThat(this.cluster.get(2).store().get("key", TIMEOUT)).isEqualTo(VALUE);
 	}
@@ -73,55 +68,41 @@ class MajorityStartTests {
 	 */
 	@Test
 	void lastMemberDoesNotVoteBeforeALeaderHasConfirmedThatItIsNew() {
-		start(0);
-		start(1);
+		launch(0);
+		launch(1);
 		this.cluster.leader();
 		this.cluster.get(0).store().put("key", VALUE, TIMEOUT);
 		this.cluster.stop(1);
 		try (LogMessages messages = new LogMessages("dev.kvserver.raft.internal.topology.NoLeaderWarning")) {
-			start(2);
+			launch(2);
 			await("the reason").until(() -> messages.contain("its first start needs a leader"));
 		}
 		assertThat(this.cluster.get(2).status().term()).isZero();
-		start(1);
-		await("the name of the last member").until(this.cluster.get(2)::hasJoined);
+		launch(1);
+		this.cluster.awaitReady();
 	}
 
 	@Test
 	void lastMemberJoinsWhileTheLeaderIsNotAnInitialMember() {
-		start(0);
-		start(1);
-		await("the new cluster").until(this.cluster.get(this.cluster.leader())::hasJoined);
+		launch(0);
+		launch(1);
+		this.cluster.awaitReady();
 		int added = this.cluster.add();
 		ManagedChannel channel = this.cluster.channel(this.cluster.leader());
 		try {
-			long id = ClusterGrpc.newBlockingStub(channel)
-				.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(this.cluster.url(added)).build())
-				.getMember()
-				.getID();
+			ClusterGrpc.newBlockingStub(channel)
+				.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(this.cluster.url(added)).build());
 			this.cluster.start(added, (peers) -> peers.existing(true));
-			await("the added member as the leader")
-				.until(() -> moveLeader(channel, id) || this.cluster.leader() == added);
+			this.cluster.moveLeader(added);
 		}
 		finally {
 			channel.shutdownNow();
 		}
-		PeerOptions initial = PeerOptions.builder(Map.of("m0", List.of(this.cluster.url(0)), "m1",
-				List.of(this.cluster.url(1)), "m2", List.of(this.cluster.url(2))))
+		PeerOptions initial = PeerOptions.builder(Map.of("app-0", List.of(this.cluster.url(0)), "app-1",
+				List.of(this.cluster.url(1)), "app-2", List.of(this.cluster.url(2))))
 			.build();
-		this.cluster.start(2, initial);
-		await("the name of the last member").until(this.cluster.get(2)::hasJoined);
-	}
-
-	/** Fails until the member votes. */
-	private static boolean moveLeader(ManagedChannel channel, long id) {
-		try {
-			return MaintenanceGrpc.newBlockingStub(channel)
-				.moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build()) != null;
-		}
-		catch (StatusRuntimeException ex) {
-			return false;
-		}
+		this.cluster.launch(2, initial);
+		this.cluster.awaitReady();
 	}
 
 }

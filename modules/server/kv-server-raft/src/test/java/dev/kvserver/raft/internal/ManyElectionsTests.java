@@ -2,11 +2,11 @@ package dev.kvserver.raft.internal;
 
 import java.nio.file.Path;
 
+import dev.kvserver.server.ServerCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A history only keeps its last 500 epochs. */
@@ -15,7 +15,7 @@ class ManyElectionsTests {
 
 	@Test
 	void aMemberThatHasMissedMoreElectionsThanAHistoryKeepsCatchesUp(@TempDir Path directory) {
-		try (PilotedCluster cluster = new PilotedCluster(directory, 3, 3)) {
+		try (ServerCluster cluster = new ServerCluster(directory, 3).customize(new ReplicaTemplate().voters(3))) {
 			cluster.startAll();
 			cluster.put(2, "common");
 			cluster.awaitVoters(3);
@@ -23,8 +23,7 @@ class ManyElectionsTests {
 			cluster.stop(2);
 			for (int move = 0; move < 505; move++) {
 				int leader = move % 2;
-				await("a transfer").ignoreExceptions()
-					.until(() -> cluster.get(leader).admin().moveLeader(PilotedCluster.name(leader)) != 0);
+				cluster.moveLeader(leader);
 				cluster.put(leader, "key" + move);
 			}
 			cluster.start(2);

@@ -11,6 +11,7 @@ import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,11 +33,10 @@ class MemberQuotaTests {
 		try (ServerCluster cluster = new ServerCluster(directory, 0)) {
 			int large = cluster.add();
 			int small = cluster.add();
-			cluster.start(large);
+			cluster.launch(large);
 			cluster.customize((options) -> options.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())
 				.dataDirectory(cluster.directory(small)));
 			cluster.start(small);
-			cluster.leader();
 			KvServer writer = cluster.get(large);
 			writer.store().put("below", ByteString.copyFrom(new byte[QUOTA_BYTES / 2]), TIMEOUT);
 			cluster.get(small).store().put("still below", ByteString.EMPTY, TIMEOUT);
@@ -60,12 +60,11 @@ class MemberQuotaTests {
 		try (ServerCluster cluster = new ServerCluster(directory, 0)) {
 			int large = cluster.add();
 			int small = cluster.add();
-			cluster.start(large);
+			cluster.launch(large);
 			cluster.customize((options) -> options.store(StoreOptions.builder().quotaBytes(QUOTA_BYTES).build())
 				.earlyCompaction(true)
 				.dataDirectory(cluster.directory(small)));
 			cluster.start(small);
-			cluster.leader();
 			KvServer writer = cluster.get(large);
 			await("writes of twice the quota").ignoreExceptions()
 				.until(() -> writer.store().put("key", ByteString.copyFrom(new byte[QUOTA_BYTES / 5]), TIMEOUT) > 10);

@@ -12,16 +12,16 @@ import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
-import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
 import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.proto.etcdserverpb.MemberPromoteRequest;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveResponse;
-import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvServerStatus;
@@ -52,8 +52,7 @@ class MembershipTests {
 
 	@BeforeEach
 	void start() {
-		this.cluster = new ServerCluster(this.directory, 1);
-		this.cluster.leader();
+		this.cluster = new ServerCluster(this.directory, 1).startAll();
 		awaitFounded();
 	}
 
@@ -90,11 +89,11 @@ class MembershipTests {
 		assertThat(remove(1, first).getMembersList()).hasSize(2);
 		await("the end of the removed member").until(() -> !this.cluster.get(0).health().up());
 		this.cluster.stop(0);
-		assertThatThrownBy(() -> this.cluster.start(0))
+		assertThatThrownBy(() -> this.cluster.launch(0))
 			.hasMessageStartingWith("the member has been permanently removed from the cluster");
 		put(1);
 		put(2);
-		assertThat(members(1)).extracting(Member::getName).containsExactlyInAnyOrder("m1", "m2");
+		assertThat(members(1)).extracting(Member::getName).containsExactlyInAnyOrder("app-1", "app-2");
 	}
 
 	/** The etcd command stops when its member is removed. */
@@ -116,15 +115,12 @@ class MembershipTests {
 	@Test
 	void memberWithoutItsDataIsRejected() throws IOException {
 		this.cluster.close();
-		this.cluster = new ServerCluster(this.directory.resolve("three"), 3);
-		this.cluster.leader();
+		this.cluster = new ServerCluster(this.directory.resolve("three"), 3).startAll();
 		put(0);
-		await("client URLs").until(() -> members(0).stream().allMatch((member) -> member.getClientURLsCount() == 1));
-		this.cluster.stop(1);
 		this.cluster.lose(1);
-		assertThatThrownBy(() -> this.cluster.start(1)).hasMessageContaining("has already been bootstrapped");
+		assertThatThrownBy(() -> this.cluster.launch(1)).hasMessageContaining("has already been bootstrapped");
 		long lost = members(0).stream()
-			.filter((member) -> member.getName().equals("m1"))
+			.filter((member) -> member.getName().equals("app-1"))
 			.findFirst()
 			.orElseThrow()
 			.getID();
@@ -138,14 +134,13 @@ class MembershipTests {
 	@Test
 	void memberVotesForOneThatWasAddedWhileItWasDown() {
 		this.cluster.close();
-		this.cluster = new ServerCluster(this.directory.resolve("four"), 3);
-		this.cluster.leader();
+		this.cluster = new ServerCluster(this.directory.resolve("four"), 3).startAll();
 		awaitFounded();
 		put(0);
 		long removed = this.cluster.get(2).status().memberId();
 		this.cluster.add();
 		long added = eventually("a learner", () -> add(3, true)).getID();
-		this.cluster.start(3, (peers) -> peers.existing(true));
+		this.cluster.launch(3, (peers) -> peers.existing(true));
 		awaitKey(3);
 		this.cluster.stop(1);
 		eventually("its promotion", () -> {
@@ -155,27 +150,11 @@ class MembershipTests {
 		eventually("the removal of a member",
 				() -> call(0, (stub) -> stub.memberRemove(MemberRemoveRequest.newBuilder().setID(removed).build())));
 		this.cluster.stop(2);
-		eventually("another leader", () -> {
-			int leader = this.cluster.leader();
-			return leader == 3 || move(leader, added);
-		});
+		this.cluster.moveLeader(3);
 		this.cluster.stop(0);
-		await("the loss of the majority").until(() -> this.cluster.get(3).status().leaderId() == 0);
+		this.cluster.awaitNoLeader();
 		this.cluster.start(1);
-		await("a leader").until(() -> this.cluster.status(3, KvServerStatus::leaderId) != 0);
 		put(3);
-	}
-
-	private boolean move(int leader, long target) {
-		ManagedChannel channel = this.cluster.channel(leader);
-		try {
-			MaintenanceGrpc.newBlockingStub(channel)
-				.moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
-			return true;
-		}
-		finally {
-			channel.shutdownNow();
-		}
 	}
 
 	/** Repeats a call while the cluster refuses it. */
@@ -187,13 +166,11 @@ class MembershipTests {
 	@Test
 	void membersCanBeAddedWhileOneOfFiveIsDown() {
 		this.cluster.close();
-		this.cluster = new ServerCluster(this.directory.resolve("five"), 5);
-		this.cluster.leader();
+		this.cluster = new ServerCluster(this.directory.resolve("five"), 5).startAll();
 		put(0);
-		this.cluster.stop(3);
-		this.cluster.stop(4);
+		this.cluster.stop(3, 4);
 		awaitRefusal("unhealthy cluster");
-		this.cluster.start(4);
+		this.cluster.launch(4);
 		awaitRefusal("Peer URLs already exists");
 	}
 
@@ -221,7 +198,6 @@ class MembershipTests {
 		assertThatThrownBy(() -> add(third, false)).hasMessageContaining("not enough started members");
 		this.cluster.stop(0);
 		this.cluster.start(0, (peers) -> peers.strictReconfigCheck(false));
-		this.cluster.leader();
 		awaitFounded();
 		Member added = add(third, false);
 		assertThat(members(0)).hasSize(3).extracting(Member::getID).contains(added.getID());
@@ -230,7 +206,7 @@ class MembershipTests {
 	@Test
 	void serverThatIsNotAMemberIsRejected() {
 		this.cluster.add();
-		assertThatThrownBy(() -> this.cluster.start(1)).hasMessageContaining("belongs to the cluster");
+		assertThatThrownBy(() -> this.cluster.launch(1)).hasMessageContaining("belongs to the cluster");
 	}
 
 	/** Tests cannot define host names, so the addresses are written in another way. */
@@ -241,7 +217,7 @@ class MembershipTests {
 		MemberAddRequest request = MemberAddRequest.newBuilder().addPeerURLs(mappedUrl(added)).build();
 		long id = call(0, (stub) -> stub.memberAdd(request)).getMember().getID();
 		PeerOptions peers = PeerOptions
-			.builder(Map.of("m0", List.of(mappedUrl(0)), "m1", List.of(this.cluster.url(added))))
+			.builder(Map.of("app-0", List.of(mappedUrl(0)), "app-1", List.of(this.cluster.url(added))))
 			.existing(true)
 			.build();
 		this.cluster.customize((options) -> {
@@ -268,7 +244,7 @@ class MembershipTests {
 	void memberStartsBesideOneWithAnUnusableUrl() {
 		call(0, (stub) -> stub.memberAdd(MemberAddRequest.newBuilder().addPeerURLs("http://under_score:2380").build()));
 		this.cluster.stop(0);
-		this.cluster.start(0);
+		this.cluster.launch(0);
 		put(0);
 		assertThat(members(0)).hasSize(2);
 	}
@@ -280,7 +256,8 @@ class MembershipTests {
 		long id = add(learner, true).getID();
 		assertThatThrownBy(() -> promote(id)).isInstanceOf(StatusRuntimeException.class)
 			.hasMessageContaining("can only promote a learner member which is in sync with leader");
-		this.cluster.start(learner, (peers) -> peers.existing(true));
+		this.cluster.extend(KvServerExtensions.builder().webUi(EmptyWebUi.UI).build());
+		this.cluster.launch(learner, (peers) -> peers.existing(true));
 		await("the learner's data").until(
 				() -> this.cluster.get(learner).status().appliedIndex() == this.cluster.get(0).status().appliedIndex());
 		for (String method : List.of("overview", "load", "children")) {
@@ -307,12 +284,11 @@ class MembershipTests {
 		this.cluster.close();
 		this.cluster = new ServerCluster(this.directory.resolve("other"), 0);
 		this.cluster.add();
-		this.cluster.startAlone(0);
+		this.cluster.launchAlone(0);
 		put(0);
 		long id = this.cluster.get(0).status().memberId();
 		this.cluster.stop(0);
 		this.cluster.start(0);
-		this.cluster.leader();
 		assertThat(this.cluster.get(0).status().memberId()).isEqualTo(id);
 		assertThat(count(0)).isEqualTo(1);
 		this.cluster.add();
@@ -330,16 +306,15 @@ class MembershipTests {
 		add(1, false);
 		this.cluster.start(1, (peers) -> peers.existing(true));
 		awaitVoters(2);
-		this.cluster.stop(1);
-		this.cluster.stop(0);
+		this.cluster.stop(1, 0);
 		// The first start may end before the others are removed from the state.
-		this.cluster.start(0, (peers) -> peers.forceNewCluster(true));
+		this.cluster.launch(0, (peers) -> peers.forceNewCluster(true));
 		this.cluster.stop(0);
-		this.cluster.start(0, (peers) -> peers.forceNewCluster(true));
+		this.cluster.launch(0, (peers) -> peers.forceNewCluster(true));
 		put(0);
 		assertThat(members(0)).hasSize(1);
 		this.cluster.stop(0);
-		this.cluster.start(0);
+		this.cluster.launch(0);
 		put(0);
 		assertThat(members(0)).hasSize(1);
 	}
@@ -349,11 +324,10 @@ class MembershipTests {
 		put(0);
 		this.cluster.add();
 		add(1, true);
-		this.cluster.start(1, (peers) -> peers.existing(true));
+		this.cluster.launch(1, (peers) -> peers.existing(true));
 		await("the data of the learner").until(() -> count(1) == 1);
-		this.cluster.stop(1);
-		this.cluster.stop(0);
-		this.cluster.start(0, (peers) -> peers.forceNewCluster(true));
+		this.cluster.stop(1, 0);
+		this.cluster.launch(0, (peers) -> peers.forceNewCluster(true));
 		put(0);
 		assertThat(members(0)).hasSize(1);
 	}
@@ -376,7 +350,7 @@ class MembershipTests {
 		int last = this.cluster.add();
 		call(1, (stub) -> stub
 			.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(this.cluster.url(last)).setIsLearner(true).build()));
-		this.cluster.start(last, (peers) -> peers.existing(true));
+		this.cluster.launch(last, (peers) -> peers.existing(true));
 		await("its data").until(() -> this.cluster.status(last, KvServerStatus::appliedIndex) > 0);
 		awaitKey(last);
 	}

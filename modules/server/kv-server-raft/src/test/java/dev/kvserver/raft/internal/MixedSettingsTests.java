@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -36,13 +37,12 @@ class MixedSettingsTests {
 		try (ServerCluster cluster = new ServerCluster(directory, 0)) {
 			cluster.add();
 			cluster.add();
-			cluster.start(0);
+			cluster.launch(0);
 			cluster.customize(MixedSettingsTests::restricted);
 			cluster.start(1,
 					(peers) -> peers.electionTimeout(Duration.ofMillis(1_500))
 						.heartbeatInterval(Duration.ofMillis(150))
 						.snapshotEntries(2));
-			cluster.leader();
 			KvStore store = cluster.get(0).store();
 			store.leaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build()).join();
 			PutRequest large = PutRequest.newBuilder()
@@ -87,14 +87,14 @@ class MixedSettingsTests {
 	@Test
 	void selfSignedCertificatesAreReplacedOneByOne(@TempDir Path directory) throws Exception {
 		PeerTls authority = new PeerTls();
-		try (ProxiedCluster cluster = new ProxiedCluster(directory)) {
-			cluster.members.secure((member) -> TlsOptions
+		try (ServerCluster cluster = new ServerCluster(directory, 2)) {
+			cluster.secure((member) -> TlsOptions
 				.builder((member == 0) ? new SelfSigned(null, Set.of("localhost"))
-						: authority.options(List.of(cluster.members.host(member))).source())
+						: authority.options(List.of(cluster.host(member))).source())
 				.minVersion((member == 0) ? TlsVersion.TLS1_2 : TlsVersion.TLS1_3)
 				.build());
 
-			cluster.start(2, Duration.ZERO);
+			cluster.useProxies(Duration.ZERO).startAll();
 
 			cluster.awaitService(0);
 			cluster.awaitService(1);

@@ -21,6 +21,7 @@ import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.ServerCluster;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,14 +38,11 @@ class NoMajorityTests {
 
 	@Test
 	void oneOfTwoMembersFailsCallsUntilTheOtherReturns(@TempDir Path directory) {
-		try (ServerCluster cluster = new ServerCluster(directory, 2);
+		try (ServerCluster cluster = new ServerCluster(directory, 2).startAll();
 				KvClient client = KvClient.builder(cluster.get(0).store()).build();
 				KvLocks locks = new KvLocks(client)) {
 			awaitService(client.store());
-			// A member only counts for the majority once the log shows that it has run.
-			await("the names of both members")
-				.until(() -> cluster.get(0).status().members().stream().allMatch(MemberLists::hasRun));
-			cluster.get(1).controls().isolate(true);
+			cluster.isolate(1);
 			// Writes follow each other, so some are in progress when the loss is
 			// detected.
 			List<CompletableFuture<?>> writes = new ArrayList<>();
@@ -62,19 +60,19 @@ class NoMajorityTests {
 			assertThatExceptionOfType(KvOutageException.class)
 				.isThrownBy(() -> locks.tryAcquire("timed", Duration.ofDays(1)));
 			CompletableFuture<KvOwnership> waiter = locks.acquireAsync("unlimited");
-			cluster.start(1);
+			cluster.launch(1);
 			assertThat(waiter).succeedsWithin(TIMEOUT);
 		}
 	}
 
 	@Test
 	void leaderAndFollowersNoticeASilentPartition(@TempDir Path directory) throws IOException {
-		try (ProxiedCluster cluster = new ProxiedCluster(directory)) {
-			cluster.start(3, Duration.ZERO);
-			List<Integer> all = cluster.members.running();
+		try (ServerCluster cluster = new ServerCluster(directory, 3)) {
+			cluster.useProxies(Duration.ZERO).startAll();
+			List<Integer> all = cluster.running();
 			all.forEach(cluster::awaitService);
 			all.forEach((member) -> cluster.proxy(member).hold());
-			all.forEach((member) -> awaitRefusal(cluster.members.get(member).store(), "waiting for"));
+			all.forEach((member) -> awaitRefusal(cluster.get(member).store(), "waiting for"));
 			all.forEach((member) -> cluster.proxy(member).pass());
 			all.forEach(cluster::awaitService);
 		}
@@ -82,18 +80,16 @@ class NoMajorityTests {
 
 	@Test
 	void voterForwardingReplicaAndExternalClientReportTheLoss(@TempDir Path directory) {
-		try (PilotedCluster cluster = new PilotedCluster(directory, 4, 3)) {
+		try (ServerCluster cluster = new ServerCluster(directory, 4).customize(new ReplicaTemplate().voters(3))) {
 			cluster.startAll();
 			cluster.awaitVoters(3);
-			try (GrpcKvStore external = GrpcKvStore
-				.builder(List.of(cluster.peerAddress(0).getHostString() + ":" + cluster.get(0).port()))
-				.build()) {
+			try (GrpcKvStore external = GrpcKvStore.builder(List.of("127.0.0.1:" + cluster.get(0).port())).build()) {
 				List<KvStore> stores = List.of(external, cluster.get(0).store(), cluster.get(3).store());
 				stores.forEach(NoMajorityTests::awaitService);
 				cluster.stop(1, 2);
-				await("no leader").until(() -> cluster.status(0).leaderId() == 0);
+				await("no leader").until(() -> cluster.view(0).leaderId() == 0);
 				stores.forEach((store) -> awaitRefusal(store, "No majority"));
-				cluster.start(1);
+				cluster.launch(1);
 				stores.forEach(NoMajorityTests::awaitService);
 			}
 		}

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
@@ -21,48 +22,46 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("integration")
 class OneDirectionTests {
 
-	private final ProxiedCluster cluster;
-
-	private final ServerCluster members;
+	private final ServerCluster cluster;
 
 	OneDirectionTests(@TempDir Path directory) {
-		this.cluster = new ProxiedCluster(directory);
-		this.members = this.cluster.members;
+		this.cluster = new ServerCluster(directory, 2);
+
 	}
 
 	@AfterEach
-	void close() throws IOException {
+	void close() {
 		this.cluster.close();
 	}
 
 	@Test
 	void followerIsServedByALeaderWhoseConnectionsHang() throws IOException {
-		this.cluster.start(2, Duration.ZERO);
-		int leader = this.members.leader();
+		this.cluster.useProxies(Duration.ZERO).startAll();
+		int leader = this.cluster.leader();
 		int follower = 1 - leader;
 		this.cluster.awaitService(follower);
 
 		this.cluster.proxy(leader).hold();
 
 		this.cluster.awaitService(follower);
-		this.members.get(follower)
+		this.cluster.get(follower)
 			.store()
 			.leaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build())
 			.join();
 		// Renewals are calls to the leader.
 		await().ignoreExceptions()
-			.until(() -> this.members.get(follower).store().leaseKeepAlive(1).join().getTTL() > 0);
+			.until(() -> this.cluster.get(follower).store().leaseKeepAlive(1).join().getTTL() > 0);
 	}
 
 	@Test
 	void memberAtANewAddressReceivesEntriesAndVotes() throws IOException {
-		this.cluster.start(2, Duration.ZERO);
+		this.cluster.useProxies(Duration.ZERO).startAll();
 		this.cluster.awaitService(1);
-		this.members.stop(1);
+		this.cluster.stop(1);
 		this.cluster.proxy(1).refuse();
 
 		try (LogMessages log = new LogMessages("dev.kvserver.raft.internal.peer")) {
-			this.members.start(1);
+			this.cluster.launch(1);
 
 			this.cluster.awaitService(0);
 			this.cluster.awaitService(1);
@@ -73,18 +72,19 @@ class OneDirectionTests {
 
 	@Test
 	void snapshotIsReceivedFromMembersThatAcceptNoConnections() throws IOException {
-		this.cluster.start(3, Duration.ZERO);
-		int leader = this.members.leader();
-		int behind = this.members.follower();
+		this.cluster.add();
+		this.cluster.useProxies(Duration.ZERO).startAll();
+		int leader = this.cluster.leader();
+		int behind = this.cluster.follower();
 		this.cluster.awaitService(behind);
-		this.members.stop(behind);
+		this.cluster.stop(behind);
 		int other = 3 - leader - behind;
 		// The other one leads next, and does not know which entries to keep for the
 		// member.
-		this.members.stop(leader);
-		this.members.start(leader, (peers) -> peers.electionTimeout(Duration.ofSeconds(30)));
+		this.cluster.stop(leader);
+		this.cluster.launch(leader, (peers) -> peers.electionTimeout(Duration.ofSeconds(30)));
 		for (int cuts = 0; cuts < 2; cuts++) {
-			this.members.shortenLog(other);
+			this.cluster.shortenLog(other);
 		}
 		this.cluster.awaitService(leader);
 		// The two stay connected.
@@ -93,7 +93,7 @@ class OneDirectionTests {
 
 		try (LogMessages log = new LogMessages("dev.kvserver.raft.internal.snapshot");
 				LogMessages startup = new LogMessages("dev.kvserver.raft.internal.member")) {
-			this.members.start(behind);
+			this.cluster.launch(behind);
 
 			this.cluster.awaitService(behind);
 			assertThat(log.contain("Receiving the whole state")).isTrue();
@@ -107,10 +107,10 @@ class OneDirectionTests {
 	@Test
 	void memberWithACertificateForServerUseOnlyServes() throws Exception {
 		PeerTls authority = new PeerTls();
-		this.members.secure((member) -> (member == 0) ? authority.forServerUseOnly(this.members.host(0))
-				: authority.options(List.of(this.members.host(member))));
+		this.cluster.secure((member) -> (member == 0) ? authority.forServerUseOnly(this.cluster.host(0))
+				: authority.options(List.of(this.cluster.host(member))));
 
-		this.cluster.start(2, Duration.ZERO);
+		this.cluster.useProxies(Duration.ZERO).startAll();
 
 		this.cluster.awaitService(0);
 		this.cluster.awaitService(1);
@@ -120,26 +120,24 @@ class OneDirectionTests {
 	@Test
 	void leaderThatDoesNotAllowTheNamesOfTheOthersStepsDown() throws Exception {
 		PeerTls authority = new PeerTls();
-		this.members.secure((member) -> authority.options(List.of(this.members.host(member))));
-		this.cluster.start(2, Duration.ZERO);
+		this.cluster.secure((member) -> authority.options(List.of(this.cluster.host(member))));
+		this.cluster.useProxies(Duration.ZERO).startAll();
 		this.cluster.awaitService(0);
 		// The one that stops last has the longer log.
-		this.members.stop(1);
-		this.members.stop(0);
-		this.members
-			.secure((member) -> TlsOptions.builder(authority.options(List.of(this.members.host(member))).source())
+		this.cluster.stop(1, 0);
+		this.cluster
+			.secure((member) -> TlsOptions.builder(authority.options(List.of(this.cluster.host(member))).source())
 				.clientAuth(ClientAuthentication.REQUIRE)
-				.allowedHostnames(List.of(this.members.host(0)))
+				.allowedHostnames(List.of(this.cluster.host(0)))
 				.build());
 		this.cluster.proxy(0).hold();
-		this.members.start(0);
-		this.members.start(1);
-		assertThat(this.members.leader()).isZero();
+		this.cluster.launch(0, 1);
+		assertThat(this.cluster.leader()).isZero();
 
 		this.cluster.proxy(0).pass();
 
-		await("the end of the leadership").until(() -> this.members.status(0, KvServerStatus::leaderId) == 0
-				&& this.members.get(1).health().reason().contains("bad certificate"));
+		await("the end of the leadership").until(() -> this.cluster.status(0, KvServerStatus::leaderId) == 0
+				&& this.cluster.get(1).health().reason().contains("bad certificate"));
 	}
 
 }

@@ -6,7 +6,9 @@ import java.time.Duration;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
+import dev.kvserver.server.FileTrees;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.junit.jupiter.api.AfterEach;
@@ -34,10 +36,7 @@ class OtherHistoryTests {
 
 	@BeforeEach
 	void create() {
-		this.cluster = new ServerCluster(this.directory, 0);
-		for (int i = 0; i < 3; i++) {
-			this.cluster.add();
-		}
+		this.cluster = new ServerCluster(this.directory, 3);
 	}
 
 	@AfterEach
@@ -50,8 +49,7 @@ class OtherHistoryTests {
 		start(0, 1, 2);
 		put(2, "old");
 		this.cluster.close();
-		this.cluster.lose(0);
-		this.cluster.lose(1);
+		this.cluster.lose(0, 1);
 		start(0, 1);
 		put(0, "new");
 		start(2);
@@ -62,14 +60,13 @@ class OtherHistoryTests {
 	void lastCopyIsKeptIfTheOthersStartWithOlderCopies() {
 		start(0, 1, 2);
 		put(2, "older");
-		this.cluster.stop(0);
-		this.cluster.stop(1);
+		this.cluster.stop(0, 1);
 		for (int i = 0; i < 2; i++) {
 			FileTrees.copy(this.cluster.directory(i), this.directory.resolve("copy" + i));
 		}
 		start(0, 1);
 		put(2, "old");
-		this.cluster.get(2).controls().isolate(true);
+		this.cluster.isolate(2);
 		long term = this.cluster.get(2).status().term();
 		this.cluster.close();
 		for (int i = 0; i < 2; i++) {
@@ -88,7 +85,7 @@ class OtherHistoryTests {
 		assertThat(get(0)).isEqualTo("new");
 		this.cluster.close();
 		this.cluster.customize((options) -> options);
-		this.cluster.start(2, (peers) -> peers.forceNewCluster(true));
+		this.cluster.launch(2, (peers) -> peers.forceNewCluster(true));
 		assertThat(get(2)).isEqualTo(value);
 	}
 
@@ -101,7 +98,6 @@ class OtherHistoryTests {
 		start(2);
 		await("the data").ignoreExceptions().until(() -> get(2).equals("saved") && this.cluster.get(2).hasJoined());
 		this.cluster.stop(0);
-		this.cluster.leader();
 		put(2, "new");
 		start(0);
 		assertThat(get(0)).isEqualTo("new");
@@ -128,7 +124,6 @@ class OtherHistoryTests {
 		Path snapshot = snapshot("saved");
 		restore(snapshot, 0, 1, 2);
 		await("the name of the member").until(this.cluster.get(2)::hasJoined);
-		this.cluster.stop(2);
 		this.cluster.lose(2);
 		restore(snapshot, 2);
 		await("the end of the member").until(() -> !this.cluster.get(2).health().up());
@@ -149,7 +144,7 @@ class OtherHistoryTests {
 
 	private void start(int... members) {
 		for (int member : members) {
-			this.cluster.start(member,
+			this.cluster.launch(member,
 					(peers) -> peers.startWithMajority(true).electionTimeout(Duration.ofMillis(250)));
 		}
 	}

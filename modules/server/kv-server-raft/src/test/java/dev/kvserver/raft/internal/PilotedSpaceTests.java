@@ -15,6 +15,7 @@ import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.SmallDisk;
 import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.AfterEach;
@@ -38,11 +39,11 @@ class PilotedSpaceTests {
 
 	private final List<SmallDisk> disks = List.of(new SmallDisk(), new SmallDisk(), new SmallDisk());
 
-	private final PilotedCluster cluster;
+	private final ServerCluster cluster;
 
 	PilotedSpaceTests(@TempDir Path directory) {
-		this.cluster = new PilotedCluster(directory, 3, 3);
-		this.cluster.opener = (replica, options) -> this.disks.get(replica).open(options.build());
+		this.cluster = new ServerCluster(directory, 3).customize(new ReplicaTemplate().voters(3));
+		this.cluster.openWith((replica, options) -> this.disks.get(replica).open(options.build()));
 	}
 
 	@AfterEach
@@ -57,8 +58,8 @@ class PilotedSpaceTests {
 		long id = id(full);
 		CompletableFuture<RuntimeException> watchEnd = watch(full);
 		this.disks.get(full).setFull(true);
-		this.cluster.awaitWarning(other, PilotedCluster.name(full) + " is short of disk space. Writes go on");
-		await("another leader").until(() -> this.cluster.status(other).leaderId(), (now) -> now != 0 && now != id);
+		this.cluster.awaitWarning(other, ServerCluster.name(full) + " is short of disk space. Writes go on");
+		await("another leader").until(() -> this.cluster.view(other).leaderId(), (now) -> now != 0 && now != id);
 		putThroughAll("almost full");
 		awaitAlarms(full, id);
 		awaitAlarms(other);
@@ -98,11 +99,11 @@ class PilotedSpaceTests {
 
 	@Test
 	void quotaOfTheMajorityCounts() {
-		this.cluster.opener = (replica, options) -> KvServer
+		this.cluster.openWith((replica, options) -> KvServer
 			.open(options.store(StoreOptions.builder().quotaBytes((long) QUOTA_BYTES << (2 * replica)).build())
 				.earlyCompaction(true)
 				.dataDirectory(this.cluster.directory(replica))
-				.build());
+				.build()));
 		start();
 		fill("small", QUOTA_BYTES, 0);
 		this.cluster.awaitWarning(2, "app-0 is short of quota. Writes go on");
@@ -119,8 +120,7 @@ class PilotedSpaceTests {
 	private int start() {
 		this.cluster.startAll();
 		this.cluster.awaitVoters(3);
-		long leaderId = await("a leader").until(() -> this.cluster.status(0).leaderId(), (id) -> id != 0);
-		return IntStream.range(0, 3).filter((replica) -> id(replica) == leaderId).findFirst().orElseThrow();
+		return this.cluster.leader();
 	}
 
 	private long id(int replica) {

@@ -31,6 +31,7 @@ import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.ServerCluster;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.BlockingClientCall;
@@ -63,8 +64,7 @@ class RestartedMemberTests {
 
 	@BeforeEach
 	void create() {
-		this.cluster = new ServerCluster(this.directory, 3);
-		this.cluster.leader();
+		this.cluster = new ServerCluster(this.directory, 3).startAll();
 		for (int i = 0; i < 20; i++) {
 			this.cluster.get(0).store().put("key", ByteString.EMPTY, TIMEOUT);
 		}
@@ -77,9 +77,9 @@ class RestartedMemberTests {
 
 	@Test
 	void callsWaitUntilTheMemberHasWhatItHasAcknowledged() throws Exception {
-		this.cluster.killAll();
+		this.cluster.kill(0, 1, 2);
 		// The timeout of its calls grows with that of elections.
-		this.cluster.start(0, (peers) -> peers.electionTimeout(Duration.ofSeconds(4)));
+		this.cluster.launch(0, (peers) -> peers.electionTimeout(Duration.ofSeconds(4)));
 		KvServer server = this.cluster.get(0);
 		assertThat(server.status().revision()).as("the stored revision").isEqualTo(1);
 		assertThat(server.status().committedIndex()).isGreaterThan(20);
@@ -98,8 +98,7 @@ class RestartedMemberTests {
 					MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance()).getErrorsList())
 				.containsExactly("etcdserver: no leader");
 			assertThat(http(HttpRequest.newBuilder(uri("/livez"))).join().statusCode()).isEqualTo(200);
-			this.cluster.start(1);
-			this.cluster.start(2);
+			this.cluster.launch(1, 2);
 			assertThat(remote.get().getKvs(0).getVersion()).isGreaterThanOrEqualTo(20);
 			assertThat(embedded.join().getKvs(0).getVersion()).isEqualTo(20);
 			assertThat(remoteWatch.read().getHeader().getRevision()).as("the start of the watch").isGreaterThan(20);
@@ -117,8 +116,8 @@ class RestartedMemberTests {
 	@Test
 	void nothingIsServedWithoutTheLoginThatWasRequiredBefore() throws IOException {
 		enableAuth();
-		this.cluster.killAll();
-		this.cluster.start(0, (peers) -> peers.electionTimeout(Duration.ofMillis(250)));
+		this.cluster.kill(0, 1, 2);
+		this.cluster.launch(0, (peers) -> peers.electionTimeout(Duration.ofMillis(250)));
 		ManagedChannel channel = this.cluster.channel(0);
 		try {
 			CompletableFuture<HttpResponse<String>> gateway = http(HttpRequest.newBuilder(uri("/v3/kv/range"))
@@ -141,14 +140,13 @@ class RestartedMemberTests {
 	@Test
 	void callThatHasWaitedNeedsTheLoginThatWasRequiredBefore() throws IOException {
 		enableAuth();
-		this.cluster.killAll();
-		this.cluster.start(0, (peers) -> peers.electionTimeout(Duration.ofSeconds(4)));
+		this.cluster.kill(0, 1, 2);
+		this.cluster.launch(0, (peers) -> peers.electionTimeout(Duration.ofSeconds(4)));
 		ManagedChannel channel = this.cluster.channel(0);
 		try {
 			Future<RangeResponse> read = KVGrpc.newFutureStub(channel).range(READ);
 			MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
-			this.cluster.start(1);
-			this.cluster.start(2);
+			this.cluster.launch(1, 2);
 			assertThatThrownBy(read::get).hasMessageContaining("user name is empty");
 		}
 		finally {
@@ -158,14 +156,11 @@ class RestartedMemberTests {
 
 	@Test
 	void memberThatHasCaughtUpServesWithoutAMajority() {
-		this.cluster.stop(0);
-		this.cluster.start(0);
-		await("the end of its start").until(() -> this.cluster.get(0).health().reason().isEmpty());
-		this.cluster.stop(1);
-		this.cluster.stop(2);
+		this.cluster.restart(0);
+		this.cluster.stop(1, 2);
 		assertThat(this.cluster.get(0).store().range(READ).join().getKvs(0).getVersion()).isEqualTo(20);
 		this.cluster.stop(0);
-		this.cluster.start(0);
+		this.cluster.launch(0);
 		CompletableFuture<RangeResponse> waiting = this.cluster.get(0).store().range(READ);
 		CompletableFuture<Throwable> ended = new CompletableFuture<>();
 		this.cluster.get(0)

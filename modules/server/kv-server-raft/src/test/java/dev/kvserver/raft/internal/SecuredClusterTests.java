@@ -12,6 +12,7 @@ import java.util.function.IntFunction;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
@@ -65,7 +66,7 @@ class SecuredClusterTests {
 			}).build());
 			cluster.customize((options) -> options.clock(() -> System.nanoTime() + ahead.get()));
 			cluster.add();
-			cluster.start(0);
+			cluster.launch(0);
 			threads.clear();
 			ahead.addAndGet(TimeUnit.MINUTES.toNanos(2));
 			await("another thread").until(() -> !threads.isEmpty());
@@ -84,8 +85,7 @@ class SecuredClusterTests {
 				.build());
 			cluster.add();
 			cluster.add();
-			cluster.start(0);
-			cluster.start(1);
+			cluster.launch(0, 1);
 			await("the reason")
 				.until(() -> cluster.get(1).health().reason().contains("remote error: tls: bad certificate"));
 		}
@@ -96,9 +96,7 @@ class SecuredClusterTests {
 		for (int i = 0; i < 3; i++) {
 			cluster.add();
 		}
-		for (int i = 0; i < 3; i++) {
-			cluster.start(i);
-		}
+		cluster.start(0, 1, 2);
 		int follower = cluster.follower();
 		cluster.get(follower).store().put(PutRequest.newBuilder().setKey(KEY).build()).join();
 		for (int member : cluster.running()) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.Release;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 
@@ -26,6 +27,8 @@ class SettingsWithoutEffectTests {
 
 	private static final String NO_CONFLICT = BRANCH
 			+ "' (etcd: --discard-history) has no effect now, since no conflict";
+
+	private final ReplicaTemplate template = new ReplicaTemplate();
 
 	@TempDir
 	Path directory;
@@ -49,20 +52,20 @@ class SettingsWithoutEffectTests {
 
 	@Test
 	void replicasReportWhatTheirClusterDoesNotNeed() throws IOException {
-		try (PilotedCluster cluster = new PilotedCluster(this.directory, 3, 3);
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3));
 				LogMessages log = new LogMessages("dev.kvserver")) {
 			cluster.startAll();
 			cluster.awaitVoters(3);
-			cluster.snapshot = cluster.get(0).saveSnapshot(this.directory.resolve("backup.db")).file();
+			this.template.snapshot = cluster.get(0).saveSnapshot(this.directory.resolve("backup.db")).file();
 			cluster.stop(0, 1);
 			cluster.lose(2);
 			assertThat(log.count("has no effect")).isZero();
-			cluster.discarded = List.of(BRANCH);
-			cluster.forced = "app-7";
-			cluster.start(2);
+			this.template.discarded = List.of(BRANCH);
+			this.template.forced = "app-7";
+			cluster.launch(2);
 			cluster.awaitWarning(2, "has no effect now, since no instance with the name app-7 responds");
-			cluster.forced = null;
-			cluster.start(0, 1);
+			this.template.forced = null;
+			cluster.launch(0, 1);
 			cluster.awaitWarning(2, "has no further effect, since the cluster has had a leader");
 			// The replica without data has joined, and did not restore the file either.
 			await().until(() -> log.count("--restore-from) has no effect now, since there is data") == 3
@@ -72,12 +75,11 @@ class SettingsWithoutEffectTests {
 
 	@Test
 	void membersOfAnExistingClusterDoNotFollowTheListWithoutTheAutopilot() {
-		try (ServerCluster cluster = new ServerCluster(this.directory, 1);
+		try (ServerCluster cluster = new ServerCluster(this.directory, 1).startAll();
 				LogMessages log = new LogMessages("dev.kvserver")) {
-			await().until(() -> cluster.get(0).hasJoined());
 			cluster.stop(0);
 			cluster.add();
-			cluster.start(0);
+			cluster.launch(0);
 			await()
 				.until(() -> log.count("--initial-cluster) has no effect now, since the cluster exists already") == 1);
 		}

@@ -7,6 +7,7 @@ import java.util.List;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.shared.tls.ClusterSecret;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -75,7 +76,7 @@ class SharedSecretTests {
 		}
 
 		secure(OLD.options(false));
-		this.cluster.start(1, (peers) -> peers.existing(true));
+		this.cluster.launch(1, (peers) -> peers.existing(true));
 
 		awaitWrites();
 	}
@@ -98,12 +99,12 @@ class SharedSecretTests {
 		start(1, null);
 
 		awaitReason(0, "SSL");
-		awaitReason(1, "Waiting for m0");
+		awaitReason(1, "Waiting for app-0");
 	}
 
 	private void start(int member, @Nullable TlsOptions tls) {
 		secure(tls);
-		this.cluster.start(member);
+		this.cluster.launch(member);
 	}
 
 	private void secure(@Nullable TlsOptions tls) {

@@ -13,6 +13,7 @@ import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
 import dev.kvserver.proto.etcdserverpb.MemberPromoteRequest;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.SmallDisk;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.report.KvServerStatus;
@@ -69,13 +70,8 @@ class SmallDiskTests {
 			.setIsLearner(true)
 			.build();
 		eventually("a learner", (stub) -> this.returningId = stub.memberAdd(add).getMember().getID());
-		this.cluster.openWith(this.disk::open);
+		this.cluster.openWith((member, options) -> this.disk.open(options.build()));
 		this.cluster.start(RETURNING, (peers) -> peers.existing(true));
-		await("its name").until(() -> this.cluster.get(LEADER)
-			.status()
-			.members()
-			.stream()
-			.noneMatch((each) -> each.getName().isEmpty()));
 	}
 
 	@AfterEach
@@ -127,7 +123,7 @@ class SmallDiskTests {
 		}
 		this.disk.setFreeBytes(ALARM_BYTES);
 		try (LogMessages messages = new LogMessages("dev.kvserver.raft.internal.snapshot")) {
-			this.cluster.start(RETURNING);
+			this.cluster.launch(RETURNING);
 			await("an attempt to receive the state")
 				.until(() -> messages.contain("not enough free space") || freeBytes() < ALARM_BYTES);
 		}
@@ -144,7 +140,7 @@ class SmallDiskTests {
 	private void returnWithSpace() {
 		this.cluster.stop(RETURNING);
 		this.disk.setFull(false);
-		this.cluster.start(RETURNING);
+		this.cluster.launch(RETURNING);
 	}
 
 	private long freeBytes() {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +29,10 @@ import dev.kvserver.server.options.PeerOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 
-/** Members with simple states in one JVM, with real connections. */
+/**
+ * Raft nodes with simple states and real connections, to test the consensus without
+ * servers.
+ */
 final class ToyCluster implements AutoCloseable {
 
 	/** The threads of test clients. */
@@ -108,20 +112,19 @@ final class ToyCluster implements AutoCloseable {
 	}
 
 	ToyMember leader() {
-		await("a leader that all members know").until(() -> {
-			// A member that has received a state knows no leader until it is reopened.
-			List<Long> leaders = running().stream()
-				.filter((member) -> !(member.state().failure() instanceof NewerSnapshotException))
-				.map((member) -> member.consensus().leadership().leaderId())
-				.distinct()
-				.toList();
-			return leaders.size() == 1 && running().stream()
-				.anyMatch((member) -> leaders.contains(member.id()) && member.consensus().leadership().isLeading());
-		});
+		return await("a leader that all members know").until(this::agreedLeader, Optional::isPresent).orElseThrow();
+	}
+
+	private Optional<ToyMember> agreedLeader() {
+		// A member that has received a state knows no leader until it is reopened.
+		List<Long> leaders = running().stream()
+			.filter((member) -> !(member.state().failure() instanceof NewerSnapshotException))
+			.map((member) -> member.consensus().leadership().leaderId())
+			.distinct()
+			.toList();
 		return running().stream()
-			.filter((member) -> member.consensus().leadership().isLeading())
-			.findFirst()
-			.orElseThrow();
+			.filter((member) -> leaders.equals(List.of(member.id())) && member.consensus().leadership().isLeading())
+			.findAny();
 	}
 
 	ToyMember follower() {

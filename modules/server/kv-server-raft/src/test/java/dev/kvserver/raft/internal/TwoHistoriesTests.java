@@ -8,12 +8,13 @@ import java.util.stream.IntStream;
 
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
+import dev.kvserver.server.FileTrees;
 import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.internal.shared.tls.ClusterSecret;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,26 +31,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(600)
 class TwoHistoriesTests {
 
+	private final ReplicaTemplate template = new ReplicaTemplate();
+
 	@TempDir
 	Path directory;
 
 	@Test
 	void forcingIsNeitherAdvisedNorDoneWhileOthersRefuseTheSecret() {
-		try (PilotedCluster cluster = start()) {
-			TlsOptions usual = cluster.tls;
+		try (ServerCluster cluster = start()) {
+			TlsOptions usual = this.template.tls;
 			cluster.stop(2);
-			cluster.tls = ClusterSecret.of("Zr4+1cV8nBxM5qWeRtYuIoPaSdFgHjKl9zXcVbNm0aQ=")
+			this.template.tls = ClusterSecret.of("Zr4+1cV8nBxM5qWeRtYuIoPaSdFgHjKl9zXcVbNm0aQ=")
 				.options(false)
 				.toBuilder()
 				.tlsForAllUrls(true)
 				.build();
-			cluster.forced = "app-2";
-			cluster.start(2);
+			this.template.forced = "app-2";
+			cluster.launch(2);
 			cluster.awaitWarning(2, "No cluster is forced, since a server at");
-			assertThat(cluster.status(2).warnings()).noneMatch((text) -> text.contains("force-new-cluster=app"));
+			assertThat(cluster.view(2).warnings()).noneMatch((text) -> text.contains("force-new-cluster=app"));
 			cluster.put(0, "key");
-			cluster.tls = usual;
-			cluster.update(2);
+			this.template.tls = usual;
+			cluster.restart(2);
 			cluster.awaitVoters(3);
 			assertThat(cluster.has(2, "key")).isTrue();
 			assertNothingIsSetAside(cluster);
@@ -58,17 +61,17 @@ class TwoHistoriesTests {
 
 	@Test
 	void aForcedClusterDoesNotReplaceAMajorityThatHasWrittenSince() {
-		try (PilotedCluster cluster = start()) {
+		try (ServerCluster cluster = start()) {
 			cluster.stop(0, 1, 2);
-			cluster.forced = "app-2";
-			cluster.start(2);
+			this.template.forced = "app-2";
+			cluster.launch(2);
 			cluster.put(2, "forced");
 			long token = cluster.get(2).status().revision();
 			cluster.stop(2);
-			cluster.forced = null;
-			cluster.start(0, 1);
+			this.template.forced = null;
+			cluster.launch(0, 1);
 			cluster.put(0, "majority");
-			cluster.start(2);
+			cluster.launch(2);
 			discardWritesOf("app-2", cluster);
 			assertThat(cluster.has(2, "majority")).isTrue();
 			assertThat(cluster.has(2, "forced")).isFalse();
@@ -78,14 +81,14 @@ class TwoHistoriesTests {
 
 	@Test
 	void aMemberThatReturnsAfterAForceKeepsItsFurtherWrites() {
-		try (PilotedCluster cluster = start()) {
+		try (ServerCluster cluster = start()) {
 			cluster.stop(2);
 			cluster.put(0, "further");
 			cluster.stop(0, 1);
-			cluster.forced = "app-2";
-			cluster.start(2);
+			this.template.forced = "app-2";
+			cluster.launch(2);
 			cluster.put(2, "forced");
-			cluster.start(0, 1);
+			cluster.launch(0, 1);
 			discardWritesOf("app-2", cluster);
 			assertThat(cluster.has(2, "further")).isTrue();
 		}
@@ -93,16 +96,13 @@ class TwoHistoriesTests {
 
 	@Test
 	void theDataOfARemovedMemberIsRestoredIfItIsTheLastCopy() throws IOException {
-		try (PilotedCluster cluster = start()) {
+		try (ServerCluster cluster = start()) {
 			// Without the autopilot, the data of a removed member stays in place.
 			cluster.stop(2);
-			cluster.autopilot = false;
-			cluster.start(2);
+			this.template.autopilot = false;
+			cluster.launch(2);
 			cluster.put(2, "last");
-			ManagedChannel channel = ManagedChannelBuilder
-				.forAddress(cluster.peerAddress(2).getHostString(), cluster.get(2).port())
-				.usePlaintext()
-				.build();
+			ManagedChannel channel = cluster.channel(2);
 			MemberRemoveRequest removal = MemberRemoveRequest.newBuilder()
 				.setID(cluster.get(2).status().memberId())
 				.build();
@@ -112,18 +112,18 @@ class TwoHistoriesTests {
 			channel.shutdownNow();
 			cluster.stop(2);
 			cluster.lose(0, 1);
-			cluster.autopilot = true;
-			cluster.forced = "app-2";
-			cluster.startAll();
+			this.template.autopilot = true;
+			this.template.forced = "app-2";
+			cluster.launch(0, 1, 2);
 			cluster.awaitWarning(2, "save its data with 'etcd data snapshot'");
 
 			cluster.stop(2);
-			cluster.snapshot = new KvDataDirectory(cluster.directory(2), null)
+			this.template.snapshot = new KvDataDirectory(cluster.directory(2), null)
 				.saveSnapshot(this.directory.resolve("last.db"))
 				.file();
 			FileTrees.delete(cluster.directory(2));
 			cluster.lose(0, 1);
-			cluster.forced = null;
+			this.template.forced = null;
 			cluster.startAll();
 			cluster.awaitVoters(3);
 			assertThat(cluster.has(0, "last")).isTrue();
@@ -133,23 +133,23 @@ class TwoHistoriesTests {
 	@ParameterizedTest
 	@CsvSource({ "app-0, false", "'app-1, app-2', true" })
 	void aMemberThatCanProveALossKeepsItsDataUntilTheOperatorDecides(String losers, boolean kept) {
-		try (PilotedCluster cluster = start()) {
+		try (ServerCluster cluster = start()) {
 			cluster.stop(2, 1);
 			FileTrees.copy(cluster.directory(1), this.directory.resolve("copy"));
-			cluster.start(1);
+			cluster.launch(1);
 			cluster.put(0, "key");
 			long token = cluster.get(0).status().revision();
 			cluster.stop(0);
 			cluster.lose(1);
 			FileTrees.copy(this.directory.resolve("copy"), cluster.directory(1));
-			cluster.start(1, 2);
+			cluster.launch(1, 2);
 			assertThat(cluster.has(1, "key")).isFalse();
-			cluster.start(0);
+			cluster.launch(0);
 			cluster.awaitWarning(0, "This member keeps its data (revision " + token);
 			await("higher revisions").until(() -> cluster.get(1).status().compactRevision() > token);
 			cluster.put(1, "the majority goes on");
 			assertThat(cluster.get(0).health().reason()).contains("keeps its data");
-			await("the choices").until(() -> cluster.status(0).warnings().toString(),
+			await("the choices").until(() -> cluster.view(0).warnings().toString(),
 					(text) -> text.matches(".*of app-0 \\(revision %d, last write at about \\S+, not serving\\), set "
 						.concat(".* of app-1, app-2 \\(revision \\d+, last write at about \\S+, serving\\).*")
 						.formatted(token)));
@@ -163,17 +163,17 @@ class TwoHistoriesTests {
 	/** Each side has one election, so that their entries get the same terms. */
 	@Test
 	void logsWithTheSameTermsAreNotMixed() {
-		try (PilotedCluster cluster = start()) {
-			IntStream.range(0, 3).forEach((replica) -> cluster.get(replica).controls().isolate(true));
+		try (ServerCluster cluster = start()) {
+			cluster.isolate(0, 1, 2);
 			cluster.stop(0, 1, 2);
 			FileTrees.copy(cluster.directory(1), this.directory.resolve("copy"));
 			writeWithMember1(cluster, 0, 3);
 			FileTrees.delete(cluster.directory(1));
 			FileTrees.copy(this.directory.resolve("copy"), cluster.directory(1));
 			writeWithMember1(cluster, 2, 8);
-			cluster.start(0, 1);
+			cluster.launch(0, 1);
 			cluster.awaitWarning(0, "Two copies of the store have diverged");
-			cluster.start(2);
+			cluster.launch(2);
 			cluster.put(2, "later");
 			discardWritesOf("app-1, app-2", cluster);
 			assertThat(cluster.has(1, "0/2")).isTrue();
@@ -181,16 +181,16 @@ class TwoHistoriesTests {
 		}
 	}
 
-	private static void writeWithMember1(PilotedCluster cluster, int replica, int keys) {
-		cluster.start(replica, 1);
+	private static void writeWithMember1(ServerCluster cluster, int replica, int keys) {
+		cluster.launch(replica, 1);
 		IntStream.range(0, keys).forEach((key) -> cluster.put(replica, replica + "/" + key));
 		assertThat(cluster.has(1, replica + "/0")).isTrue();
-		cluster.get(replica).controls().isolate(true);
+		cluster.isolate(replica);
 		cluster.stop(1, replica);
 	}
 
-	private PilotedCluster start() {
-		PilotedCluster cluster = new PilotedCluster(this.directory, 3, 3);
+	private ServerCluster start() {
+		ServerCluster cluster = new ServerCluster(this.directory, 3).customize(this.template.voters(3));
 		cluster.startAll();
 		cluster.put(2, "common");
 		cluster.awaitVoters(3);
@@ -198,14 +198,14 @@ class TwoHistoriesTests {
 	}
 
 	/** Waits until all replicas report the conflict, and follows their advice. */
-	private static void discardWritesOf(String names, PilotedCluster cluster) {
+	private void discardWritesOf(String names, ServerCluster cluster) {
 		Pattern advice = Pattern
 			.compile("of " + names + " \\(revision [^)]+\\), set 'kv.server.store.discard-history=([^']+)'");
 		for (int replica : List.of(0, 1, 2)) {
-			KvClusterStatus status = await("the advice").until(() -> cluster.status(replica),
+			KvClusterStatus status = await("the advice").until(() -> cluster.view(replica),
 					(each) -> advice.matcher(each.warnings().toString()).find());
 			assertThat(status.decisionNeeded()).isTrue();
-			cluster.discarded = advice.matcher(status.warnings().toString())
+			this.template.discarded = advice.matcher(status.warnings().toString())
 				.results()
 				.map((each) -> each.group(1))
 				.toList();
@@ -220,7 +220,7 @@ class TwoHistoriesTests {
 		}
 	}
 
-	private static void assertNothingIsSetAside(PilotedCluster cluster) {
+	private static void assertNothingIsSetAside(ServerCluster cluster) {
 		IntStream.range(0, 3)
 			.forEach((replica) -> assertThat(cluster.directory(replica).resolve("set-aside")).doesNotExist());
 	}

@@ -3,7 +3,7 @@ package dev.kvserver.raft.internal;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.ServerCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,15 +17,14 @@ class UnreachableMemberTests {
 	@Test
 	void eachOutageIsLoggedOnce(@TempDir Path directory) {
 		try (LogMessages log = new LogMessages("dev.kvserver.raft.internal.peer");
-				ServerCluster cluster = new ServerCluster(directory, 2)) {
-			cluster.leader();
+				ServerCluster cluster = new ServerCluster(directory, 2).startAll()) {
 			String member = "Member " + Long.toHexString(cluster.get(1).status().memberId());
 			LongSupplier outages = () -> log.count(member + " at " + cluster.url(1))
 					- log.count(member + " is connected");
 
 			cluster.stop(1);
 			// Many attempts to connect fail until then.
-			await("no leader").until(() -> cluster.status(0, KvServerStatus::leaderId) == 0);
+			cluster.awaitNoLeader();
 			await("one message").until(() -> outages.getAsLong() == 1);
 
 			cluster.start(1);

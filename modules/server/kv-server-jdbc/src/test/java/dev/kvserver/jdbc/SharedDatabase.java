@@ -1,11 +1,7 @@
 package dev.kvserver.jdbc;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -13,18 +9,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-import com.google.protobuf.ByteString;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.kvserver.api.KvStore;
 import dev.kvserver.jdbc.internal.pool.StorePool;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.shared.report.MetricSample;
+import dev.kvserver.server.Loopback;
+import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
@@ -32,17 +23,15 @@ import dev.kvserver.testing.DatabaseServer;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Servers in this JVM that share a new database. Each reaches it through its own proxy.
+ * A new database, with a pool and a proxy for each instance that uses it.
  */
-final class Instances implements AutoCloseable {
-
-	static final Duration TIMEOUT = Duration.ofMinutes(1);
+final class SharedDatabase implements AutoCloseable {
 
 	private final DatabaseServer server;
 
 	private final String database;
 
-	private final Map<KvServer, DatabaseProxy> proxies = new ConcurrentHashMap<>();
+	private final Map<KvDatabase, DatabaseProxy> proxies = new ConcurrentHashMap<>();
 
 	private final List<HikariDataSource> pools = new CopyOnWriteArrayList<>();
 
@@ -55,13 +44,13 @@ final class Instances implements AutoCloseable {
 
 	private UnaryOperator<String> urls = UnaryOperator.identity();
 
-	Instances(DatabaseServer server) {
+	SharedDatabase(DatabaseServer server) {
 		this.server = server;
 		this.database = server.createDatabase();
 		this.port = server.port();
 	}
 
-	String database() {
+	String name() {
 		return this.database;
 	}
 
@@ -86,17 +75,13 @@ final class Instances implements AutoCloseable {
 		this.dataSources = factory;
 	}
 
-	KvServer start() {
-		return start((database, options) -> {
+	KvServerOptions.Builder instance() {
+		return instance((database, options) -> {
 		});
 	}
 
-	KvServer start(BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> customizer) {
-		return start(customizer, KvServer::open);
-	}
-
-	KvServer start(BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> customizer,
-			Function<KvServerOptions, KvServer> opener) {
+	/** Returns the options of a further instance. */
+	KvServerOptions.Builder instance(BiConsumer<JdbcDatabase.Builder, KvServerOptions.Builder> customizer) {
 		DatabaseProxy proxy = new DatabaseProxy(this.port);
 		HikariConfig config = new HikariConfig();
 		config.setJdbcUrl(this.urls.apply(this.server.url(this.database, proxy.port())));
@@ -108,26 +93,16 @@ final class Instances implements AutoCloseable {
 		JdbcDatabase.Builder database = JdbcDatabase.builder(pool);
 		KvServerOptions.Builder options = KvServerOptions.builder()
 			.name("instance-" + proxy.port())
-			.port(PortOptions.builder()
-				.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
-				.build());
+			.port(Loopback.PORT);
 		// A restore is only valid together with a database.
 		customizer.accept(database, options.store(StoreOptions.builder().database(database.build()).build()));
-		try {
-			KvServer started = opener
-				.apply(options.store(options.build().store().toBuilder().database(database.build()).build()).build());
-			this.proxies.put(started, proxy);
-			return started;
-		}
-		catch (RuntimeException ex) {
-			pool.close();
-			proxy.close();
-			throw ex;
-		}
+		KvDatabase built = database.build();
+		this.proxies.put(built, proxy);
+		return options.store(options.build().store().toBuilder().database(built).build());
 	}
 
 	DatabaseProxy network(KvServer instance) {
-		return requireNonNull(this.proxies.get(instance));
+		return requireNonNull(this.proxies.get(requireNonNull(instance.options().store().database())));
 	}
 
 	long number(String query) {
@@ -138,42 +113,12 @@ final class Instances implements AutoCloseable {
 		this.server.execute(this.database, statements);
 	}
 
-	static long put(KvServer instance, String key, String value) {
-		return instance.store().put(key, ByteString.copyFromUtf8(value), TIMEOUT);
-	}
-
-	/** Returns an empty key-value pair if the key does not exist. */
-	static KeyValue get(KvServer instance, String key) {
-		RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-		return join(instance.store().range(request)).getKvsList()
-			.stream()
-			.findFirst()
-			.orElse(KeyValue.getDefaultInstance());
-	}
-
-	static String value(KvServer instance, String key) {
-		return get(instance, key).getValue().toStringUtf8();
-	}
-
-	static <T> T join(CompletableFuture<T> call) {
-		return KvStore.await(call, TIMEOUT);
-	}
-
-	static long grant(KvServer instance, long seconds) {
-		return join(instance.store().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build())).getID();
-	}
-
-	/** Returns the sum of a metric. */
-	static double metric(KvServer instance, String name) {
-		return requireNonNull(instance.metric(name)).samples().stream().mapToDouble(MetricSample::value).sum();
+	void thaw() {
+		this.proxies.values().forEach(DatabaseProxy::thaw);
 	}
 
 	@Override
 	public void close() {
-		this.proxies.forEach((instance, proxy) -> {
-			proxy.thaw();
-			instance.close();
-		});
 		this.pools.forEach(HikariDataSource::close);
 		this.proxies.values().forEach(DatabaseProxy::close);
 	}
