@@ -1,18 +1,27 @@
 package dev.kvserver.conformance.cases;
 
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.conformance.attack.RawCall;
+import com.google.protobuf.StringValue;
 import dev.kvserver.conformance.cases.Recorder.Answer;
+import dev.kvserver.conformance.cluster.ProcessCluster;
 import dev.kvserver.conformance.differential.Differences;
 import dev.kvserver.conformance.grpc.Call;
+import dev.kvserver.conformance.grpc.StorageVersions;
 import dev.kvserver.conformance.process.Candidates;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
+import dev.kvserver.conformance.process.ServerUnderTest;
 import dev.kvserver.conformance.watch.WatchConnection;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest.AlarmAction;
@@ -49,6 +58,8 @@ import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.testing.Ports;
+import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -74,50 +85,59 @@ class MembersCasesTests {
 
 	private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).setValue(KEY).build();
 
+	private static final int MEMBERS = 3;
+
+	private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+	private final String network = Ports.reserveNetwork();
+
+	private final List<Answer> answers = new ArrayList<>();
+
 	@Test
 	void fourthMemberIsAddedPromotedAndRemoved() {
 		compare((cluster) -> {
 			int leader = cluster.leader();
-			int follower = (leader + 1) % RecordedCluster.MEMBERS;
+			int follower = (leader + 1) % MEMBERS;
 			// A learner may lack a tenth of the log, which must be more than a few
 			// entries.
 			for (int i = 0; i < 50; i++) {
-				cluster.ask(leader, KVGrpc.getPutMethod(), PUT);
+				at(cluster, leader).ask(KVGrpc.getPutMethod(), PUT);
 			}
 			for (int member : List.of(leader, follower)) {
 				states(cluster, member);
 			}
-			Member added = ((MemberAddResponse) cluster.askUntilDone(follower, ClusterGrpc.getMemberAddMethod(),
-					addition(cluster.peerUrl(3), true)))
+			Member added = ((MemberAddResponse) at(cluster, follower).askUntilDone(ClusterGrpc.getMemberAddMethod(),
+					addition(peerUrl(3), true)))
 				.getMember();
 			for (int member : List.of(leader, follower)) {
 				besideALearner(cluster, member, added);
 			}
-			cluster.join();
+			cluster.launch(List.of(MEMBERS));
+			awaitMembers(cluster, MEMBERS + 1);
 			learner(cluster, 3);
 			MemberPromoteRequest promotion = MemberPromoteRequest.newBuilder().setID(added.getID()).build();
-			cluster.askUntilDone(follower, ClusterGrpc.getMemberPromoteMethod(), promotion);
-			cluster.ask(leader, ClusterGrpc.getMemberPromoteMethod(), promotion);
+			at(cluster, follower).askUntilDone(ClusterGrpc.getMemberPromoteMethod(), promotion);
+			at(cluster, leader).ask(ClusterGrpc.getMemberPromoteMethod(), promotion);
 			await("the vote").until(() -> !cluster.status(3).getIsLearner());
 			states(cluster, 3);
 			update(cluster, follower, added);
 			MemberRemoveRequest removal = MemberRemoveRequest.newBuilder().setID(added.getID()).build();
-			cluster.askUntilDone(follower, ClusterGrpc.getMemberRemoveMethod(), removal);
-			cluster.ask(leader, ClusterGrpc.getMemberRemoveMethod(), removal);
-			cluster.ask(leader, ClusterGrpc.getMemberPromoteMethod(), promotion);
+			at(cluster, follower).askUntilDone(ClusterGrpc.getMemberRemoveMethod(), removal);
+			at(cluster, leader).ask(ClusterGrpc.getMemberRemoveMethod(), removal);
+			at(cluster, leader).ask(ClusterGrpc.getMemberPromoteMethod(), promotion);
 			states(cluster, follower);
 		});
 	}
 
-	private static void states(RecordedCluster cluster, int member) {
-		cluster.ask(member, KVGrpc.getPutMethod(), PUT);
-		cluster.askAll(member,
-				List.of(Call.of(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
-						Call.of(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()),
-						Call.of(ClusterGrpc.getMemberListMethod(),
-								MemberListRequest.newBuilder().setLinearizable(true).build()),
-						Call.of(KVGrpc.getRangeMethod(), READ)));
-		cluster.health(member);
+	private void states(ProcessCluster<?> cluster, int member) {
+		at(cluster, member).ask(KVGrpc.getPutMethod(), PUT);
+		at(cluster, member)
+			.askAll(List.of(Call.of(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
+					Call.of(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()),
+					Call.of(ClusterGrpc.getMemberListMethod(),
+							MemberListRequest.newBuilder().setLinearizable(true).build()),
+					Call.of(KVGrpc.getRangeMethod(), READ)));
+		health(cluster, member);
 	}
 
 	private static MemberAddRequest addition(String url, boolean learner) {
@@ -125,12 +145,12 @@ class MembersCasesTests {
 	}
 
 	/** One after the other, since etcd drops changes of members during another one. */
-	private static void besideALearner(RecordedCluster cluster, int member, Member learner) {
+	private void besideALearner(ProcessCluster<?> cluster, int member, Member learner) {
 		for (Call call : List.of(
 				Call.of(ClusterGrpc.getMemberListMethod(),
 						MemberListRequest.newBuilder().setLinearizable(true).build()),
 				Call.of(ClusterGrpc.getMemberAddMethod(), addition("http://127.0.0.1:1", true)),
-				Call.of(ClusterGrpc.getMemberAddMethod(), addition(cluster.peerUrl(0), false)),
+				Call.of(ClusterGrpc.getMemberAddMethod(), addition(peerUrl(0), false)),
 				Call.of(ClusterGrpc.getMemberAddMethod(), addition("nonsense", false)),
 				Call.of(ClusterGrpc.getMemberPromoteMethod(),
 						MemberPromoteRequest.newBuilder().setID(learner.getID()).build()),
@@ -140,33 +160,32 @@ class MembersCasesTests {
 				Call.of(ClusterGrpc.getMemberRemoveMethod(), MemberRemoveRequest.newBuilder().setID(UNKNOWN).build()),
 				Call.of(MaintenanceGrpc.getMoveLeaderMethod(),
 						MoveLeaderRequest.newBuilder().setTargetID(learner.getID()).build()))) {
-			cluster.ask(member, call);
+			at(cluster, member).ask(call);
 		}
 	}
 
 	/** Sends what a learner refuses, and what it does not. */
-	private static void learner(RecordedCluster cluster, int learner) {
+	private void learner(ProcessCluster<?> cluster, int learner) {
 		await("the learner's data")
 			.until(() -> cluster.connection(learner).run(Call.of(KVGrpc.getRangeMethod(), SERIALIZABLE_READ)).isOk());
-		cluster.askAll(learner,
-				List.of(Call.of(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
-						Call.of(KVGrpc.getRangeMethod(), SERIALIZABLE_READ), Call.of(KVGrpc.getRangeMethod(), READ),
-						Call.of(KVGrpc.getPutMethod(), PUT),
-						Call.of(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()),
-						Call.of(LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(60).build()),
-						Call.of(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance()),
-						Call.of(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance())));
-		cluster.health(learner);
+		at(cluster, learner)
+			.askAll(List.of(Call.of(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
+					Call.of(KVGrpc.getRangeMethod(), SERIALIZABLE_READ), Call.of(KVGrpc.getRangeMethod(), READ),
+					Call.of(KVGrpc.getPutMethod(), PUT),
+					Call.of(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()),
+					Call.of(LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(60).build()),
+					Call.of(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance()),
+					Call.of(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance())));
+		health(cluster, learner);
 	}
 
-	private static void update(RecordedCluster cluster, int member, Member updated) {
+	private void update(ProcessCluster<?> cluster, int member, Member updated) {
 		String url = updated.getPeerURLs(0);
-		for (List<String> urls : List.of(List.of(url, "http://127.0.0.1:1"), List.of(url),
-				List.of(cluster.peerUrl(0)))) {
-			cluster.ask(member, ClusterGrpc.getMemberUpdateMethod(),
+		for (List<String> urls : List.of(List.of(url, "http://127.0.0.1:1"), List.of(url), List.of(peerUrl(0)))) {
+			at(cluster, member).ask(ClusterGrpc.getMemberUpdateMethod(),
 					MemberUpdateRequest.newBuilder().setID(updated.getID()).addAllPeerURLs(urls).build());
 		}
-		cluster.ask(member, ClusterGrpc.getMemberUpdateMethod(),
+		at(cluster, member).ask(ClusterGrpc.getMemberUpdateMethod(),
 				MemberUpdateRequest.newBuilder().setID(UNKNOWN).addPeerURLs(url).build());
 	}
 
@@ -174,18 +193,18 @@ class MembersCasesTests {
 	void leadershipIsMoved() {
 		compare((cluster) -> {
 			int leader = cluster.leader();
-			int follower = (leader + 1) % RecordedCluster.MEMBERS;
+			int follower = (leader + 1) % MEMBERS;
 			for (int member : List.of(follower, leader)) {
 				for (long target : List.of(UNKNOWN, 0L, cluster.id(leader))) {
-					cluster.ask(member, MaintenanceGrpc.getMoveLeaderMethod(),
+					at(cluster, member).ask(MaintenanceGrpc.getMoveLeaderMethod(),
 							MoveLeaderRequest.newBuilder().setTargetID(target).build());
 				}
 			}
 			MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(cluster.id(follower)).build();
-			cluster.ask(follower, MaintenanceGrpc.getMoveLeaderMethod(), move);
-			cluster.ask(leader, MaintenanceGrpc.getMoveLeaderMethod(), move);
+			at(cluster, follower).ask(MaintenanceGrpc.getMoveLeaderMethod(), move);
+			at(cluster, leader).ask(MaintenanceGrpc.getMoveLeaderMethod(), move);
 			assertThat(cluster.leader()).isEqualTo(follower);
-			cluster.ask(leader, MaintenanceGrpc.getMoveLeaderMethod(), move);
+			at(cluster, leader).ask(MaintenanceGrpc.getMoveLeaderMethod(), move);
 			states(cluster, leader);
 		});
 	}
@@ -194,19 +213,17 @@ class MembersCasesTests {
 	void lastMemberRefusesWhatNeedsAMajority() {
 		compare((cluster) -> {
 			int leader = cluster.leader();
-			int left = (leader + 1) % RecordedCluster.MEMBERS;
-			int other = (leader + 2) % RecordedCluster.MEMBERS;
+			int left = (leader + 1) % MEMBERS;
+			int other = (leader + 2) % MEMBERS;
 			long otherId = cluster.id(other);
 			long ownId = cluster.id(left);
-			cluster.ask(left, KVGrpc.getPutMethod(), PUT);
-			cluster.ask(left, LeaseGrpc.getLeaseGrantMethod(),
+			at(cluster, left).ask(KVGrpc.getPutMethod(), PUT);
+			at(cluster, left).ask(LeaseGrpc.getLeaseGrantMethod(),
 					LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(5_000).build());
-			cluster.kill(leader);
-			cluster.kill(other);
-			await("the loss of the leader").until(() -> cluster.status(left).getLeader() == 0);
-			cluster.askAll(left, changes(ownId, otherId));
-			cluster.askAll(left, requests());
-			cluster.health(left);
+			cluster.killAllBut(left);
+			at(cluster, left).askAll(changes(ownId, otherId));
+			at(cluster, left).askAll(requests());
+			health(cluster, left);
 			watches(cluster, left);
 		});
 	}
@@ -259,21 +276,20 @@ class MembersCasesTests {
 	}
 
 	/** Only calls with the header {@code hasleader} are refused. */
-	private static void watches(RecordedCluster cluster, int member) {
+	private void watches(ProcessCluster<?> cluster, int member) {
 		for (Call call : List.of(Call.of(KVGrpc.getRangeMethod(), SERIALIZABLE_READ),
 				Call.of(KVGrpc.getPutMethod(), PUT))) {
-			cluster.keep(call,
-					RawCall.run(cluster.connection(member), call, "hasleader", new byte[] { 't', 'r', 'u', 'e' }));
+			at(cluster, member).ask(call, "hasleader", new byte[] { 't', 'r', 'u', 'e' });
 		}
 		try (WatchConnection watch = new WatchConnection(cluster.connection(member).channel())) {
 			watch.create(WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(1).build());
 			assertThat(watch.await((response) -> response.getEventsCount() > 0, 1, Duration.ofMinutes(1))).isNotNull();
 			List<WatchResponse> responses = watch.take((any) -> true);
-			cluster.keep("watch", responses);
+			at(cluster, member).keep("watch", responses);
 		}
 	}
 
-	private static void compare(Consumer<RecordedCluster> scenario) {
+	private void compare(Consumer<ProcessCluster<?>> scenario) {
 		assumeThat(EtcdBinary.reference().isAtLeast(3, 7)).isTrue();
 		List<Answer> left = play(EtcdProcess::member, scenario);
 		List<Answer> right = play(Candidates::member, scenario);
@@ -289,11 +305,74 @@ class MembersCasesTests {
 		assertThat(right).hasSameSizeAs(left);
 	}
 
-	private static List<Answer> play(RecordedCluster.Kind kind, Consumer<RecordedCluster> scenario) {
-		try (RecordedCluster cluster = new RecordedCluster(kind)) {
+	/** Runs a scenario on three members, to which it can add a fourth. */
+	private List<Answer> play(Kind kind, Consumer<ProcessCluster<?>> scenario) {
+		this.answers.clear();
+		try (ProcessCluster<?> cluster = new ProcessCluster<>(MEMBERS + 1, (member) -> newMember(kind, member))) {
+			cluster.start(cluster.all().subList(0, MEMBERS));
+			awaitMembers(cluster, MEMBERS);
 			scenario.accept(cluster);
-			return cluster.answers();
+			return List.copyOf(this.answers);
 		}
+	}
+
+	private ServerUnderTest newMember(Kind kind, int member) {
+		String peers = IntStream.range(0, Math.max(MEMBERS, member + 1))
+			.mapToObj((each) -> "m" + each + "=" + peerUrl(each))
+			.collect(Collectors.joining(","));
+		return kind.member("m" + member, this.network + (member + 1), peers, member >= MEMBERS);
+	}
+
+	private String peerUrl(int member) {
+		return "http://" + this.network + (member + 1) + ":2380";
+	}
+
+	/** Waits for the client URLs and the version that the compared responses contain. */
+	private static void awaitMembers(ProcessCluster<?> cluster, int count) {
+		// A learner does not list members.
+		for (int member = 0; member < MEMBERS; member++) {
+			ClusterGrpc.ClusterBlockingStub stub = ClusterGrpc.newBlockingStub(cluster.connection(member).channel());
+			await("client URLs").ignoreException(StatusRuntimeException.class)
+				.until(() -> stub.memberList(MemberListRequest.getDefaultInstance())
+					.getMembersList()
+					.stream()
+					.filter((other) -> other.getClientURLsCount() > 0)
+					.count() == count);
+		}
+		IntStream.range(0, count).forEach((member) -> StorageVersions.await(cluster.connection(member), "3.7.0"));
+	}
+
+	private Recorder at(ProcessCluster<?> cluster, int member) {
+		return new Recorder(cluster.connection(member), this.answers);
+	}
+
+	/**
+	 * Keeps the status and the content of the pages about the health of a member. The
+	 * checks are in no order, since etcd walks a hash map. The explanation that only this
+	 * server adds is left out.
+	 */
+	private void health(ProcessCluster<?> cluster, int member) {
+		for (String path : List.of("/health", "/health?serializable=true", "/livez?verbose", "/readyz?verbose",
+				"/readyz")) {
+			HttpRequest request = HttpRequest
+				.newBuilder(URI.create("http://127.0.0.1:" + cluster.member(member).port() + path))
+				.build();
+			HttpResponse<String> response = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+			String body = response.body()
+				.replaceAll("\\[-]server failed: .*\n", "")
+				.lines()
+				.sorted()
+				.collect(Collectors.joining("\n"));
+			at(cluster, member).keep(path, List.of(StringValue.of(response.statusCode() + " " + body)));
+		}
+	}
+
+	/** Creates the members of a cluster. */
+	@FunctionalInterface
+	interface Kind {
+
+		ServerUnderTest member(String name, String host, String initialCluster, boolean joining);
+
 	}
 
 }

@@ -3,6 +3,7 @@ package dev.kvserver.conformance.cases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 import com.google.protobuf.ByteString;
@@ -17,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.testing.Waiting;
 import io.grpc.MethodDescriptor;
 
 /** A server in a case, which records the responses for the comparison. */
@@ -26,11 +28,17 @@ final class Recorder implements AutoCloseable {
 
 	private final Connection connection;
 
-	private final List<Answer> answers = new ArrayList<>();
+	private final List<Answer> answers;
 
 	private final List<WatchConnection> watches = new ArrayList<>();
 
 	Recorder(Connection connection) {
+		this(connection, new ArrayList<>());
+	}
+
+	/** Records into a list that the members of a cluster share. */
+	Recorder(Connection connection, List<Answer> answers) {
+		this.answers = answers;
 		this.connection = connection;
 	}
 
@@ -44,6 +52,23 @@ final class Recorder implements AutoCloseable {
 		Outcome outcome = this.connection.run(call);
 		this.answers.add(new Answer(call, outcome));
 		return outcome;
+	}
+
+	/** Repeats a request until it succeeds, and records that response. */
+	<T extends Message> Message askUntilDone(MethodDescriptor<T, ?> method, T request) {
+		Call call = Call.of(method, request);
+		Outcome outcome = Waiting.await(method.getFullMethodName())
+			.until(() -> this.connection.run(call), Outcome::isOk);
+		this.answers.add(new Answer(call, outcome));
+		return outcome.message();
+	}
+
+	/** Sends requests at once, and records the responses. */
+	void askAll(List<Call> calls) {
+		List<CompletableFuture<Outcome>> outcomes = calls.stream().map(this.connection::start).toList();
+		for (int i = 0; i < calls.size(); i++) {
+			this.answers.add(new Answer(calls.get(i), Connection.join(outcomes.get(i))));
+		}
 	}
 
 	/** Sends a header with any bytes, and records the status. */

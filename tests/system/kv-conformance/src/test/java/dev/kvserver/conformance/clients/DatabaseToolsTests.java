@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.conformance.cluster.DatabaseCluster;
+import dev.kvserver.conformance.cluster.ProcessCluster;
+import dev.kvserver.conformance.cluster.ProxiedPostgres;
 import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.CommandProcess;
@@ -49,7 +50,9 @@ class DatabaseToolsTests {
 
 	private final SnapshotTools tools = SnapshotTools.newest();
 
-	private final DatabaseCluster cluster = new DatabaseCluster(2, 0);
+	private final ProxiedPostgres database = new ProxiedPostgres(0);
+
+	private final ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(2, this.database::newInstance);
 
 	private final String a = this.cluster.member(0).name();
 
@@ -57,12 +60,13 @@ class DatabaseToolsTests {
 
 	@BeforeAll
 	void start() {
-		this.cluster.start(this.cluster.all());
+		this.cluster.startAll();
 	}
 
 	@AfterAll
 	void stop() {
 		this.cluster.close();
+		this.database.close();
 	}
 
 	@Test
@@ -141,8 +145,8 @@ class DatabaseToolsTests {
 			this.tools.save(etcd.port(), theirs);
 		}
 		for (Path snapshot : List.of(ours, theirs)) {
-			Postgres postgres = this.cluster.postgres();
-			List<String> flags = new ArrayList<>(DatabaseCluster.flags(postgres.url(postgres.createDatabase())));
+			Postgres postgres = this.database.postgres();
+			List<String> flags = new ArrayList<>(ProxiedPostgres.flags(postgres.url(postgres.createDatabase())));
 			flags.add("--restore-from=" + snapshot);
 			try (CommandProcess restored = new CommandProcess(Ports.reserveNetwork() + 1, flags)) {
 				restored.start();
@@ -185,7 +189,7 @@ class DatabaseToolsTests {
 					exec "$0/bin/etcd" "$@"
 					""", copy.toString(), driver.toString(), "--listen-client-urls=" + url,
 					"--advertise-client-urls=" + url, "--log-level=debug"));
-			command.addAll(DatabaseCluster.flags(mariaDb.url(mariaDb.createDatabase())));
+			command.addAll(ProxiedPostgres.flags(mariaDb.url(mariaDb.createDatabase())));
 			try (CommandLine.Running instance = CommandLine.start(command)) {
 				assertThat(instance.readUntil((line) -> line.contains(READY)))
 					.noneMatch((line) -> line.contains(DatabaseServer.PASSWORD));

@@ -24,6 +24,7 @@ import dev.kvserver.backup.s3.S3Location;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvMirror;
 import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.conformance.cluster.ProcessCluster;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.S3Process;
@@ -49,8 +50,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @ValueSource(strings = { "minio", "weed" })
 @SuppressWarnings("NullAway.Init")
 class S3BackupTests {
-
-	private static final String READY = "ready to serve client requests";
 
 	private static S3Process s3;
 
@@ -135,7 +134,17 @@ class S3BackupTests {
 	void threeErasedMembersReturnAndTheirWatchersEndWithTheRightContent() throws IOException {
 		Path key = Files.writeString(this.directory.resolve("key"), "A".repeat(43) + "=\n");
 		List<String> flags = List.of("--backup-location=" + s3.location("backups/cluster"), "--backup-key-file=" + key);
-		List<String> endpoints = startCluster(flags);
+		try (ProcessCluster<CommandProcess> cluster = ProcessCluster.ofCommand(3,
+				concat(flags, "--autopilot", "--backup-restore=if-empty", "--backup-interval=1s"))) {
+			cluster.startAll();
+			awaitArchived(1);
+			eraseAndRestore(cluster, flags);
+		}
+	}
+
+	private void eraseAndRestore(ProcessCluster<CommandProcess> cluster, List<String> flags) {
+		List<String> endpoints = cluster.endpoints();
+		List<CommandProcess> erased = cluster.all().stream().map(cluster::member).toList();
 		try (GrpcKvStore store = GrpcKvStore.builder(endpoints).requestTimeout(Duration.ofMinutes(1)).build();
 				KvClient client = KvClient.builder(store).build();
 				KvMirror cache = KvMirror.open(client, "k/");
@@ -148,10 +157,10 @@ class S3BackupTests {
 			client.delete("k/b");
 			long lost = client.put("k/a", "lost");
 			awaitContent(cache, watcher, "k/a:lost k/lost:1");
-			this.members.forEach(CommandProcess::lose);
-			this.members.forEach(CommandProcess::start);
+			erased.forEach(CommandProcess::lose);
+			erased.forEach(CommandProcess::start);
 			s3.resume();
-			this.members.forEach((member) -> member.awaitLog(READY));
+			erased.forEach(CommandProcess::awaitListening);
 			awaitContent(cache, watcher, "k/a:1 k/b:1");
 			assertThat(client.put("k/c", "1")).isGreaterThan(lost);
 			awaitContent(cache, watcher, "k/a:1 k/b:1 k/c:1");
@@ -187,20 +196,6 @@ class S3BackupTests {
 		}
 		run(List.of("zstd", "--decompress", this.directory.resolve("snapshot.db.zst").toString()));
 		restoreWithEtcdutl(this.directory.resolve("snapshot.db"));
-	}
-
-	private List<String> startCluster(List<String> flags) {
-		String network = Ports.reserveNetwork();
-		List<String> hosts = List.of(network + 1, network + 2, network + 3);
-		String cluster = hosts.stream()
-			.map((host) -> host + "=http://" + host + ":2380")
-			.collect(Collectors.joining(","));
-		hosts.forEach((host) -> this.members.add(new CommandProcess(host, concat(flags, "--autopilot",
-				"--initial-cluster=" + cluster, "--backup-restore=if-empty", "--backup-interval=1s"))));
-		this.members.forEach(CommandProcess::start);
-		this.members.forEach((member) -> member.awaitLog(READY));
-		awaitArchived(1);
-		return this.members.stream().map(CommandProcess::name).toList();
 	}
 
 	private static void awaitArchived(long revision) {

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.conformance.cluster.ProcessCluster;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.testing.Ports;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,29 +49,21 @@ class WholeRevisionTests {
 
 	private static final ByteSequence PREFIX = ByteSequence.from("a", UTF_8);
 
-	private final String network = Ports.reserveNetwork();
+	private final ProcessCluster<CommandProcess> cluster = ProcessCluster.ofCommand(2,
+			List.of("--autopilot", "--cluster-size=1"));
 
-	private final CommandProcess member = replica(1);
+	private final CommandProcess member = this.cluster.member(0).withHeap("256m");
 
-	private final CommandProcess forwarder = replica(2);
+	private final CommandProcess forwarder = this.cluster.member(1).withHeap("256m");
 
 	private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
 	private long revision;
 
-	private CommandProcess replica(int number) {
-		String cluster = "--initial-cluster=%1$s1=http://%1$s1:2380,%1$s2=http://%1$s2:2380".formatted(this.network);
-		return new CommandProcess(this.network + number, List.of("--autopilot", "--cluster-size=1", cluster))
-			.withHeap("256m");
-	}
-
 	@BeforeAll
 	@Timeout(300)
 	void putAndDelete() throws Exception {
-		this.member.start();
-		this.forwarder.start();
-		this.member.awaitLog("ready to serve client requests");
-		this.forwarder.awaitLog("ready to serve client requests");
+		this.cluster.startAll();
 		try (Client client = Client.builder().endpoints("http://" + this.member.name()).build()) {
 			for (int i = 0; i < KEYS; i++) {
 				client.getKVClient()
@@ -88,8 +80,7 @@ class WholeRevisionTests {
 
 	@AfterAll
 	void stop() {
-		this.forwarder.close();
-		this.member.close();
+		this.cluster.close();
 	}
 
 	@ParameterizedTest
@@ -98,7 +89,7 @@ class WholeRevisionTests {
 		BlockingQueue<Integer> counts = new LinkedBlockingQueue<>();
 		BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
 		WatchOption option = WatchOption.builder().isPrefix(true).withPrevKV(true).withRevision(this.revision).build();
-		try (BreakingProxy proxy = new BreakingProxy(this.network + replica, 2379, 9_000_000);
+		try (BreakingProxy proxy = new BreakingProxy(this.cluster.member(replica - 1).host(), 2379, 9_000_000);
 				Client client = Client.builder().endpoints(proxy.url()).maxInboundMessageSize(1 << 30).build()) {
 			client.getWatchClient()
 				.watch(PREFIX, option, (response) -> counts.add(response.getEvents().size()), errors::add);

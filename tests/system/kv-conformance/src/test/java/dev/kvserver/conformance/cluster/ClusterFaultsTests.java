@@ -90,7 +90,8 @@ class ClusterFaultsTests {
 
 	private void verify(int members, Dice dice, List<Fault> faults) throws IOException {
 		LOGGER.info("{} members with -Dkv.seed={} suffer {}", members, SEED, faults);
-		try (ProcessCluster cluster = new ProcessCluster(members)) {
+		try (PeerNetwork network = PeerNetwork.open(members);
+				ProcessCluster<MemberProcess> cluster = new ProcessCluster<>(members, network::newMember)) {
 			if (faults.contains(Fault.CLOCK_JUMP)) {
 				cluster.all().forEach((member) -> cluster.member(member).moveClock(Duration.ofHours(member)));
 			}
@@ -98,7 +99,7 @@ class ClusterFaultsTests {
 				cluster.all().forEach((member) -> cluster.member(member).allowHungDisk());
 			}
 			FaultRounds rounds = new FaultRounds(cluster, dice);
-			rounds.verify(faults, (fault) -> inject(fault, cluster, dice, rounds), this.directory);
+			rounds.verify(faults, (fault) -> inject(fault, cluster, network, dice, rounds), this.directory);
 			if (faults.contains(Fault.CLOCK_JUMP)) {
 				// The library only deletes its shared memory then.
 				cluster.all().forEach((member) -> cluster.member(member).terminate());
@@ -106,22 +107,23 @@ class ClusterFaultsTests {
 		}
 	}
 
-	private static void inject(Fault fault, ProcessCluster cluster, Dice dice, FaultRounds rounds) {
+	private static void inject(Fault fault, ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice,
+			FaultRounds rounds) {
 		CompletableFuture<Void> second = CompletableFuture.completedFuture(null);
 		if (!Fault.OF_NETWORK.contains(fault) && dice.chance(50)) {
 			Dice choices = new Dice(dice.below(1 << 30));
-			second = ServerGroup.inBackground(() -> disturbNetwork(cluster, choices));
+			second = ProcessCluster.inBackground(() -> disturbNetwork(cluster, network, choices));
 		}
 		// The second fault may leave no majority, but it ends by itself.
-		fault.run(cluster, dice, rounds::meanwhile);
+		fault.run(cluster, network, dice, rounds::meanwhile);
 		second.join();
 	}
 
-	private static void disturbNetwork(ProcessCluster cluster, Dice choices) {
+	private static void disturbNetwork(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice choices) {
 		Waiting.pause(Duration.ofMillis(choices.below(SECOND_FAULT_DELAY_MILLIS)));
 		Fault fault = choices.pick(Fault.OF_NETWORK);
 		LOGGER.info("{} meanwhile", fault);
-		fault.run(cluster, choices, () -> FaultRounds.pause(choices));
+		fault.run(cluster, network, choices, () -> FaultRounds.pause(choices));
 	}
 
 }

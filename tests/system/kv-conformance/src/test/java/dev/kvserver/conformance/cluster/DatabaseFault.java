@@ -1,5 +1,6 @@
 package dev.kvserver.conformance.cluster;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,8 +10,16 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
+import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.history.Dice;
+import dev.kvserver.conformance.process.CommandProcess;
+import dev.kvserver.proto.databasepb.Batch;
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.MemberListRequest;
+import dev.kvserver.proto.etcdserverpb.MemberListResponse;
 import dev.kvserver.testing.Waiting;
+import io.grpc.StatusRuntimeException;
 
 import static dev.kvserver.testing.Waiting.await;
 
@@ -21,11 +30,12 @@ public enum DatabaseFault {
 	KILL_OF_ONE {
 
 		@Override
-		public void run(DatabaseCluster cluster, Dice dice, Consumer<List<Integer>> meanwhile) {
+		public void run(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
+				Consumer<List<Integer>> meanwhile) {
 			int killed = cluster.mostlyLeader(dice);
 			cluster.member(killed).kill();
 			meanwhile.accept(cluster.others(killed));
-			cluster.start(List.of(killed));
+			cluster.launch(List.of(killed));
 		}
 
 	},
@@ -34,9 +44,10 @@ public enum DatabaseFault {
 	KILL_OF_ALL {
 
 		@Override
-		public void run(DatabaseCluster cluster, Dice dice, Consumer<List<Integer>> meanwhile) {
+		public void run(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
+				Consumer<List<Integer>> meanwhile) {
 			cluster.all().forEach((instance) -> cluster.member(instance).kill());
-			cluster.start(cluster.all());
+			cluster.launch(cluster.all());
 			meanwhile.accept(cluster.all());
 		}
 
@@ -46,8 +57,9 @@ public enum DatabaseFault {
 	PAUSE_IN_APPEND {
 
 		@Override
-		public void run(DatabaseCluster cluster, Dice dice, Consumer<List<Integer>> meanwhile) {
-			pauseInAppend(cluster, dice, (paused) -> meanwhile.accept(cluster.others(paused)));
+		public void run(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
+				Consumer<List<Integer>> meanwhile) {
+			pauseInAppend(cluster, database, dice, (paused) -> meanwhile.accept(cluster.others(paused)));
 		}
 
 	},
@@ -58,12 +70,13 @@ public enum DatabaseFault {
 	CUT_AFTER_COMMIT {
 
 		@Override
-		public void run(DatabaseCluster cluster, Dice dice, Consumer<List<Integer>> meanwhile) {
+		public void run(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
+				Consumer<List<Integer>> meanwhile) {
 			List<CompletableFuture<Void>> cuts = cluster.all()
 				.stream()
-				.map((instance) -> ServerGroup.inBackground(() -> {
+				.map((instance) -> ProcessCluster.inBackground(() -> {
 					for (int i = 0; i < CUTS; i++) {
-						await("a cut").until(cluster.proxy(instance).cutAfter(cluster.signature(instance))::isDone);
+						await("a cut").until(database.proxy(instance).cutAfter(signature(cluster, instance))::isDone);
 					}
 				}))
 				.toList();
@@ -77,10 +90,11 @@ public enum DatabaseFault {
 	CRASH_OF_DATABASE {
 
 		@Override
-		public void run(DatabaseCluster cluster, Dice dice, Consumer<List<Integer>> meanwhile) {
-			cluster.postgres().crash();
+		public void run(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
+				Consumer<List<Integer>> meanwhile) {
+			database.postgres().crash();
 			Waiting.pause(Duration.ofMillis(dice.below(OUTAGE_MILLIS_MAX)));
-			cluster.postgres().start();
+			database.postgres().start();
 			cluster.awaitReads();
 			meanwhile.accept(cluster.all());
 		}
@@ -94,11 +108,12 @@ public enum DatabaseFault {
 	LATE_APPEND {
 
 		@Override
-		public void run(DatabaseCluster cluster, Dice dice, Consumer<List<Integer>> meanwhile) {
-			int frozen = freezeInAppend(cluster, dice);
+		public void run(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
+				Consumer<List<Integer>> meanwhile) {
+			int frozen = freezeInAppend(cluster, database, dice);
 			meanwhile.accept(cluster.others(frozen));
-			cluster.awaitRemoval(frozen);
-			cluster.proxy(frozen).thaw();
+			awaitRemoval(cluster, frozen);
+			database.proxy(frozen).thaw();
 		}
 
 	},
@@ -107,10 +122,11 @@ public enum DatabaseFault {
 	PAUSE_BEYOND_THE_LOG {
 
 		@Override
-		public void run(DatabaseCluster cluster, Dice dice, Consumer<List<Integer>> meanwhile) {
-			pauseInAppend(cluster, dice, (paused) -> {
+		public void run(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
+				Consumer<List<Integer>> meanwhile) {
+			pauseInAppend(cluster, database, dice, (paused) -> {
 				meanwhile.accept(cluster.others(paused));
-				cluster.replaceLog(cluster.others(paused).get(0));
+				database.replaceLog(cluster, cluster.others(paused).get(0));
 			});
 		}
 
@@ -137,11 +153,13 @@ public enum DatabaseFault {
 	/**
 	 * Runs the fault from the beginning to the end. Blocks.
 	 * @param cluster the instances, which serve
+	 * @param database their database
 	 * @param dice the random choices
 	 * @param meanwhile receives the instances that must serve while the fault lasts, or
 	 * after it if none can; it blocks
 	 */
-	public abstract void run(DatabaseCluster cluster, Dice dice, Consumer<List<Integer>> meanwhile);
+	public abstract void run(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
+			Consumer<List<Integer>> meanwhile);
 
 	/** Returns for each cluster how many of its three instances use PgBouncer. */
 	public static IntStream pooledInstances() {
@@ -158,19 +176,43 @@ public enum DatabaseFault {
 		return faults;
 	}
 
-	private static int freezeInAppend(DatabaseCluster cluster, Dice dice) {
+	private static int freezeInAppend(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice) {
 		int instance = cluster.mostlyLeader(dice);
 		int held = dice.chance(50) ? SYNC_BYTES : 1 + dice.below(APPEND_BYTES);
-		await("an append").until(cluster.proxy(instance).freezeWithin(cluster.signature(instance), held)::isDone);
+		await("an append").until(database.proxy(instance).freezeWithin(signature(cluster, instance), held)::isDone);
 		return instance;
 	}
 
-	private static void pauseInAppend(DatabaseCluster cluster, Dice dice, IntConsumer meanwhile) {
-		int paused = freezeInAppend(cluster, dice);
+	private static void pauseInAppend(ProcessCluster<CommandProcess> cluster, ProxiedPostgres database, Dice dice,
+			IntConsumer meanwhile) {
+		int paused = freezeInAppend(cluster, database, dice);
 		cluster.member(paused).suspend();
 		meanwhile.accept(paused);
 		cluster.member(paused).resume();
-		cluster.proxy(paused).thaw();
+		database.proxy(paused).thaw();
+	}
+
+	/** Blocks until the other instances have removed one from their list. */
+	private static void awaitRemoval(ProcessCluster<?> cluster, int silent) {
+		Call list = Call.of(ClusterGrpc.getMemberListMethod(),
+				MemberListRequest.newBuilder().setLinearizable(true).build());
+		await("the removal of instance " + silent).until(() -> cluster.connection(cluster.others(silent).get(0))
+			.run(list)
+			.messages()
+			.stream()
+			.flatMap((response) -> ((MemberListResponse) response).getMembersList().stream())
+			.map(Member::getName)
+			.toList(), (names) -> !names.isEmpty() && !names.contains(cluster.member(silent).host()));
+	}
+
+	/**
+	 * Returns a text that each append of an instance has, and no other statement: its
+	 * member id, as it is in a row. The SQL of a prepared statement is only sent once.
+	 */
+	private static String signature(ProcessCluster<?> cluster, int instance) {
+		long id = await("the id of instance " + instance).ignoreException(StatusRuntimeException.class)
+			.until(() -> cluster.id(instance), (any) -> true);
+		return Batch.newBuilder().setWriter(id).build().toByteString().toString(StandardCharsets.ISO_8859_1);
 	}
 
 }

@@ -10,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.conformance.history.Dice;
+import dev.kvserver.conformance.process.CommandProcess;
 
 /**
  * The load and the checks of {@link ClusterFaultsTests} on three processes of the command
@@ -27,10 +28,11 @@ class DatabaseFaultsTests {
 		long seed = Long.getLong("kv.seed", System.nanoTime());
 		LOGGER.info("Seed {} (-Dkv.seed={})", seed, seed);
 		Dice dice = new Dice(seed);
-		try (DatabaseCluster cluster = new DatabaseCluster(3, pooled)) {
+		try (ProxiedPostgres database = new ProxiedPostgres(pooled);
+				ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(3, database::newInstance)) {
 			FaultRounds rounds = new FaultRounds(cluster, dice);
 			rounds.verify(DatabaseFault.shuffled(dice),
-					(fault) -> fault.run(cluster, dice, (serving) -> rounds.meanwhile()), directory);
+					(fault) -> fault.run(cluster, database, dice, (serving) -> rounds.meanwhile()), directory);
 		}
 	}
 

@@ -38,7 +38,6 @@ import dev.kvserver.spring.cache.KvCacheManager;
 import dev.kvserver.spring.cache.KvCacheProperties;
 import dev.kvserver.spring.session.PlainSessions;
 import dev.kvserver.testing.Waiting;
-
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -103,7 +102,7 @@ final class FailoverLoad implements AutoCloseable {
 		clients.forEach((client) -> this.caches.add(new KvCacheManager(client, shared)));
 		for (int i = 0; i < THREADS; i++) {
 			int thread = i;
-			this.threads.add(ServerGroup.inBackground(() -> run(thread)));
+			this.threads.add(ProcessCluster.inBackground(() -> run(thread)));
 		}
 	}
 

@@ -8,6 +8,8 @@ import java.util.function.BiConsumer;
 import dev.kvserver.conformance.cluster.Replacement.Step;
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.conformance.process.HungDisk;
+import dev.kvserver.conformance.process.MemberProcess;
+import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -19,10 +21,10 @@ enum Fault {
 	PARTITION_OF_LEADER {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			cluster.network().separate(cluster.group(cluster.leader(), cluster.majority() - 1, dice));
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
+			network.separate(cluster.group(cluster.anyLeader(), cluster.majority() - 1, dice));
 			meanwhile.run();
-			cluster.network().heal();
+			network.heal();
 		}
 
 	},
@@ -31,10 +33,10 @@ enum Fault {
 	PARTITION_OF_FOLLOWER {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			cluster.network().isolate(dice.pick(cluster.others(cluster.leader())));
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
+			network.isolate(dice.pick(cluster.others(cluster.anyLeader())));
 			meanwhile.run();
-			cluster.network().heal();
+			network.heal();
 		}
 
 	},
@@ -45,13 +47,13 @@ enum Fault {
 	ONE_WAY_PARTITION {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			int leader = cluster.leader();
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
+			int leader = cluster.anyLeader();
 			int follower = dice.pick(cluster.others(leader));
 			boolean fromLeader = dice.chance(50);
-			cluster.network().cut(fromLeader ? leader : follower, fromLeader ? follower : leader);
+			network.cut(fromLeader ? leader : follower, fromLeader ? follower : leader);
 			meanwhile.run();
-			cluster.network().heal();
+			network.heal();
 		}
 
 	},
@@ -60,10 +62,10 @@ enum Fault {
 	ONE_WAY_ISOLATION {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			inOneDirection(cluster, dice, cluster.network()::cut);
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
+			inOneDirection(cluster, dice, network::cut);
 			meanwhile.run();
-			cluster.network().heal();
+			network.heal();
 		}
 
 	},
@@ -72,10 +74,10 @@ enum Fault {
 	REFUSED_CONNECTIONS {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			inOneDirection(cluster, dice, cluster.network()::refuse);
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
+			inOneDirection(cluster, dice, network::refuse);
 			meanwhile.run();
-			cluster.network().heal();
+			network.heal();
 		}
 
 	},
@@ -84,13 +86,13 @@ enum Fault {
 	BRIDGE_PARTITION {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			int member = dice.pick(cluster.all());
 			int other = dice.pick(cluster.others(member));
-			cluster.network().cut(member, other);
-			cluster.network().cut(other, member);
+			network.cut(member, other);
+			network.cut(other, member);
 			meanwhile.run();
-			cluster.network().heal();
+			network.heal();
 		}
 
 	},
@@ -99,10 +101,10 @@ enum Fault {
 	SLOW_NETWORK {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			cluster.network().delay(Duration.ofMillis(dice.between(5, 150)));
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
+			network.delay(Duration.ofMillis(dice.between(5, 150)));
 			meanwhile.run();
-			cluster.network().heal();
+			network.heal();
 		}
 
 	},
@@ -113,13 +115,13 @@ enum Fault {
 	KILL {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			List<Integer> killed = cluster.group(cluster.mostlyLeader(dice), 1 + dice.pick(cluster.all()), dice);
 			killed.forEach((member) -> cluster.member(member).kill());
 			int late = Math.min(killed.size(), cluster.majority() - 1);
-			cluster.start(killed.subList(late, killed.size()));
+			cluster.launch(killed.subList(late, killed.size()));
 			meanwhile.run();
-			cluster.start(killed.subList(0, late));
+			cluster.launch(killed.subList(0, late));
 		}
 
 	},
@@ -128,11 +130,11 @@ enum Fault {
 	RESTART {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			int member = dice.pick(cluster.all());
 			cluster.member(member).terminate();
 			meanwhile.run();
-			cluster.start(List.of(member));
+			cluster.launch(List.of(member));
 		}
 
 	},
@@ -141,7 +143,7 @@ enum Fault {
 	SUSPENSION {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			int member = cluster.mostlyLeader(dice);
 			cluster.member(member).suspend();
 			meanwhile.run();
@@ -154,7 +156,7 @@ enum Fault {
 	CLOCK_JUMP {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			int member = dice.pick(cluster.all());
 			cluster.member(member).moveClock(Duration.ofMinutes(dice.between(-60, 60)));
 			meanwhile.run();
@@ -166,7 +168,7 @@ enum Fault {
 	FULL_DISK {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			int member = dice.pick(cluster.all());
 			cluster.member(member).fillDisk(true);
 			meanwhile.run();
@@ -179,7 +181,7 @@ enum Fault {
 	HUNG_DISK {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			int member = cluster.mostlyLeader(dice);
 			try (HungDisk disk = cluster.member(member).hangDisk()) {
 				disk.awaitSync();
@@ -196,8 +198,8 @@ enum Fault {
 	LOST_FILES {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			new FileLoss(cluster, dice).run(meanwhile);
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
+			new FileLoss(cluster, network, dice).run(meanwhile);
 		}
 
 	},
@@ -206,7 +208,7 @@ enum Fault {
 	REPLACEMENT {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			new Replacement(cluster, dice, dice.pick(cluster.all())).run(false);
 		}
 
@@ -216,7 +218,7 @@ enum Fault {
 	PROMOTION {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			new Replacement(cluster, dice, dice.pick(cluster.all())).run(true);
 		}
 
@@ -226,12 +228,12 @@ enum Fault {
 	KILL_DURING_CHANGE {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
 			int killed = cluster.mostlyLeader(dice);
 			Step disturbed = dice.pick(List.of(Step.values()));
 			boolean learner = disturbed == Step.PROMOTION || dice.chance(50);
 			new Replacement(cluster, dice, dice.pick(cluster.others(killed))).run(learner, (step, change) -> {
-				CompletableFuture<Void> changed = ServerGroup.inBackground(change);
+				CompletableFuture<Void> changed = ProcessCluster.inBackground(change);
 				if (step == disturbed) {
 					if (dice.chance(50)) {
 						changed.join();
@@ -245,7 +247,7 @@ enum Fault {
 					if (hasMajority) {
 						meanwhile.run();
 					}
-					cluster.start(List.of(killed));
+					cluster.launch(List.of(killed));
 				}
 				changed.join();
 			});
@@ -257,9 +259,11 @@ enum Fault {
 	MOVE_OF_LEADER {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
-			int leader = cluster.leader();
-			cluster.moveLeader(leader, dice.pick(cluster.others(leader)));
+		void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile) {
+			int leader = cluster.anyLeader();
+			int target = dice.pick(cluster.others(leader));
+			cluster.succeeds(leader, (channel) -> ProcessCluster.maintenance(channel)
+				.moveLeader(MoveLeaderRequest.newBuilder().setTargetID(cluster.id(target)).build()));
 			meanwhile.run();
 		}
 
@@ -282,14 +286,16 @@ enum Fault {
 	/**
 	 * Runs the fault from the beginning to the end. Blocks.
 	 * @param cluster the cluster
+	 * @param network the network between its members
 	 * @param dice the random choices
 	 * @param meanwhile is run while the fault lasts, if a majority is connected and has
 	 * intact data and working disks; it blocks
 	 */
-	abstract void run(ProcessCluster cluster, Dice dice, Runnable meanwhile);
+	abstract void run(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice, Runnable meanwhile);
 
 	/** Disturbs all paths from a member, or all paths to it. */
-	private static void inOneDirection(ProcessCluster cluster, Dice dice, BiConsumer<Integer, Integer> path) {
+	private static void inOneDirection(ProcessCluster<MemberProcess> cluster, Dice dice,
+			BiConsumer<Integer, Integer> path) {
 		int member = cluster.mostlyLeader(dice);
 		boolean outgoing = dice.chance(50);
 		cluster.others(member).forEach((other) -> path.accept(outgoing ? member : other, outgoing ? other : member));

@@ -49,7 +49,7 @@ final class FaultRounds {
 
 	private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-	private final ServerGroup cluster;
+	private final ProcessCluster<?> cluster;
 
 	private final Dice dice;
 
@@ -70,7 +70,7 @@ final class FaultRounds {
 	 * @param cluster the cluster, which is not started
 	 * @param dice the random choices
 	 */
-	FaultRounds(ServerGroup cluster, Dice dice) {
+	FaultRounds(ProcessCluster<?> cluster, Dice dice) {
 		this.cluster = cluster;
 		this.dice = dice;
 		this.primitives = new PrimitiveLoad(this.cluster, new Dice(dice.below(1 << 30)), () -> this.over);
@@ -99,8 +99,7 @@ final class FaultRounds {
 
 	/** Verifies everything but the linearizability of the keys. */
 	private <F> RecordedHistory run(List<F> faults, Consumer<F> injection) {
-		this.cluster.start(this.cluster.all());
-		this.cluster.awaitReads();
+		this.cluster.startAll();
 		LoadClient first = client();
 		first.read(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key0")).build());
 		for (int member : this.cluster.all()) {
@@ -166,7 +165,7 @@ final class FaultRounds {
 		while (!this.over) {
 			try {
 				this.cluster.revisions()
-					.check(() -> ServerGroup.kv(this.cluster.connection(member).channel()).range(read),
+					.check(() -> ProcessCluster.kv(this.cluster.connection(member).channel()).range(read),
 							RangeResponse::getHeader);
 			}
 			catch (StatusRuntimeException ex) {

@@ -27,7 +27,9 @@ final class FileLoss {
 	/** Enough for an election that must not succeed, and for a write after it. */
 	private static final Duration TEMPTATION = Duration.ofSeconds(2);
 
-	private final ProcessCluster cluster;
+	private final ProcessCluster<MemberProcess> cluster;
+
+	private final PeerNetwork network;
 
 	private final Dice dice;
 
@@ -39,7 +41,8 @@ final class FileLoss {
 
 	private final Path older;
 
-	FileLoss(ProcessCluster cluster, Dice dice) {
+	FileLoss(ProcessCluster<MemberProcess> cluster, PeerNetwork network, Dice dice) {
+		this.network = network;
 		this.cluster = cluster;
 		this.dice = dice;
 		this.damaged = dice.pick(cluster.all());
@@ -55,21 +58,31 @@ final class FileLoss {
 			this.process.kill();
 			copy(this.data, this.older);
 			this.cluster.start(List.of(this.damaged));
-			this.cluster.awaitReads();
 		}
 		List<Integer> witnesses = this.cluster.group(this.damaged, this.cluster.majority(), this.dice);
-		this.cluster.network().separate(witnesses);
+		this.network.separate(witnesses);
 		meanwhile.run();
 		witnesses.forEach((member) -> this.cluster.member(member).kill());
-		this.cluster.network().heal();
+		this.network.heal();
 		damage(damage);
-		if (this.cluster.tryStart(this.damaged)) {
+		if (tryStart()) {
 			Waiting.pause(TEMPTATION);
 		}
-		this.cluster.start(witnesses.subList(1, witnesses.size()));
+		this.cluster.launch(witnesses.subList(1, witnesses.size()));
 		meanwhile.run();
 		this.process.kill();
 		new Replacement(this.cluster, this.dice, this.damaged).run(false);
+	}
+
+	/** Returns whether the damaged member listens. */
+	private boolean tryStart() {
+		try {
+			this.cluster.launch(this.damaged);
+			return true;
+		}
+		catch (AssertionError ex) {
+			return false;
+		}
 	}
 
 	private void damage(Damage damage) {

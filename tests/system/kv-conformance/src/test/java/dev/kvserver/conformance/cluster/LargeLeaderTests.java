@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.grpc.Connection;
+import dev.kvserver.conformance.process.MemberProcess;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -49,8 +50,8 @@ class LargeLeaderTests {
 
 	@Test
 	void concurrentCallsNeverFillTheHeap() {
-		try (ProcessCluster cluster = new ProcessCluster(3)) {
-			cluster.start(cluster.all());
+		try (ProcessCluster<MemberProcess> cluster = ProcessCluster.ofMembers(3)) {
+			cluster.startAll();
 			await("a put").until(() -> cluster.connection(0).run(Call.of(KVGrpc.getPutMethod(), LEADER)).isOk());
 			for (var method : List.of(ElectionGrpc.getLeaderMethod(), ElectionGrpc.getObserveMethod())) {
 				// On a busy machine, the calls can time out before there is a leader
@@ -64,7 +65,8 @@ class LargeLeaderTests {
 	 * Lets the calls wait for the other members, so that all of them read at once.
 	 * @return whether any call got a response
 	 */
-	private static boolean callAtOnce(ProcessCluster cluster, MethodDescriptor<LeaderRequest, LeaderResponse> method) {
+	private static boolean callAtOnce(ProcessCluster<MemberProcess> cluster,
+			MethodDescriptor<LeaderRequest, LeaderResponse> method) {
 		cluster.awaitReads();
 		Connection connection = cluster.connection(0);
 		cluster.others(0).forEach((other) -> cluster.member(other).suspend());

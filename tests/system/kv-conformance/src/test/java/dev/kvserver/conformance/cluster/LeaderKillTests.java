@@ -6,11 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,10 +23,8 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.EtcdProcess;
-import dev.kvserver.conformance.process.ServerUnderTest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
@@ -64,21 +60,14 @@ class LeaderKillTests {
 		String replicas = IntStream.range(0, 4)
 			.mapToObj((i) -> host(i) + "=" + peerUrl(i))
 			.collect(Collectors.joining(","));
-		List<CommandProcess> members = IntStream.range(0, 3)
-			.mapToObj((i) -> new CommandProcess(host(i),
-					List.of("--autopilot", "--cluster-size=3", "--initial-cluster=" + replicas,
-							"--initial-advertise-peer-urls=" + peerUrl(i))))
-			.toList();
-		try (ServerGroup cluster = group(members, (i) -> {
-			members.get(i).start();
-			members.get(i).awaitLog("ready to serve client requests");
-			return new Connection(host(i), 2379);
-		})) {
-			cluster.start(cluster.all());
+		try (ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(3,
+				(i) -> new CommandProcess(host(i), List.of("--autopilot", "--cluster-size=3",
+						"--initial-cluster=" + replicas, "--initial-advertise-peer-urls=" + peerUrl(i))))) {
+			cluster.startAll();
 			try (KvServer replica = forwardingReplica()) {
 				replica.listen();
-				List<String> endpoints = members.stream().map(CommandProcess::name).toList();
-				killLeaders(cluster, true, List.of(external(endpoints), external(endpoints),
+				List<String> endpoints = cluster.endpoints();
+				killLeaders(cluster, cluster::kill, true, List.of(external(endpoints), external(endpoints),
 						client(KvClient.builder(replica.store())), external(List.of("127.0.0.1:" + replica.port()))));
 			}
 		}
@@ -86,45 +75,35 @@ class LeaderKillTests {
 
 	@Test
 	void clientsOfInstancesThatShareADatabase() {
-		try (DatabaseCluster cluster = new DatabaseCluster(3, 0)) {
-			cluster.start(cluster.all());
-			List<String> endpoints = cluster.all().stream().map((i) -> cluster.member(i).name()).toList();
-			killLeaders(cluster, true, Stream.generate(() -> external(endpoints)).limit(4).toList());
+		try (ProxiedPostgres database = new ProxiedPostgres(0);
+				ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(3, database::newInstance)) {
+			cluster.startAll();
+			List<String> endpoints = cluster.endpoints();
+			IntConsumer kill = (leader) -> {
+				database.proxy(cluster.others(leader).get(0)).cut();
+				cluster.kill(leader);
+			};
+			killLeaders(cluster, kill, true, Stream.generate(() -> external(endpoints)).limit(4).toList());
 		}
 	}
 
 	@Test
 	void clientsOfAnEtcd() {
-		String peers = IntStream.range(0, 3)
-			.mapToObj((i) -> "m" + i + "=" + peerUrl(i))
-			.collect(Collectors.joining(","));
-		List<EtcdProcess> members = IntStream.range(0, 3)
-			.mapToObj((i) -> EtcdProcess.member("m" + i, host(i), peers, false))
-			.toList();
-		Set<Integer> started = ConcurrentHashMap.newKeySet();
-		try (ServerGroup cluster = group(members, (i) -> {
-			if (started.add(i)) {
-				members.get(i).start();
-			}
-			else {
-				members.get(i).start();
-			}
-			return new Connection(members.get(i).port());
-		})) {
-			cluster.start(cluster.all());
-			List<String> endpoints = members.stream().map((member) -> "127.0.0.1:" + member.port()).toList();
-			killLeaders(cluster, false, Stream.generate(() -> external(endpoints)).limit(4).toList());
+		try (ProcessCluster<EtcdProcess> cluster = ProcessCluster.ofEtcd(3)) {
+			cluster.startAll();
+			List<String> endpoints = cluster.endpoints();
+			killLeaders(cluster, cluster::kill, false, Stream.generate(() -> external(endpoints)).limit(4).toList());
 		}
 	}
 
-	private static void killLeaders(ServerGroup cluster, boolean receipts, List<KvClient> clients) {
+	private static void killLeaders(ProcessCluster<?> cluster, IntConsumer kill, boolean receipts,
+			List<KvClient> clients) {
 		try {
-			cluster.awaitReads();
 			clients.forEach((client) -> await("a client").ignoreExceptionsInstanceOf(KvException.class)
 				.until(() -> client.put("ready", "") > 0));
 			try (FailoverLoad load = new FailoverLoad(clients, receipts)) {
 				for (int i = 0; i < KILLS; i++) {
-					killLeader(cluster, load);
+					killLeader(cluster, kill, load);
 				}
 				load.verify();
 				LOGGER.info("Increments with an unknown outcome: {}", load.unknown());
@@ -135,20 +114,15 @@ class LeaderKillTests {
 		}
 	}
 
-	private static void killLeader(ServerGroup cluster, FailoverLoad load) {
+	private static void killLeader(ProcessCluster<?> cluster, IntConsumer kill, FailoverLoad load) {
 		load.awaitRequests();
 		int leader = cluster.leader();
 		long begin = System.nanoTime();
-		cluster.member(leader).kill();
-		if (cluster instanceof DatabaseCluster database) {
-			database.proxy(cluster.others(leader).get(0)).cut();
-		}
-		cluster.leader();
+		kill.accept(leader);
 		long electionMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
 		LOGGER.info("The election took {} ms, and the longest requests in ms: {}", electionMillis,
 				load.awaitRequests());
-		cluster.start(leader);
-		cluster.awaitReads();
+		cluster.start(List.of(leader));
 	}
 
 	private String host(int replica) {
@@ -177,22 +151,6 @@ class LeaderKillTests {
 				.peers(PeerOptions.builder(voters).autopilot(autopilot).build())
 				.build())
 			.build());
-	}
-
-	private static ServerGroup group(List<? extends ServerUnderTest> members, IntFunction<Connection> launch) {
-		return new ServerGroup(members.size()) {
-
-			@Override
-			ServerUnderTest member(int member) {
-				return members.get(member);
-			}
-
-			@Override
-			Connection launch(int member) {
-				return launch.apply(member);
-			}
-
-		};
 	}
 
 	private static KvClient external(List<String> endpoints) {

@@ -30,7 +30,7 @@ final class LeaseHolder implements Runnable {
 
 	private static final Duration PAUSE = Duration.ofMillis(400);
 
-	private final ServerGroup cluster;
+	private final ProcessCluster<?> cluster;
 
 	private final LoadClient client;
 
@@ -45,7 +45,7 @@ final class LeaseHolder implements Runnable {
 	 * @param dice the random choices of this holder
 	 * @param over whether to stop
 	 */
-	LeaseHolder(ServerGroup cluster, LoadClient client, Dice dice, BooleanSupplier over) {
+	LeaseHolder(ProcessCluster<?> cluster, LoadClient client, Dice dice, BooleanSupplier over) {
 		this.cluster = cluster;
 		this.client = client;
 		this.dice = dice;

@@ -44,7 +44,7 @@ final class LoadClient implements Runnable {
 	/** Few requests are enough, since each of them is checked. */
 	private static final Duration PAUSE = Duration.ofMillis(20);
 
-	private final ServerGroup cluster;
+	private final ProcessCluster<?> cluster;
 
 	private final List<Operation> history;
 
@@ -68,7 +68,8 @@ final class LoadClient implements Runnable {
 	 * @param dice the random choices of this client
 	 * @param over whether to stop
 	 */
-	LoadClient(ServerGroup cluster, List<Operation> history, AtomicInteger clients, Dice dice, BooleanSupplier over) {
+	LoadClient(ProcessCluster<?> cluster, List<Operation> history, AtomicInteger clients, Dice dice,
+			BooleanSupplier over) {
 		this.cluster = cluster;
 		this.history = history;
 		this.clients = clients;

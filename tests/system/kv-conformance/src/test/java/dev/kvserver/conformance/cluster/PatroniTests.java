@@ -9,12 +9,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.conformance.cluster.PatroniCluster.Event;
+import dev.kvserver.conformance.cluster.PatroniPair.Event;
 import dev.kvserver.conformance.history.Dice;
+import dev.kvserver.conformance.process.CommandProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The load and the checks of {@link ClusterFaultsTests} on a {@link PatroniCluster}. */
+/** The load and the checks of {@link ClusterFaultsTests} on a {@link PatroniPair}. */
 @Tag("failovers")
 class PatroniTests {
 
@@ -28,14 +29,20 @@ class PatroniTests {
 		assertThat(EtcdChecker.isBuilt()).as("etcd's checker, which .ci/run builds").isTrue();
 		long seed = Long.getLong("kv.seed", System.nanoTime());
 		LOGGER.info("Seed {} (-Dkv.seed={})", seed, seed);
-		try (PatroniCluster cluster = new PatroniCluster()) {
-			cluster.startDatabase();
+		try (PatroniPair pair = new PatroniPair();
+				ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(3, pair::newInstance)) {
+			pair.startDatabase();
 			FaultRounds rounds = new FaultRounds(cluster, new Dice(seed));
-			rounds.verify(EVENTS, (event) -> {
-				rounds.meanwhile();
-				cluster.suffer(event);
-				cluster.awaitService();
-			}, directory);
+			try {
+				rounds.verify(EVENTS, (event) -> {
+					rounds.meanwhile();
+					pair.suffer(event);
+					cluster.awaitService();
+				}, directory);
+			}
+			catch (AssertionError ex) {
+				throw new AssertionError(ex.getMessage() + pair.output(), ex);
+			}
 		}
 	}
 

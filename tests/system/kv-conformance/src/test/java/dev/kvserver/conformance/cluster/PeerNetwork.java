@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import dev.kvserver.conformance.process.MemberProcess;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 
@@ -56,6 +57,11 @@ public final class PeerNetwork implements AutoCloseable {
 	/** Returns the address at which a member reaches another one. */
 	public String proxy(int from, int to) {
 		return this.prefix + (10 * (from + 1) + to + 1);
+	}
+
+	/** Prepares a member that reaches the others through this network. */
+	MemberProcess newMember(int member) {
+		return new MemberProcess(name(member), host(member), initialCluster(), hosts(member));
 	}
 
 	static String name(int member) {

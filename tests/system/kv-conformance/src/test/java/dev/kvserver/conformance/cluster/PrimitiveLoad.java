@@ -48,7 +48,7 @@ final class PrimitiveLoad implements AutoCloseable {
 
 	private static final Duration PAUSE = Duration.ofMillis(100);
 
-	private final ServerGroup cluster;
+	private final ProcessCluster<?> cluster;
 
 	private final Dice dice;
 
@@ -68,7 +68,7 @@ final class PrimitiveLoad implements AutoCloseable {
 
 	private volatile boolean closed;
 
-	PrimitiveLoad(ServerGroup cluster, Dice dice, BooleanSupplier over) {
+	PrimitiveLoad(ProcessCluster<?> cluster, Dice dice, BooleanSupplier over) {
 		this.cluster = cluster;
 		this.dice = dice;
 		this.over = over;

@@ -61,13 +61,9 @@ class RateLimitTests {
 	@Test
 	@Tag("faults")
 	void threeInstancesKeepTheLimitWhileTheLeaderIsKilled() {
-		try (ProcessCluster cluster = new ProcessCluster(3)) {
-			cluster.start(cluster.all());
-			cluster.awaitReads();
-			List<String> endpoints = cluster.all()
-				.stream()
-				.map((each) -> "127.0.0.1:" + cluster.member(each).port())
-				.toList();
+		try (ProcessCluster<MemberProcess> cluster = ProcessCluster.ofMembers(3)) {
+			cluster.startAll();
+			List<String> endpoints = cluster.endpoints();
 			MemberProcess leader = cluster.member(cluster.leader());
 			inThreeInstances(endpoints, Duration.ofSeconds(5), (bucket) -> drain(bucket, leader::kill));
 			assertThat(this.admitted).hasValueBetween(Math.max(LIMIT / 3, LIMIT - this.unknown.get()), LIMIT);
@@ -158,7 +154,7 @@ class RateLimitTests {
 		for (int instance = 0; instance < 3; instance++) {
 			Bucket bucket = buckets(connect(endpoints, timeout)).getProxy("shared", () -> DAILY);
 			for (int thread = 0; thread < 4; thread++) {
-				workers.add(ServerGroup.inBackground(() -> work.accept(bucket)));
+				workers.add(ProcessCluster.inBackground(() -> work.accept(bucket)));
 			}
 		}
 		workers.forEach(CompletableFuture::join);

@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import dev.kvserver.conformance.history.Dice;
+import dev.kvserver.conformance.process.MemberProcess;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
@@ -20,14 +21,14 @@ import static dev.kvserver.testing.Waiting.await;
 /** Replaces a member by a new one with the same address. All methods block. */
 final class Replacement {
 
-	private final ProcessCluster cluster;
+	private final ProcessCluster<MemberProcess> cluster;
 
 	private final int member;
 
 	/** The member that receives the requests. */
 	private final int helper;
 
-	Replacement(ProcessCluster cluster, Dice dice, int member) {
+	Replacement(ProcessCluster<MemberProcess> cluster, Dice dice, int member) {
 		this.cluster = cluster;
 		this.member = member;
 		this.helper = dice.pick(cluster.others(member));
@@ -51,7 +52,7 @@ final class Replacement {
 		this.cluster.member(this.member).kill();
 		this.cluster.member(this.member).loseData();
 		runner.accept(Step.ADDITION, () -> add(learner));
-		this.cluster.start(List.of(this.member));
+		this.cluster.launch(List.of(this.member));
 		if (learner) {
 			runner.accept(Step.PROMOTION, this::promote);
 		}

@@ -1,10 +1,8 @@
 package dev.kvserver.conformance.cluster;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
@@ -14,14 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -39,10 +35,11 @@ class SlowLeaderTests {
 
 	@Test
 	void leaderIsFarFromTheDatabase() {
-		try (DatabaseCluster cluster = new DatabaseCluster(2, 0)) {
+		try (ProxiedPostgres database = new ProxiedPostgres(0);
+				ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(2, database::newInstance)) {
 			int leader = start(cluster);
 			assertLeaseEnds(cluster, leader, () -> {
-				cluster.proxy(leader).delay(Duration.ofMillis(1_100));
+				database.proxy(leader).delay(Duration.ofMillis(1_100));
 				Waiting.pause(Duration.ofSeconds(1));
 			});
 		}
@@ -50,7 +47,8 @@ class SlowLeaderTests {
 
 	@Test
 	void leaderRunsAQuarterOfTheTime() {
-		try (DatabaseCluster cluster = new DatabaseCluster(2, 0)) {
+		try (ProxiedPostgres database = new ProxiedPostgres(0);
+				ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(2, database::newInstance)) {
 			int leader = start(cluster);
 			CommandProcess process = cluster.member(leader);
 			assertLeaseEnds(cluster, leader, () -> throttle(() -> process.suspend(), () -> process.resume()));
@@ -59,7 +57,7 @@ class SlowLeaderTests {
 
 	@Test
 	void leaderOfEtcdRunsAQuarterOfTheTime() {
-		try (EtcdMembers cluster = new EtcdMembers()) {
+		try (ProcessCluster<EtcdProcess> cluster = ProcessCluster.ofEtcd(3)) {
 			int leader = start(cluster);
 			EtcdProcess process = cluster.member(leader);
 			assertLeaseEnds(cluster, leader, () -> throttle(() -> process.suspend(), () -> process.resume()));
@@ -67,8 +65,8 @@ class SlowLeaderTests {
 	}
 
 	/** Returns the leader. */
-	private static int start(ServerGroup cluster) {
-		cluster.start(cluster.all());
+	private static int start(ProcessCluster<?> cluster) {
+		cluster.startAll();
 		cluster.awaitService();
 		return cluster.leader();
 	}
@@ -81,15 +79,15 @@ class SlowLeaderTests {
 	}
 
 	/** Repeats a fault until a follower no longer has the key of a new lease. */
-	private static void assertLeaseEnds(ServerGroup cluster, int leader, Runnable fault) {
+	private static void assertLeaseEnds(ProcessCluster<?> cluster, int leader, Runnable fault) {
 		Channel follower = cluster.connection(cluster.others(leader).get(0)).channel();
 		long begin = System.nanoTime();
 		long lease = LeaseGrpc.newBlockingStub(follower)
 			.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build())
 			.getID();
-		ServerGroup.kv(follower).put(PutRequest.newBuilder().setKey(KEY).setLease(lease).build());
+		ProcessCluster.kv(follower).put(PutRequest.newBuilder().setKey(KEY).setLease(lease).build());
 		AtomicBoolean over = new AtomicBoolean();
-		CompletableFuture<Void> faults = ServerGroup.inBackground(() -> {
+		CompletableFuture<Void> faults = ProcessCluster.inBackground(() -> {
 			while (!over.get()) {
 				fault.run();
 			}
@@ -98,7 +96,7 @@ class SlowLeaderTests {
 			RangeRequest read = RangeRequest.newBuilder().setKey(KEY).build();
 			await("the end of the lease").atMost(Duration.ofMinutes(1))
 				.ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-				.until(() -> ServerGroup.kv(follower).range(read).getCount() == 0);
+				.until(() -> ProcessCluster.kv(follower).range(read).getCount() == 0);
 			Duration lived = Duration.ofNanos(System.nanoTime() - begin);
 			LOGGER.info("With {}, the lease has ended after {}", cluster.member(leader).name(), lived);
 			assertThat(lived).isGreaterThanOrEqualTo(TTL);
@@ -107,34 +105,6 @@ class SlowLeaderTests {
 			over.set(true);
 			faults.join();
 		}
-	}
-
-	/** The control. */
-	private static final class EtcdMembers extends ServerGroup {
-
-		private final List<EtcdProcess> members;
-
-		EtcdMembers() {
-			super(3);
-			String network = Ports.reserveNetwork();
-			List<String> hosts = all().stream().map((member) -> network + (member + 1)).toList();
-			String peers = hosts.stream()
-				.map((host) -> host + "=http://" + host + ":2380")
-				.collect(Collectors.joining(","));
-			this.members = hosts.stream().map((host) -> EtcdProcess.member(host, host, peers, false)).toList();
-		}
-
-		@Override
-		EtcdProcess member(int member) {
-			return this.members.get(member);
-		}
-
-		@Override
-		Connection launch(int member) {
-			member(member).start();
-			return new Connection(member(member).port());
-		}
-
 	}
 
 }

@@ -20,6 +20,7 @@ import dev.kvserver.client.value.KvValues;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
+import dev.kvserver.conformance.process.MemberProcess;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,13 +61,11 @@ class TransfersTests {
 
 	@Test
 	void sumStaysWhileLeadersAreKilled() {
-		try (ProcessCluster cluster = new ProcessCluster(3)) {
-			cluster.start(cluster.all());
+		try (ProcessCluster<MemberProcess> cluster = ProcessCluster.ofMembers(3)) {
+			cluster.startAll();
 			for (int i = 0; i < Integer.getInteger("kv.transfers.kills", 2); i++) {
-				cluster.awaitReads();
 				int leader = cluster.leader();
-				transfer(cluster.all().stream().map((each) -> "127.0.0.1:" + cluster.member(each).port()).toList(),
-						cluster.member(leader)::kill);
+				transfer(cluster.endpoints(), cluster.member(leader)::kill);
 				cluster.start(List.of(leader));
 			}
 		}
@@ -100,7 +99,7 @@ class TransfersTests {
 			await("the accounts").ignoreExceptionsInstanceOf(KvException.class).untilAsserted(() -> open(bank));
 			AtomicBoolean running = new AtomicBoolean(true);
 			List<CompletableFuture<Void>> workers = IntStream.range(0, 3)
-				.mapToObj((i) -> ServerGroup.inBackground(() -> work(client, bank, running)))
+				.mapToObj((i) -> ProcessCluster.inBackground(() -> work(client, bank, running)))
 				.toList();
 			try (CommandLine.Running go = CommandLine
 				.start(List.of(GO.toString(), String.join(",", endpoints), Integer.toString(ACCOUNTS)))) {

@@ -7,12 +7,14 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import dev.kvserver.conformance.cluster.DatabaseCluster;
 import dev.kvserver.conformance.cluster.DatabaseFault;
+import dev.kvserver.conformance.cluster.ProcessCluster;
+import dev.kvserver.conformance.cluster.ProxiedPostgres;
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.conformance.history.History.Feature;
 import dev.kvserver.conformance.process.Candidates;
+import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.ServerUnderTest;
@@ -77,18 +79,20 @@ class DifferentialTests {
 	@MethodSource("dev.kvserver.conformance.cluster.DatabaseFault#pooledInstances")
 	void instancesOnADatabaseAnswerAsEtcdDoes(int pooled) {
 		compare((run) -> {
-			try (DatabaseCluster cluster = new DatabaseCluster(3, pooled)) {
-				return withOutput(() -> runDuringFaults(run, cluster), cluster::output);
+			try (ProxiedPostgres database = new ProxiedPostgres(pooled);
+					ProcessCluster<CommandProcess> cluster = new ProcessCluster<>(3, database::newInstance)) {
+				return withOutput(() -> runDuringFaults(run, cluster, database), cluster::output);
 			}
 		});
 	}
 
-	private Map<String, Integer> runDuringFaults(DifferentialRun run, DatabaseCluster cluster) {
+	private Map<String, Integer> runDuringFaults(DifferentialRun run, ProcessCluster<CommandProcess> cluster,
+			ProxiedPostgres database) {
 		Dice dice = new Dice(this.seed);
-		cluster.start(cluster.all());
+		cluster.startAll();
 		for (DatabaseFault fault : DatabaseFault.shuffled(dice)) {
 			LOGGER.info("{}", fault);
-			fault.run(cluster, dice,
+			fault.run(cluster, database, dice,
 					(serving) -> run.run(serving.stream().map(cluster::connection).toList(), STEPS_PER_FAULT));
 			cluster.awaitReads();
 		}

@@ -68,6 +68,12 @@ public final class CommandProcess extends RestartableProcess {
 		run(command, Pattern.compile("^"), Duration.ofMinutes(2));
 	}
 
+	@Override
+	public void awaitListening() {
+		awaitLog("ready to serve client requests");
+	}
+
+	@Override
 	public String host() {
 		return this.host;
 	}

@@ -14,9 +14,13 @@ public interface ServerUnderTest extends AutoCloseable {
 	 */
 	String name();
 
+	/** Returns the address for clients. */
+	default String host() {
+		return "127.0.0.1";
+	}
+
 	/**
-	 * Returns the client port of the running process on 127.0.0.1, which may change with
-	 * each start.
+	 * Returns the client port of the running process, which may change with each start.
 	 * @return a port from 1 to 65535
 	 */
 	int port();
@@ -27,6 +31,10 @@ public interface ServerUnderTest extends AutoCloseable {
 	 * end of its output
 	 */
 	void start();
+
+	/** Blocks until clients are served, if {@link #start()} does not wait for that. */
+	default void awaitListening() {
+	}
 
 	/**
 	 * Kills the process (SIGKILL) and blocks until it has ended. The directory remains.

@@ -1,19 +1,17 @@
 package dev.kvserver.conformance.v2;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import dev.kvserver.conformance.cluster.ProcessCluster;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
-import dev.kvserver.testing.Ports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,11 +19,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("v2")
 class V2ClientsTests {
 
-	private final List<CommandProcess> members = new ArrayList<>();
+	private final ProcessCluster<CommandProcess> cluster = ProcessCluster.ofCommand(3, List.of("--enable-v2"));
 
 	@AfterEach
 	void stop() {
-		this.members.forEach(CommandProcess::close);
+		this.cluster.close();
 	}
 
 	@Test
@@ -49,7 +47,7 @@ class V2ClientsTests {
 		try (CommandLine.Running script = CommandLine.start(python("patroni_failover.py", List.of(startCluster())))) {
 			try {
 				script.readUntil("the primary was killed");
-				this.members.get(0).kill();
+				this.cluster.kill(0);
 				script.readUntil("the replica was promoted");
 				script.readUntil("the old primary follows, with ['before', 'after']");
 				script.awaitEnd();
@@ -61,17 +59,8 @@ class V2ClientsTests {
 	}
 
 	private String startCluster() {
-		List<String> hosts = Stream.of("1", "2", "3").map(Ports.reserveNetwork()::concat).toList();
-		String cluster = hosts.stream()
-			.map((host) -> host + "=http://" + host + ":2380")
-			.collect(Collectors.joining(","));
-		for (String host : hosts) {
-			this.members.add(new CommandProcess(host, List.of("--enable-v2", "--initial-cluster=" + cluster,
-					"--initial-advertise-peer-urls=http://" + host + ":2380")));
-		}
-		this.members.forEach(CommandProcess::start);
-		this.members.forEach((member) -> member.awaitLog("ready to serve client requests"));
-		return this.members.stream().map(CommandProcess::name).collect(Collectors.joining(","));
+		this.cluster.startAll();
+		return String.join(",", this.cluster.endpoints());
 	}
 
 	private static List<String> python(String script, List<String> arguments) {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
@@ -15,10 +14,10 @@ import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Waiting;
 
 /**
- * Three processes of the command on a synchronous pair of PostgreSQL servers, which
- * Patroni manages with a real etcd. The URL of the database names both servers.
+ * A synchronous pair of PostgreSQL servers, which Patroni manages with a real etcd. The
+ * URL of the database names both servers.
  */
-final class PatroniCluster extends ServerGroup {
+final class PatroniPair implements AutoCloseable {
 
 	/** Longer than the timeouts of a statement and of a connection. */
 	private static final Duration ABSENCE = Duration.ofSeconds(6);
@@ -29,15 +28,13 @@ final class PatroniCluster extends ServerGroup {
 	private final List<Patroni> nodes = new ArrayList<>(
 			List.of(new Patroni(this.etcd.port()), new Patroni(this.etcd.port())));
 
-	private final List<CommandProcess> instances;
+	private final String network = Ports.reserveNetwork();
 
-	PatroniCluster() {
-		super(3);
-		String network = Ports.reserveNetwork();
-		List<String> flags = DatabaseCluster
-			.flags("jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/shop?targetServerType=primary"
-				.formatted(primary().port(), standby().port()));
-		this.instances = all().stream().map((each) -> new CommandProcess(network + (each + 1), flags)).toList();
+	/** Prepares a process of the command without starting it. */
+	CommandProcess newInstance(int instance) {
+		String url = "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/shop?targetServerType=primary"
+			.formatted(primary().port(), standby().port());
+		return new CommandProcess(this.network + (instance + 1), ProxiedPostgres.flags(url));
 	}
 
 	void startDatabase() {
@@ -77,24 +74,13 @@ final class PatroniCluster extends ServerGroup {
 		primary().awaitStandby();
 	}
 
-	@Override
-	CommandProcess member(int member) {
-		return this.instances.get(member);
-	}
-
-	@Override
-	Connection launch(int member) {
-		return DatabaseCluster.launch(member(member));
-	}
-
-	@Override
-	public String output() {
-		return super.output() + "\nThe primary:\n" + primary().log() + "\nThe standby:\n" + standby().log();
+	String output() {
+		return "\nThe primary:\n" + primary().log() + "\nThe standby:\n" + standby().log();
 	}
 
 	@Override
 	public void close() {
-		super.close();
+
 		this.nodes.forEach(Patroni::close);
 		this.etcd.close();
 	}

@@ -1,0 +1,83 @@
+package dev.kvserver.conformance.cluster;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.conformance.process.CommandProcess;
+import dev.kvserver.testing.DatabaseProxy;
+import dev.kvserver.testing.DatabaseServer;
+import dev.kvserver.testing.Ports;
+import dev.kvserver.testing.Postgres;
+
+import static dev.kvserver.testing.Waiting.await;
+
+/**
+ * A new PostgreSQL, which each instance reaches through a proxy of its own.
+ */
+public final class ProxiedPostgres implements AutoCloseable {
+
+	/**
+	 * The processes of the database crash, but not the machine, so files need no sync.
+	 * Commits are lost, though, unless the instances override the second setting.
+	 */
+	private final Postgres postgres = Postgres.create("fsync=off", "synchronous_commit=off");
+
+	private final String database = this.postgres.createDatabase();
+
+	private final String network = Ports.reserveNetwork();
+
+	private final List<DatabaseProxy> proxies = new ArrayList<>();
+
+	private final int pooled;
+
+	private final int pooler;
+
+	/**
+	 * Starts the database.
+	 * @param pooled how many instances connect through PgBouncer in transaction mode
+	 */
+	public ProxiedPostgres(int pooled) {
+		this.pooled = pooled;
+		this.pooler = (pooled > 0) ? this.postgres.startPgBouncer() : 0;
+	}
+
+	/** Prepares the next instance without starting it. */
+	public CommandProcess newInstance(int instance) {
+		DatabaseProxy proxy = new DatabaseProxy((instance < this.pooled) ? this.pooler : this.postgres.port());
+		this.proxies.add(instance, proxy);
+		// With less heap, a watcher catches up in smaller steps than on etcd.
+		return new CommandProcess(this.network + (instance + 1), flags(this.postgres.url(this.database, proxy.port())))
+			.withHeap("2g");
+	}
+
+	/** Returns the flags for a database of the tests. */
+	public static List<String> flags(String url) {
+		return List.of("--database-url=" + url, "--database-user=" + DatabaseServer.USER,
+				"--database-password=" + DatabaseServer.PASSWORD, "--bcrypt-cost=4");
+	}
+
+	public Postgres postgres() {
+		return this.postgres;
+	}
+
+	DatabaseProxy proxy(int instance) {
+		return this.proxies.get(instance);
+	}
+
+	/** Writes through an instance until a snapshot has replaced the present log. */
+	void replaceLog(ProcessCluster<?> cluster, int writer) {
+		long last = this.postgres.number(this.database, "SELECT MAX(seq) FROM kv_log");
+		await("the deletion of the log").pollInterval(Duration.ofSeconds(1))
+			.until(() -> cluster.write(writer, 1 << 20)
+					&& this.postgres.number(this.database, "SELECT MIN(seq) FROM kv_log") > last);
+	}
+
+	@Override
+	public void close() {
+
+		this.proxies.forEach(DatabaseProxy::close);
+		this.postgres.close();
+	}
+
+}
