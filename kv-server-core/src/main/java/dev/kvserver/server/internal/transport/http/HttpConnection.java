@@ -172,7 +172,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		if (event == DRAIN) {
 			this.draining = true;
 			if (!this.ended && this.exchange == null) {
-				context.close();
+				// A request that was read already must not run without a connection.
+				end(context, false);
 			}
 		}
 		else if (event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent) {

@@ -84,10 +84,14 @@ final class Connections {
 	/**
 	 * Registers a new connection. Called on its event loop.
 	 * @param channel the connection
-	 * @return {@code false} if there are too many connections
+	 * @return {@code false} if there are too many connections, or the port is draining
 	 */
 	boolean admit(Channel channel) {
 		this.all.add(channel);
+		// Checked after it was added, so a connection is either awaited or never read.
+		if (this.draining) {
+			return false;
+		}
 		Object host = (channel.remoteAddress() instanceof InetSocketAddress remote) ? remote.getAddress()
 				: "a unix socket";
 		MemoryAccount account = this.loops

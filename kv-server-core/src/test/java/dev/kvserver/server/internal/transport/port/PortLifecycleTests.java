@@ -6,9 +6,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.Fixtures;
@@ -41,6 +44,8 @@ class PortLifecycleTests {
 	private static final String WATCH = "/test.Service/Watch";
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+	private final AtomicInteger blocked = new AtomicInteger();
 
 	private OpenPort server = new OpenPort(UnaryOperator.identity());
 
@@ -104,6 +109,62 @@ class PortLifecycleTests {
 			assertThat(client.readToEnd()).isEmpty();
 			assertThat(this.server.port.awaitDrained(TIMEOUT)).isTrue();
 		}
+	}
+
+	/** The event loop reads both requests before it learns of the shutdown. */
+	@Test
+	void shutdownRunsNoRequestThatItCannotAnswer() throws Exception {
+		Semaphore loop = blockTheOnlyEventLoopInRequests();
+		try (RawConnection one = this.server.connect();
+				RawConnection other = this.server.connect();
+				RawConnection blocking = this.server.connect()) {
+			blocking.send(GET_LATER);
+			await("a blocked loop").until(() -> this.blocked.get() == 1);
+			one.send(GET_LATER);
+			other.send(GET_LATER);
+			loop.release();
+			await("one of the requests").until(() -> this.blocked.get() == 2);
+
+			this.server.port.shutdown();
+			loop.release(2);
+
+			long answered = Stream.of(blocking.readToEnd(), one.readToEnd(), other.readToEnd())
+				.filter((response) -> response.endsWith("done"))
+				.count();
+			this.server.port.close();
+			assertThat(this.server.laterRequests).hasValue((int) answered);
+		}
+	}
+
+	/** Nothing would wait for its calls. */
+	@Test
+	void shutdownDoesNotServeAConnectionThatHasNotReachedItsEventLoop() throws Exception {
+		Semaphore loop = blockTheOnlyEventLoopInRequests();
+		try (RawConnection blocking = this.server.connect()) {
+			blocking.send(GET_LATER);
+			await("a blocked loop").until(() -> this.blocked.get() == 1);
+			try (RawHttp2 late = new RawHttp2(this.server.port.port())) {
+				await("accepted").until(() -> this.server.port.openConnections() == 2);
+
+				this.server.port.shutdown();
+				loop.release();
+
+				assertThat(late.connection().readToEnd()).isEmpty();
+			}
+		}
+	}
+
+	/** Each request for {@code /later} takes a permit, and is then answered. */
+	private Semaphore blockTheOnlyEventLoopInRequests() {
+		Semaphore permits = new Semaphore(0);
+		this.server.close();
+		this.server = new OpenPort((options) -> options.eventLoopThreads(1));
+		this.server.later.complete(KvHttpResponse.text(200, "done"));
+		this.server.onLater = () -> {
+			this.blocked.incrementAndGet();
+			permits.acquireUninterruptibly();
+		};
+		return permits;
 	}
 
 	@Test
