@@ -50,8 +50,7 @@ final class DeclaredAuth implements Agent {
 
 	private final Consensus consensus;
 
-	/** The system clock, since a test may never advance the configured one. */
-	private final Clock clock = Clock.system();
+	private final Clock clock;
 
 	/** The reads of the start gate that have caught up, and wait for the last step. */
 	private final Queue<Reader> waiting = new ConcurrentLinkedQueue<>();
@@ -68,19 +67,22 @@ final class DeclaredAuth implements Agent {
 	/** Whether this member proposes changes; see {@link #beforeClients()}. */
 	private volatile boolean active;
 
-	private long retryAtNanos = this.clock.nanoTime();
+	private long retryAtNanos;
 
 	/** Whether a step has failed and its retry is not due yet. */
 	private boolean retrying;
 
 	/** The deadline for waiting for a majority, set when this member takes a step. */
-	private long majorityAtNanos = this.clock.nanoTime();
+	private long majorityAtNanos;
 
 	private boolean awaitingMajority;
 
 	private String loggedBlocker = "";
 
-	DeclaredAuth(AuthOptions options, ReplicatedState state, Consensus consensus) {
+	DeclaredAuth(AuthOptions options, ReplicatedState state, Consensus consensus, Clock clock) {
+		this.clock = clock;
+		this.retryAtNanos = clock.nanoTime();
+		this.majorityAtNanos = clock.nanoTime();
 		this.steps = new DeclarationSteps(options, state.membership().memberId());
 		this.state = state;
 		this.consensus = consensus;

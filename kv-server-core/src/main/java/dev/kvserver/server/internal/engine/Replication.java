@@ -95,7 +95,7 @@ public final class Replication {
 		ReplicatedState state = this.log.parts().state();
 		this.state = state;
 		this.barrier = new ReadBarrier(this.consensus::readIndex, this.consensus::readDurable);
-		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
+		this.declared = new DeclaredAuth(options.auth(), state, this.consensus, options.clock());
 		this.declaredRunner = this.consensus.leadership().isStandalone() ? null
 				: resources.scheduler().blocking("kv-auth", this.declared);
 		this.check = new StartCheck(options, source, start, state, this.consensus, this.log.parts().times());

@@ -2,8 +2,10 @@ package dev.kvserver.jdbc;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +26,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Leases follow a clock that the tests move. The contact with the database does not. */
 class SharedLeaseTests extends OnPostgres {
+
+	/** Allows for what slow rounds and the reconnection of others add to a lease. */
+	private static final Duration EXTENSION = Duration.ofSeconds(10);
 
 	private final ManualClock clock = new ManualClock(0);
 
@@ -54,11 +59,17 @@ class SharedLeaseTests extends OnPostgres {
 		return join(instance.store().leaseTimeToLive(lease)).getTTL();
 	}
 
-	/** A busy machine can cause another term, which starts the time again. */
-	private void advanceUntilGone(KvServer instance, String key) {
-		await().until(() -> {
-			this.clock.advance(Duration.ofSeconds(1));
-			return value(instance, key).isEmpty();
+	/**
+	 * Lets the rest of a lease pass, and waits for its end while the clock stands still.
+	 * Only a new term allows more time, since an outage starts all leases again.
+	 */
+	private void assertEndsWithin(long seconds, String key) {
+		Set<Long> terms = new HashSet<>();
+		await("the end of the lease").until(() -> {
+			if (terms.add(this.follower.status().term())) {
+				this.clock.advance(EXTENSION.plusSeconds(seconds));
+			}
+			return value(this.follower, key).isEmpty();
 		});
 	}
 
@@ -74,7 +85,7 @@ class SharedLeaseTests extends OnPostgres {
 		assertThat(renewal.getTTL()).isEqualTo(1_000);
 		assertThat(remaining(this.leader, renewed)).isGreaterThanOrEqualTo(1_000);
 		assertThat(this.leader.status().revision()).isEqualTo(revision);
-		advanceUntilGone(this.follower, "forgotten");
+		assertEndsWithin(50, "forgotten");
 		assertThat(value(this.follower, "renewed")).isEqualTo("leased");
 		assertThat(join(this.follower.store().leaseKeepAlive(1234)).getTTL()).isZero();
 	}
@@ -112,17 +123,15 @@ class SharedLeaseTests extends OnPostgres {
 		DatabaseProxy network = this.database.network(this.leader);
 		ByteString ids = LeaseExpireRequest.newBuilder().addIDs(lease).build().toByteString();
 		CompletableFuture<Boolean> held = network.freezeWithin(ids.toString(StandardCharsets.ISO_8859_1), 10_000);
-		await("the revocation").until(() -> {
-			this.clock.advance(Duration.ofSeconds(1));
-			return held.isDone();
-		});
+		this.clock.advance(EXTENSION.plusSeconds(10));
+		await("the revocation").until(held::isDone);
 
 		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
 		network.thaw();
 
 		assertThat(value(this.leader, "key")).isEqualTo("leased");
 		assertThat(value(this.follower, "key")).isEqualTo("leased");
-		advanceUntilGone(this.follower, "key");
+		assertEndsWithin(10, "key");
 	}
 
 	@Test
@@ -133,7 +142,7 @@ class SharedLeaseTests extends OnPostgres {
 		assertThat(join(this.follower.store().leaseKeepAlive(lease)).getTTL()).isEqualTo(10);
 		put(this.follower, "other", "");
 
-		advanceUntilGone(this.follower, "key");
+		assertEndsWithin(10, "key");
 		await("its removal").until(() -> this.follower.status().members().size() == 1);
 		this.database.network(this.leader).thaw();
 		this.cluster.awaitReady(this.leader);
@@ -147,15 +156,18 @@ class SharedLeaseTests extends OnPostgres {
 		long lease = lease("key", 10);
 		this.database.network(start()).freeze();
 		server.crash();
-		// Writes and renewals wait for six seconds after the start of the database.
-		long withinTheWait = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
 		server.start();
+		for (KvServer instance : List.of(this.leader, this.follower)) {
+			await("a read").ignoreExceptionsInstanceOf(KvException.class)
+				.until(() -> value(instance, "key").equals("leased"));
+		}
+		CompletableFuture<?> write = this.leader.store().put(putOf("held", ""));
+		// This read takes a round, which would have carried the write.
+		assertThat(value(this.leader, "held")).isEmpty();
 
-		await().until(() -> {
-			boolean over = System.nanoTime() - withinTheWait > 0;
-			this.clock.advance(Duration.ofSeconds(over ? 0 : 10));
-			return over;
-		});
+		this.clock.advance(Duration.ofMinutes(1));
+
+		assertThat(write).as("a write that waits for the silent instance").isNotDone();
 
 		await().ignoreExceptionsInstanceOf(KvException.class).until(() -> put(this.leader, "after", "") > 0);
 		this.cluster.awaitReady(this.follower);
@@ -191,7 +203,7 @@ class SharedLeaseTests extends OnPostgres {
 		assertThat(value(this.leader, "key")).isEqualTo("leased");
 		assertThat(value(this.leader, "late")).isEmpty();
 		assertThat(this.leader.health().reason()).isEmpty();
-		advanceUntilGone(this.follower, "key");
+		assertEndsWithin(10, "key");
 	}
 
 	private static KvOutageException refusalOf(CompletableFuture<?> call) {

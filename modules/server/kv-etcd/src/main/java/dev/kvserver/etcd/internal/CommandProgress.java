@@ -45,9 +45,9 @@ final class CommandProgress implements BackupProgress {
 
 	private void cancel() {
 		if (this.ended.getCount() > 0) {
-			this.err.println("Stopping, and deleting the temporary files");
 			this.cancelled = true;
 			this.command.interrupt();
+			this.err.println("Stopping, and deleting the temporary files");
 			if (!Uninterruptibles.awaitUninterruptibly(this.ended, STOP_TIMEOUT)) {
 				this.err.println("The command has not stopped in time, so temporary files may be left");
 			}

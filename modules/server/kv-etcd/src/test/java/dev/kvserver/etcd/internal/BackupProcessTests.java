@@ -1,7 +1,10 @@
 package dev.kvserver.etcd.internal;
 
-import java.io.BufferedReader;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +24,7 @@ import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.testing.Ports;
+import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -51,9 +55,10 @@ class BackupProcessTests {
 
 	@Test
 	void aSingleServerIsOnlyReplacedWhenItHasEnded() throws Exception {
-		Process old = launch("--data-dir=" + this.directory.resolve("old"), "--listen-peer-urls=http://127.0.0.1:0",
-				"--listen-client-urls=http://127.0.0.1:0", "--advertise-client-urls=http://127.0.0.1:0",
-				"--log-level=error", "--backup-interval=50ms", "--backup-restore=if-empty");
+		Process old = launch(Main.class, "--data-dir=" + this.directory.resolve("old"),
+				"--listen-peer-urls=http://127.0.0.1:0", "--listen-client-urls=http://127.0.0.1:0",
+				"--advertise-client-urls=http://127.0.0.1:0", "--log-level=error", "--backup-interval=50ms",
+				"--backup-restore=if-empty");
 		await("a backup").until(() -> Call.of(this.directory, variables(), "backup", "verify").code() == 0);
 		FlagValues flags = flags("next", Ports.reserve());
 		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> start(flags))
@@ -81,14 +86,14 @@ class BackupProcessTests {
 	void aSignalLeavesNoPartOfARestore() throws Exception {
 		backUp(flags("a", 0));
 		Path target = this.directory.resolve("target");
-		Process restore = launch("backup", "restore", "--data-dir=" + target);
-		BufferedReader progress = restore.errorReader();
-		assertThat(progress.lines().anyMatch((line) -> line.startsWith("Downloading"))).isTrue();
+		Process restore = launch(PausingCommand.class, "backup", "restore", "--data-dir=" + target);
+		assertThat(restore.errorReader().lines().anyMatch(PausingCommand.STEP::equals)).isTrue();
+		assertThat(target).isDirectoryRecursivelyContaining("glob:**/snapshot");
+
 		restore.toHandle().destroy();
-		restore.waitFor();
-		// On a busy machine, the restore can be faster than the signal.
-		assertThat(target).satisfiesAnyOf((path) -> assertThat(path).doesNotExist(),
-				(path) -> assertThat(path.toFile().list()).containsExactly("member"));
+
+		assertThat(restore.waitFor()).isNotZero();
+		assertThat(target).doesNotExist();
 	}
 
 	private void backUp(FlagValues flags) throws FatalException {
@@ -118,14 +123,40 @@ class BackupProcessTests {
 		return server;
 	}
 
-	private Process launch(String... arguments) throws IOException {
+	private Process launch(Class<?> main, String... arguments) throws IOException {
 		ProcessBuilder builder = new ProcessBuilder(System.getProperty("java.home") + "/bin/java",
-				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Main.class.getName());
+				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), main.getName());
 		builder.command().addAll(List.of(arguments));
 		builder.environment().putAll(variables());
 		Process process = builder.start();
 		this.processes.add(process);
 		return process;
+	}
+
+	/** The command, which does not get past a step of a restore until it is cancelled. */
+	static final class PausingCommand {
+
+		static final String STEP = "Writing the data directory";
+
+		private PausingCommand() {
+		}
+
+		public static void main(String[] arguments) throws IOException {
+			OutputStream progress = new FileOutputStream(FileDescriptor.err) {
+
+				@Override
+				public void write(byte[] bytes, int offset, int length) throws IOException {
+					super.write(bytes, offset, length);
+					if (new String(bytes, offset, length, StandardCharsets.UTF_8).contains(STEP)) {
+						super.write('\n');
+						Waiting.pause(Duration.ofDays(1));
+					}
+				}
+
+			};
+			new EtcdCommand(List.of(arguments), System.getenv(), OutputStream.nullOutputStream(), progress).run();
+		}
+
 	}
 
 }

@@ -20,7 +20,9 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredUser;
@@ -92,19 +94,23 @@ class DeclaredUsersClusterTests {
 	void membersThatStartAtOnceWaitForTheirChange() {
 		ALL.forEach((member) -> start(member, root("old")));
 		assertThat(ALL).noneMatch(this::isOpen);
-		ALL.forEach(this.cluster::stop);
+		this.cluster.stop(0, 1, 2);
 		start(0, root("old"));
-		long begin = System.nanoTime();
+		// The clock stands still, so the member never gives up waiting for the others.
+		this.cluster.openWith((member, options) -> KvServer
+			.open(((member == 1) ? options.clock(new ManualClock(0)) : options).build()));
 		start(1, root("new"));
 		await("a write").ignoreException(CompletionException.class)
 			.until(() -> this.cluster.get(1).store().put(PutRequest.newBuilder().setKey(KEY).build()).join() != null);
 		CompletableFuture<Boolean> accepted = CompletableFuture
 			.supplyAsync(() -> call(1, (channel) -> login(channel, "old")).isPresent());
 
+		assertThat(accepted).as("a login before the majority has the change").failsWithin(Duration.ofSeconds(1));
+
 		start(2, root("new"));
 
-		// A member gives up after five seconds, which a busy machine can take.
-		assertThat(accepted.join() && Duration.ofNanos(System.nanoTime() - begin).toSeconds() < 5).isFalse();
+		assertThat(accepted.join()).as("a login with the old password").isFalse();
+		assertThat(password(1)).isEqualTo("new");
 	}
 
 	@Test

@@ -30,14 +30,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * exits if it is full, so it cannot keep everything that attackers send.
  *
  * <p>
- * The p99 latency of the other client may be ten times as high as without the attack. Low
- * latencies are always accepted, since the attacker, the client and the server share few
- * processor cores.
- *
- * <p>
- * To measure on a quiet machine, use {@code -Dkv.attack.floor-millis=5
- * -Dkv.attack.requests=1000}, and for single attacks {@code -Dkv.attack.only=} with a
- * regular expression for their names.
+ * The server has a single event loop, and an attack only ends when the other client has
+ * been served. So an attack that keeps the loop or the memory for responses fails the
+ * test. {@code -Dkv.attack.only} selects attacks by a regular expression.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
@@ -49,34 +44,32 @@ class AttackTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(AttackTests.class);
 
-	private static final int REQUESTS = Integer.getInteger("kv.attack.requests", 200);
+	private static final int REQUESTS = 200;
 
 	private static final String ONLY = System.getProperty("kv.attack.only", ".*");
-
-	private static final int FACTOR_MAX = 10;
-
-	private static final long FLOOR_NANOS = Duration.ofMillis(Long.getLong("kv.attack.floor-millis", 3_000)).toNanos();
-
-	private static final int TRIES = 3;
 
 	private static final int LARGE_BYTES = 1 << 20;
 
 	/** The number of connections that an attacker keeps open. */
 	private static final int HELD = 3;
 
+	/** A socket takes this much even if the server does not read. */
+	private static final int BUFFERED_BYTES = 32 << 10;
+
 	private static final int IDLE_CONNECTIONS = 10_000;
 
 	/** Created once, since some are large. */
 	private static final Map<String, Attack> ATTACKS = attacksOfAllKinds();
 
-	private final OursProcess server = new OursProcess(false, Duration.ofMinutes(10), "simple").withHeap("160m");
+	private final OursProcess server = new OursProcess(false, Duration.ofMinutes(10), "simple").withHeap("160m")
+		.withOneProcessor();
 
 	@BeforeAll
 	void start() {
 		this.server.start();
 		try (Bystander client = new Bystander(this.server.port())) {
 			client.putLarge(LARGE, LARGE_BYTES);
-			client.p99(1_000);
+
 		}
 	}
 
@@ -100,30 +93,23 @@ class AttackTests {
 
 	@ParameterizedTest
 	@MethodSource("attacks")
-	void otherClientsAreNotAffected(String name) throws Exception {
+	void otherClientsAreServed(String name) throws Exception {
 		Attack attack = ATTACKS.get(name);
 		assertThat(attack).isNotNull();
-		for (int left = TRIES; !isWithoutEffect(name, attack); left--) {
-			assertThat(left).as("%s: attempts left, see the log", name).isGreaterThan(1);
-		}
-	}
-
-	private boolean isWithoutEffect(String name, Attack attack) throws Exception {
-		try (Bystander client = new Bystander(this.server.port())) {
-			long normal = client.p99(REQUESTS);
+		try (Bystander connected = new Bystander(this.server.port())) {
+			connected.writeAndRead(2);
 			Target target = new Target(this.server.port());
 			Attackers attackers = new Attackers(attack, target);
-			long attacked;
 			try {
 				target.awaitAttack();
-				attacked = client.p99(REQUESTS);
+				connected.writeAndRead(REQUESTS);
+				try (Bystander newcomer = new Bystander(this.server.port())) {
+					assertThat(newcomer.read(LARGE).size()).isEqualTo(LARGE_BYTES);
+				}
 			}
 			finally {
 				attackers.stop();
 			}
-			LOGGER.info("{}: p99 {} us, attacked {} us, {} connections", name, normal / 1000, attacked / 1000,
-					target.connections());
-			return attacked <= Math.max(FACTOR_MAX * normal, FLOOR_NANOS);
 		}
 	}
 
@@ -143,7 +129,7 @@ class AttackTests {
 					socket.getOutputStream().write((i % 2 == 0) ? preface : head);
 					idle.add(socket);
 				}
-				client.p99(REQUESTS);
+				client.writeAndRead(REQUESTS);
 				Socket old = idle.get(1);
 				old.setSoTimeout(20_000);
 				old.getOutputStream().write("Host: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -159,13 +145,17 @@ class AttackTests {
 	/** Sends bytes on some connections, and keeps them open without reading responses. */
 	static void hold(Target target, byte[] bytes) throws IOException, InterruptedException {
 		List<Socket> held = new ArrayList<>();
+		int first = Math.min(bytes.length, BUFFERED_BYTES);
 		for (int i = 0; i < HELD; i++) {
 			Socket socket = target.connect();
 			held.add(socket);
-			socket.getOutputStream().write(bytes);
+			socket.getOutputStream().write(bytes, 0, first);
+		}
+		target.attacked();
+		for (Socket socket : held) {
+			socket.getOutputStream().write(bytes, first, bytes.length - first);
 		}
 		target.awaitOff();
-		assertThat(held).hasSize(HELD);
 	}
 
 	/** A thread that repeats an attack. */

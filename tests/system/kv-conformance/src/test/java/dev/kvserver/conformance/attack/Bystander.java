@@ -1,6 +1,5 @@
 package dev.kvserver.conformance.attack;
 
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -21,9 +20,9 @@ import io.grpc.StatusRuntimeException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A client that writes and reads, one request at a time, and measures the latency. All
- * requests must succeed. It reads at the revisions of its writes, since other clients may
- * delete its key or compact these revisions.
+ * A client that writes and reads, one request at a time. All requests must succeed. It
+ * reads at the revisions of its writes, since other clients may delete its key or compact
+ * these revisions.
  */
 final class Bystander implements AutoCloseable {
 
@@ -65,16 +64,17 @@ final class Bystander implements AutoCloseable {
 		this.kv = KVGrpc.newBlockingStub(this.connection.channel());
 	}
 
-	/** Sends requests and returns the 99th percentile of their latency in nanoseconds. */
-	long p99(int requests) {
-		long[] nanos = new long[requests];
+	/** Sends writes and reads in turn. */
+	void writeAndRead(int requests) {
 		for (int i = 0; i < requests; i++) {
-			long start = System.nanoTime();
 			ask(i % 2 == 0);
-			nanos[i] = System.nanoTime() - start;
 		}
-		Arrays.sort(nanos);
-		return nanos[Math.min(requests - 1, requests * 99 / 100)];
+	}
+
+	ByteString read(String key) {
+		return limited().range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build())
+			.getKvs(0)
+			.getValue();
 	}
 
 	/** The revision of the last write. */

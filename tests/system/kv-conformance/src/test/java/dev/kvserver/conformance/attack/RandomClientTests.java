@@ -50,7 +50,7 @@ class RandomClientTests {
 		try (OursProcess server = this.setup.create()) {
 			server.start();
 			try (Bystander bystander = new Bystander(server.port())) {
-				bystander.p99(100);
+				bystander.writeAndRead(100);
 				Vitals before = Vitals.of(server.port());
 				long requests = attack(server.port(), bystander);
 				Vitals after = Vitals.of(server.port());
@@ -83,7 +83,7 @@ class RandomClientTests {
 		}
 		while (!clients.stream().allMatch(CompletableFuture::isDone)) {
 			clients.stream().filter(CompletableFuture::isCompletedExceptionally).forEach(CompletableFuture::join);
-			bystander.p99(100);
+			bystander.writeAndRead(100);
 		}
 		return clients.stream().mapToLong(CompletableFuture::join).sum();
 	}

@@ -53,10 +53,10 @@ class RandomFramesTests {
 				long end = System.nanoTime() + TIME.toNanos();
 				CompletableFuture<Long> attack = CompletableFuture.supplyAsync(() -> attack(server.port(), first, end));
 				while (!attack.isDone()) {
-					bystander.p99(50);
+					bystander.writeAndRead(50);
 				}
 				LOGGER.info("{} connections", attack.get() - first);
-				bystander.p99(50);
+				bystander.writeAndRead(50);
 			}
 			assertThat(server.output()).noneMatch((line) -> line.contains("ERROR"));
 		}

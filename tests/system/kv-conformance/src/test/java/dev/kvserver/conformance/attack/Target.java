@@ -11,11 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The server under attack, and the connections of the attackers. The responses are
@@ -30,8 +27,6 @@ final class Target {
 	private final int port;
 
 	private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-
-	private final AtomicLong connections = new AtomicLong();
 
 	private final CountDownLatch attacked = new CountDownLatch(1);
 
@@ -60,6 +55,7 @@ final class Target {
 	 * continues.
 	 */
 	boolean pause() throws InterruptedException {
+		attacked();
 		return !this.off.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
 	}
 
@@ -71,13 +67,14 @@ final class Target {
 		}
 	}
 
-	/** Blocks until an attacker has connected. */
-	void awaitAttack() throws InterruptedException {
-		assertThat(this.attacked.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+	/** Notes that a round of the attack has been sent. */
+	void attacked() {
+		this.attacked.countDown();
 	}
 
-	long connections() {
-		return this.connections.get();
+	/** Blocks until the first round has been sent. */
+	void awaitAttack() throws InterruptedException {
+		this.attacked.await();
 	}
 
 	/** Connects. The connection is closed at the end of the attack, if not before. */
@@ -86,8 +83,7 @@ final class Target {
 		this.open.add(socket);
 		socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), this.port), TIMEOUT_MILLIS);
 		socket.setTcpNoDelay(true);
-		this.connections.incrementAndGet();
-		this.attacked.countDown();
+
 		if (!isOn()) {
 			socket.close();
 		}
@@ -107,6 +103,7 @@ final class Target {
 		}
 		finally {
 			this.open.removeIf(Socket::isClosed);
+			attacked();
 		}
 	}
 

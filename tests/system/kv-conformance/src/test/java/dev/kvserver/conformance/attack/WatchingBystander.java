@@ -48,7 +48,7 @@ final class WatchingBystander implements AutoCloseable {
 	 * succeeded.
 	 */
 	void check() {
-		this.bystander.p99(2);
+		this.bystander.writeAndRead(2);
 		long revision = this.bystander.revision();
 		awaitWatch((response) -> response.getEventsList()
 			.stream()

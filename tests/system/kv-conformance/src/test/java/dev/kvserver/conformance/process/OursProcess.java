@@ -30,6 +30,8 @@ public final class OursProcess extends RestartableProcess {
 
 	private boolean tls;
 
+	private boolean oneProcessor;
+
 	private boolean member;
 
 	private int peerPort;
@@ -125,6 +127,12 @@ public final class OursProcess extends RestartableProcess {
 		return this.peerPort;
 	}
 
+	/** Lets the JVM see one processor, so that all connections share an event loop. */
+	public OursProcess withOneProcessor() {
+		this.oneProcessor = true;
+		return this;
+	}
+
 	@Override
 	public String name() {
 		return this.durable ? "ours, durable" : "ours, in memory";
@@ -143,6 +151,9 @@ public final class OursProcess extends RestartableProcess {
 		}
 		command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx" + this.heap,
 				"-XX:MaxDirectMemorySize=" + this.heap, "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
+		if (this.oneProcessor) {
+			command.add("-XX:ActiveProcessorCount=1");
+		}
 		command.addAll(MemberClasses.OPTIONS);
 		command.addAll(List.of(OursMain.class.getName(), this.durable ? data.toString() : "memory",
 				Long.toString(this.progressNotifyInterval.toMillis()), this.authToken, Boolean.toString(this.tls),
