@@ -43,7 +43,7 @@ class ArchitectureTests {
 	private static final String ROOT = "dev.kvserver.server";
 
 	/** From top to bottom; the empty name is the root package. */
-	private static final List<String> LAYERS = List.of("", "access", "engine.runtime", "engine.supervision",
+	private static final List<String> LAYERS = List.of("access", "", "engine.runtime", "engine.supervision",
 			"engine.serving", "engine", "engine.embedded", "engine.startup", "engine.membership", "transport.gateway",
 			"transport.port", "transport.http2", "transport.http", "service.guard", "service.coordination",
 			"service.interceptor", "service.cluster", "service.maintenance", "service.lease", "service.kv",

@@ -36,6 +36,7 @@ import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.CallOptions;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -143,7 +144,7 @@ class BlockingCallbackTests {
 		await("a watcher that is behind").until(() -> {
 			this.server.store().put("key", ByteString.copyFrom(new byte[50_000]), TIMEOUT);
 			puts.incrementAndGet();
-			return !this.server.slowestWatchers(1).join().isEmpty();
+			return !ServerInternals.of(this.server).slowestWatchers(1).join().isEmpty();
 		});
 		try (ClosableChannel channel = new ClosableChannel(this.server.port())) {
 			assertOthersAreServed(channel);
@@ -173,7 +174,7 @@ class BlockingCallbackTests {
 			await("a watcher that is behind").until(() -> {
 				this.server.store().put("key", KEY, TIMEOUT);
 				puts.incrementAndGet();
-				return !this.server.slowestWatchers(1).join().isEmpty();
+				return !ServerInternals.of(this.server).slowestWatchers(1).join().isEmpty();
 			});
 			assertOthersAreServed(channel);
 			int events = 0;

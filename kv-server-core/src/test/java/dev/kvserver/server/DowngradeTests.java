@@ -11,6 +11,7 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.ManagedChannel;
@@ -93,7 +94,7 @@ class DowngradeTests {
 		awaitCheck();
 		downgrade(DowngradeAction.CANCEL, "");
 		restart("3.7.0");
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		assertVersions("3.7.0", "3.7.0");
 	}
 
@@ -104,7 +105,7 @@ class DowngradeTests {
 		downgrade(DowngradeAction.ENABLE, "3.6.0");
 		awaitCheck();
 		restart("3.6.5");
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		assertVersions("3.6.5", "3.6.0");
 		assertThat(status().getDowngradeInfo().getEnabled()).isFalse();
 	}
@@ -143,9 +144,9 @@ class DowngradeTests {
 	}
 
 	private void awaitCheck() {
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		this.clock.advance(CHECK_INTERVAL);
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 	}
 
 	private void assertVersions(String server, String cluster) throws Exception {

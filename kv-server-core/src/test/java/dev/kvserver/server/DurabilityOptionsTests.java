@@ -18,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
@@ -72,9 +73,9 @@ class DurabilityOptionsTests {
 				.store()
 				.leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(1_000).build())
 				.join();
-			server.server().controls().settle(TIMEOUT);
+			ServerInternals.of(server.server()).controls().settle(TIMEOUT);
 			this.clock.advance(Duration.ofMillis(300_500));
-			server.server().controls().settle(TIMEOUT);
+			ServerInternals.of(server.server()).controls().settle(TIMEOUT);
 			assertThat(timeToLive(server).getTTL()).isEqualTo(699);
 			assertThat(sample(server, "etcd_server_feature_enabled", "LeaseCheckpoint").value()).isEqualTo(1);
 			assertThat(sample(server, "etcd_server_feature_enabled", "LeaseCheckpointPersist").value())
@@ -102,7 +103,7 @@ class DurabilityOptionsTests {
 	}
 
 	private static MetricSample sample(AuthServer server, String family, String label) {
-		return requireNonNull(server.server().metric(family)).samples()
+		return requireNonNull(ServerInternals.of(server.server()).metric(family)).samples()
 			.stream()
 			.filter((sample) -> sample.toString().contains(label + ",") || sample.toString().contains(label + "]"))
 			.findFirst()
@@ -123,7 +124,7 @@ class DurabilityOptionsTests {
 			disk.failSyncs();
 			assertThat(put(server)).isNull();
 			this.clock.advance(Duration.ofMillis(99));
-			server.controls().settle(TIMEOUT);
+			ServerInternals.of(server).controls().settle(TIMEOUT);
 			assertThat(put(server)).isNull();
 			assertThat(server.health().up()).isTrue();
 			this.clock.advance(Duration.ofMillis(1));
@@ -137,7 +138,7 @@ class DurabilityOptionsTests {
 		FaultyDisk disk = new FaultyDisk();
 		try (KvServer server = open(disk, 2)) {
 			// The count begins at a sync, after the entries of the server's start.
-			server.controls().settle(TIMEOUT);
+			ServerInternals.of(server).controls().settle(TIMEOUT);
 			assertThat(put(server)).isNull();
 			for (long syncs = disk.syncCount(); disk.syncCount() == syncs;) {
 				assertThat(put(server)).isNull();
@@ -173,7 +174,7 @@ class DurabilityOptionsTests {
 		for (int i = 0; i < count; i++) {
 			put(server);
 		}
-		server.controls().settle(TIMEOUT);
+		ServerInternals.of(server).controls().settle(TIMEOUT);
 		try (Stream<Path> files = Files.list(this.directory.resolve("data/db"))) {
 			return files.filter((file) -> file.toString().endsWith(".sst")).count();
 		}
@@ -189,10 +190,10 @@ class DurabilityOptionsTests {
 			CompactionRequest request = CompactionRequest.newBuilder().setRevision(8).setPhysical(true).build();
 			CompletableFuture<CompactionResponse> compacted = server.store().compact(request);
 			int pauses = 0;
-			server.controls().settle(TIMEOUT);
+			ServerInternals.of(server).controls().settle(TIMEOUT);
 			while (!compacted.isDone()) {
 				this.clock.advance(Duration.ofSeconds(1));
-				server.controls().settle(TIMEOUT);
+				ServerInternals.of(server).controls().settle(TIMEOUT);
 				pauses++;
 			}
 			assertThat(pauses).isGreaterThanOrEqualTo(2);
@@ -209,7 +210,7 @@ class DurabilityOptionsTests {
 			put(server);
 			CompactionRequest request = CompactionRequest.newBuilder().setRevision(4).setPhysical(true).build();
 			compacted = server.store().compact(request);
-			server.controls().settle(TIMEOUT);
+			ServerInternals.of(server).controls().settle(TIMEOUT);
 			assertThat(compacted).isNotDone();
 		}
 		assertThat(compacted).failsWithin(TIMEOUT).withThrowableOfType(ExecutionException.class);
@@ -221,7 +222,7 @@ class DurabilityOptionsTests {
 		CompletableFuture<LeaseKeepAliveResponse> renewed;
 		try (KvServer server = KvServer.open(options().build(), new DiskOptions(disk, 64 << 10))) {
 			server.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(10).build()).join();
-			server.controls().settle(TIMEOUT);
+			ServerInternals.of(server).controls().settle(TIMEOUT);
 			disk.failSyncs();
 			assertThat(put(server)).isNotNull();
 			this.clock.advance(Duration.ofSeconds(11));

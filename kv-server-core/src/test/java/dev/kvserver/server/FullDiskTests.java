@@ -12,14 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -30,9 +22,17 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.extensionpb.SpaceLimit;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.options.KvServerOptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,7 +77,7 @@ class FullDiskTests {
 			KvStore store = server.store();
 			store.put("a", VALUE, TIMEOUT);
 			this.disk.reportFreeSpace(SEGMENT_BYTES - 1);
-			await("the alarm is raised").until(() -> server.controls().hasAlarm(AlarmType.NOSPACE));
+			await("the alarm is raised").until(() -> ServerInternals.of(server).controls().hasAlarm(AlarmType.NOSPACE));
 			assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> store.put(put("b")).join())
 				.withMessageContaining("etcdserver: mvcc: database space exceeded");
 			LeaseGrantRequest ofLock = Requests.leaseGrant(TIMEOUT).toBuilder().setWantsReserve(true).build();
@@ -97,7 +97,8 @@ class FullDiskTests {
 			assertThat(get(server, "/metrics")).contains("etcd_debugging_server_alarms{alarm_type=\"NOSPACE\"");
 			assertAlarmIsReported(server);
 			this.disk.reportFreeSpace(Long.MAX_VALUE);
-			await("the alarm has ended").until(() -> !server.controls().hasAlarm(AlarmType.NOSPACE));
+			await("the alarm has ended")
+				.until(() -> !ServerInternals.of(server).controls().hasAlarm(AlarmType.NOSPACE));
 			store.put("b", VALUE, TIMEOUT);
 			assertThat(get(server, "/health")).startsWith("200");
 		}

@@ -11,6 +11,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
@@ -61,7 +62,7 @@ class FullHistoryTests {
 			fill(server, false);
 		}
 		try (KvServer server = KvServer.open(durable().build())) {
-			await("no alarm").until(() -> !server.controls().hasAlarm(AlarmType.NOSPACE));
+			await("no alarm").until(() -> !ServerInternals.of(server).controls().hasAlarm(AlarmType.NOSPACE));
 			await("a smaller database").until(() -> server.status().space().size() < QUOTA_BYTES);
 			server.store().put("key", TENTH, TIMEOUT);
 		}
@@ -72,12 +73,12 @@ class FullHistoryTests {
 		try (KvServer server = KvServer.open(inMemory().build())) {
 			server.store().put("half", TENTH.substring(QUOTA_BYTES / 20), TIMEOUT);
 			fill(server, true);
-			server.controls().settle(TIMEOUT);
-			assertThat(server.controls().hasAlarm(AlarmType.NOSPACE)).isTrue();
+			ServerInternals.of(server).controls().settle(TIMEOUT);
+			assertThat(ServerInternals.of(server).controls().hasAlarm(AlarmType.NOSPACE)).isTrue();
 			assertThat(server.status().compactRevision()).isNotPositive();
 
 			server.store().delete("key0", TIMEOUT);
-			await("no alarm").until(() -> !server.controls().hasAlarm(AlarmType.NOSPACE));
+			await("no alarm").until(() -> !ServerInternals.of(server).controls().hasAlarm(AlarmType.NOSPACE));
 			server.store().put("key0", TENTH, TIMEOUT);
 		}
 	}
@@ -85,9 +86,9 @@ class FullHistoryTests {
 	@Test
 	void alarmOfAClientStays() {
 		try (KvServer server = KvServer.open(inMemory().build())) {
-			server.controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
-			server.controls().settle(TIMEOUT);
-			assertThat(server.controls().hasAlarm(AlarmType.NOSPACE)).isTrue();
+			ServerInternals.of(server).controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
+			ServerInternals.of(server).controls().settle(TIMEOUT);
+			assertThat(ServerInternals.of(server).controls().hasAlarm(AlarmType.NOSPACE)).isTrue();
 		}
 	}
 
@@ -119,7 +120,7 @@ class FullHistoryTests {
 			.clock(new StoppedClock(Instant.EPOCH.plusSeconds(60L * minute)))
 			.build())) {
 			server.store().put("key", ByteString.EMPTY, TIMEOUT);
-			server.controls().settle(TIMEOUT);
+			ServerInternals.of(server).controls().settle(TIMEOUT);
 			return server.status().compactRevision();
 		}
 	}
@@ -130,7 +131,7 @@ class FullHistoryTests {
 				server.store().put(newKeys ? "key" + i : "key", TENTH, TIMEOUT);
 			}
 		}).satisfies((ex) -> assertThat(ex.error()).isEqualTo(EtcdError.NO_SPACE));
-		await("an alarm").until(() -> server.controls().hasAlarm(AlarmType.NOSPACE));
+		await("an alarm").until(() -> ServerInternals.of(server).controls().hasAlarm(AlarmType.NOSPACE));
 	}
 
 	private KvServerOptions.Builder durable() {

@@ -21,6 +21,7 @@ import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.failure.NameInUseException;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -100,7 +101,7 @@ class InProcessNameTests {
 		assertThat(HealthGrpc.newBlockingStub(this.channel).check(HealthCheckRequest.getDefaultInstance()).getStatus())
 			.isEqualTo(ServingStatus.SERVING);
 		assertThat(seen).containsExactly("Put", "Check");
-		assertThat(requireNonNull(this.server.metric("grpc_server_started_total")).samples())
+		assertThat(requireNonNull(ServerInternals.of(this.server).metric("grpc_server_started_total")).samples())
 			.anySatisfy((sample) -> assertThat(sample.labels()).contains("Put", "etcdserverpb.KV"));
 	}
 

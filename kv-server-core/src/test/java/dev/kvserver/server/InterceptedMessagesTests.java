@@ -21,6 +21,7 @@ import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.access.KvGrpcServices;
 import dev.kvserver.server.internal.access.SecurityInterceptors;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -73,7 +74,8 @@ class InterceptedMessagesTests {
 	void interceptorReplacesEachResponseOnAnotherServer(boolean ofThatServer) throws Exception {
 		List<ServerInterceptor> replacing = List.of(new Replacing(false));
 		try (KvServer server = open();
-				KvGrpcServices services = server.grpcServices(ofThatServer ? List.of() : replacing, null)) {
+				KvGrpcServices services = ServerInternals.of(server)
+					.grpcServices(ofThatServer ? List.of() : replacing, null)) {
 			Server other = InProcessServerBuilder.forName(NAME + ".other")
 				.addServices(KvPort.intercept(services.definitions(), ofThatServer ? replacing : List.of()))
 				.build()

@@ -18,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.options.KvServerOptions;
@@ -114,22 +115,22 @@ class KvServerStatusTests {
 		this.server.close();
 		assertThatIllegalStateException().isThrownBy(this.server::status);
 		assertThatIllegalStateException().isThrownBy(() -> this.server.saveSnapshot(this.directory.resolve("s")));
-		assertThat(this.server.metric("etcd_server_has_leader")).isNull();
-		assertThat(this.server.slowestWatchers(1)).isCompletedWithValue(List.of());
+		assertThat(ServerInternals.of(this.server).metric("etcd_server_has_leader")).isNull();
+		assertThat(ServerInternals.of(this.server).slowestWatchers(1)).isCompletedWithValue(List.of());
 	}
 
 	@Test
 	void singleMetricIsEqualToThatInAllMetrics() {
 		this.server.store().put("a", utf8("1"), TIMEOUT);
-		MetricFamily one = requireNonNull(this.server.metric("etcd_mvcc_put_total"));
-		assertThat(this.server.metrics()).contains(one);
+		MetricFamily one = requireNonNull(ServerInternals.of(this.server).metric("etcd_mvcc_put_total"));
+		assertThat(ServerInternals.of(this.server).metrics()).contains(one);
 		assertThat(one.samples()).singleElement().satisfies((sample) -> assertThat(sample.value()).isOne());
-		assertThat(this.server.metric("etcd_mvcc_no_such_total")).isNull();
+		assertThat(ServerInternals.of(this.server).metric("etcd_mvcc_no_such_total")).isNull();
 	}
 
 	@Test
 	void thereIsNoSlowWatcherWithoutWatches() throws Exception {
-		assertThat(this.server.slowestWatchers(3).get(60, TimeUnit.SECONDS)).isEmpty();
+		assertThat(ServerInternals.of(this.server).slowestWatchers(3).get(60, TimeUnit.SECONDS)).isEmpty();
 	}
 
 	@Test
@@ -148,16 +149,18 @@ class KvServerStatusTests {
 			// More than fits into all buffers of the connection.
 			while (slowest.isEmpty() || slowest.get(0).revisionsBehind() < 20) {
 				this.server.store().put("k", large, TIMEOUT);
-				slowest = this.server.slowestWatchers(3).get(60, TimeUnit.SECONDS);
+				slowest = ServerInternals.of(this.server).slowestWatchers(3).get(60, TimeUnit.SECONDS);
 			}
 			long before = slowest.get(0).revisionsBehind();
 			this.server.store().put("k", large, TIMEOUT);
-			assertThat(this.server.slowestWatchers(1).get(60, TimeUnit.SECONDS)).singleElement().satisfies((slow) -> {
-				assertThat(slow.key()).isEqualTo(utf8("k"));
-				assertThat(slow.rangeEnd()).isEqualTo(utf8("l"));
-				assertThat(slow.revisionsBehind()).isGreaterThan(before);
-				assertThat(slow.nextRevision() + slow.revisionsBehind() - 1).isEqualTo(this.server.status().revision());
-			});
+			assertThat(ServerInternals.of(this.server).slowestWatchers(1).get(60, TimeUnit.SECONDS)).singleElement()
+				.satisfies((slow) -> {
+					assertThat(slow.key()).isEqualTo(utf8("k"));
+					assertThat(slow.rangeEnd()).isEqualTo(utf8("l"));
+					assertThat(slow.revisionsBehind()).isGreaterThan(before);
+					assertThat(slow.nextRevision() + slow.revisionsBehind() - 1)
+						.isEqualTo(this.server.status().revision());
+				});
 			assertThat(this.server.status().watches().slowWatchers()).isOne();
 		}
 		finally {

@@ -15,6 +15,7 @@ import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.CallOptions;
@@ -80,7 +81,7 @@ class LargeDeletionTests {
 			}
 			store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build()).join();
 			await().until(() -> puts(store, "small", 0));
-			await().until(() -> requireNonNull(server.memory().shares().get(0).used()) < 100_000);
+			await().until(() -> requireNonNull(ServerInternals.of(server).memory().shares().get(0).used()) < 100_000);
 		}
 	}
 

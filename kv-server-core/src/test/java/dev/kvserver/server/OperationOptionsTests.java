@@ -24,6 +24,7 @@ import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
@@ -120,7 +121,8 @@ class OperationOptionsTests {
 	@Test
 	void preloadingLogsNoSlowRequest() {
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics")) {
-			KvServer.preload(KvServerOptions.builder().slowApply(Duration.ofNanos(1)).slowCall(Duration.ofNanos(1)));
+			ServerInternals
+				.preload(KvServerOptions.builder().slowApply(Duration.ofNanos(1)).slowCall(Duration.ofNanos(1)));
 			assertThat(logged.lines()).isEmpty();
 		}
 	}
@@ -174,7 +176,7 @@ class OperationOptionsTests {
 	}
 
 	private static double slow(AuthServer server) {
-		return server.server()
+		return ServerInternals.of(server.server())
 			.metrics()
 			.stream()
 			.filter((family) -> family.name().equals("etcd_server_slow_apply_total"))

@@ -16,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -171,7 +172,7 @@ class OtherServerTests {
 		Server other = NettyServerBuilder
 			.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
 			.directExecutor()
-			.addServices(server.grpcServices(List.of(), null).definitions())
+			.addServices(ServerInternals.of(server).grpcServices(List.of(), null).definitions())
 			.build()
 			.start();
 		this.closers.push(other::shutdownNow);

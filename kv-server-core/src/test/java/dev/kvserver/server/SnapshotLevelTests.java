@@ -6,6 +6,7 @@ import java.time.Duration;
 
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMerge;
 import dev.kvserver.server.options.KvServerOptions;
@@ -56,8 +57,8 @@ class SnapshotLevelTests {
 
 	private Path saved(Build build) throws IOException {
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build(), DiskOptions.DEFAULT.withBuild(build))) {
-			await("the level").until(() -> server.formats().level() == build.defaultLevel());
-			server.controls().settle(Duration.ofMinutes(1));
+			await("the level").until(() -> ServerInternals.of(server).formats().level() == build.defaultLevel());
+			ServerInternals.of(server).controls().settle(Duration.ofMinutes(1));
 			return server.saveSnapshot(this.directory.resolve(build.version())).file();
 		}
 	}
@@ -76,7 +77,7 @@ class SnapshotLevelTests {
 			.restore(RestoreOptions.of(file))
 			.build();
 		try (KvServer server = KvServer.open(options, DiskOptions.DEFAULT.withBuild(build))) {
-			return server.formats().level();
+			return ServerInternals.of(server).formats().level();
 		}
 	}
 

@@ -6,10 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.assertj.core.data.Percentage;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Keys;
@@ -23,8 +19,12 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.proto.extensionpb.SpaceReport;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.assertj.core.data.Percentage;
+import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,7 +42,7 @@ class SpaceReserveTests {
 		try (KvServer server = open()) {
 			KvStore store = server.store();
 			fill(store, "a/");
-			await("the alarm").until(() -> server.controls().hasAlarm(AlarmType.NOSPACE));
+			await("the alarm").until(() -> ServerInternals.of(server).controls().hasAlarm(AlarmType.NOSPACE));
 			LeaseGrantRequest grant = Requests.leaseGrant(TIMEOUT);
 			assertNoSpace(() -> store.leaseGrant(grant).join());
 			assertNoSpace(() -> store.txn(put("lock", 10)).join());
@@ -69,7 +69,7 @@ class SpaceReserveTests {
 			auth.grant("restricted", Permission.Type.READ, "lock-reserve", "");
 			auth.grant("trusted", Permission.Type.WRITE, "lock-reserve", "");
 			auth.enable();
-			auth.server().controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
+			ServerInternals.of(auth.server()).controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
 			LeaseGrantRequest grant = Requests.leaseGrant(TIMEOUT).toBuilder().setWantsReserve(true).build();
 			long lease = auth.server().store().leaseGrant(grant).join().getID();
 			TxnRequest lock = put("locks/a", 10, lease).toBuilder().setWantsReserve(true).build();

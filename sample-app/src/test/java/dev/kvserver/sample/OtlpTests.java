@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -50,7 +52,7 @@ class OtlpTests {
 			.run((context) -> {
 				KvServer server = context.getBean(KvServer.class);
 				server.store().put("a", ByteString.EMPTY, Duration.ofSeconds(30));
-				server.controls().alarm(AlarmType.NOSPACE, true, Duration.ofSeconds(30));
+				ServerInternals.of(server).controls().alarm(AlarmType.NOSPACE, true, Duration.ofSeconds(30));
 				for (String name : List.of("kv.alarms", "kv.log.syncs", "kv.store.written", "kv.requests",
 						"kv.applies")) {
 					await(name).until(() -> registry.find(name).meter() != null);

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Ports;
 import dev.kvserver.testing.Postgres;
@@ -31,10 +32,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringApplication;
-import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -87,8 +89,8 @@ class PrometheusTests {
 		promtoolAcceptsTheMeters();
 		await().ignoreExceptions().untilAsserted(() -> alarm(false));
 		// A member that is cut off keeps the alarms that it knows.
-		await().until(() -> !server(2).controls().hasAlarm(AlarmType.NOSPACE));
-		server(2).controls().isolate(true);
+		await().until(() -> !ServerInternals.of(server(2)).controls().hasAlarm(AlarmType.NOSPACE));
+		ServerInternals.of(server(2)).controls().isolate(true);
 		awaitAlerts("KvNoLeader", "KvPeerUnreachable");
 		// The application still responds to Prometheus.
 		server(2).close();
@@ -200,7 +202,7 @@ class PrometheusTests {
 	}
 
 	private void alarm(boolean raised) {
-		server(0).controls().alarm(AlarmType.NOSPACE, raised, Duration.ofSeconds(30));
+		ServerInternals.of(server(0)).controls().alarm(AlarmType.NOSPACE, raised, Duration.ofSeconds(30));
 	}
 
 	private KvServer server(int member) {

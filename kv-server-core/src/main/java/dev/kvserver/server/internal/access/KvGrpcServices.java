@@ -19,7 +19,7 @@ public final class KvGrpcServices implements AutoCloseable {
 
 	private final Runnable onClose;
 
-	public KvGrpcServices(AttachedServices services, Runnable onClose) {
+	KvGrpcServices(AttachedServices services, Runnable onClose) {
 		this.services = services;
 		this.onClose = onClose;
 	}

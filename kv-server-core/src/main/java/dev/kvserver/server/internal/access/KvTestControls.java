@@ -37,7 +37,7 @@ public final class KvTestControls {
 
 	private final Runnable connectionCloser;
 
-	public KvTestControls(Supplier<Engine> engine, Runnable connectionCloser) {
+	KvTestControls(Supplier<Engine> engine, Runnable connectionCloser) {
 		this.engine = engine;
 		this.connectionCloser = connectionCloser;
 	}

@@ -45,7 +45,7 @@ class KvGrpcServicesTests {
 	private final KvServer server = KvServer
 		.open(KvServerOptions.builder().advertisedUrls(List.of("http://example.org:2379")).build());
 
-	private final KvGrpcServices services = this.server.grpcServices(List.of(), null);
+	private final KvGrpcServices services = ServerInternals.of(this.server).grpcServices(List.of(), null);
 
 	@SuppressWarnings("NullAway.Init")
 	private Server other;
@@ -71,7 +71,7 @@ class KvGrpcServicesTests {
 		assertThat(this.server.status().revision()).isEqualTo(2);
 		assertThat(KVGrpc.newBlockingStub(this.channel).range(RangeRequest.newBuilder().setKey(KEY).build()).getCount())
 			.isOne();
-		MetricFamily started = requireNonNull(this.server.metric("grpc_server_started_total"));
+		MetricFamily started = requireNonNull(ServerInternals.of(this.server).metric("grpc_server_started_total"));
 		assertThat(started.samples())
 			.anySatisfy((sample) -> assertThat(sample.labels()).contains("Put", "etcdserverpb.KV"));
 		assertThat(ClusterGrpc.newBlockingStub(this.channel)

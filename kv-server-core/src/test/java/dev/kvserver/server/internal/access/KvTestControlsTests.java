@@ -35,13 +35,13 @@ class KvTestControlsTests {
 	void settleAwaitsTheEndOfExpiredLeases() {
 		long lease = grant(10);
 		this.server.store().put(PutRequest.newBuilder().setKey(utf8("a")).setLease(lease).build()).join();
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		this.clock.advance(Duration.ofSeconds(9));
-		this.server.controls().settle(TIMEOUT);
-		assertThat(this.server.controls().leases()).containsExactly(lease);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
+		assertThat(ServerInternals.of(this.server).controls().leases()).containsExactly(lease);
 		this.clock.advance(Duration.ofSeconds(2));
-		this.server.controls().settle(TIMEOUT);
-		assertThat(this.server.controls().leases()).isEmpty();
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
+		assertThat(ServerInternals.of(this.server).controls().leases()).isEmpty();
 		assertThat(this.server.store().get("a", TIMEOUT)).isNull();
 	}
 
@@ -50,22 +50,22 @@ class KvTestControlsTests {
 		for (int i = 0; i < 2_500; i++) {
 			grant(5);
 		}
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		this.clock.advance(Duration.ofSeconds(6));
-		this.server.controls().settle(TIMEOUT);
-		assertThat(this.server.controls().leases()).isEmpty();
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
+		assertThat(ServerInternals.of(this.server).controls().leases()).isEmpty();
 	}
 
 	@Test
 	void settleDoesNotChangeTheRevision() {
 		long revision = this.server.store().put("a", utf8("1"), TIMEOUT);
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		assertThat(this.server.store().put("a", utf8("2"), TIMEOUT)).isEqualTo(revision + 1);
 	}
 
 	@Test
 	void alarmIsRaisedAndDisarmed() {
-		KvTestControls controls = this.server.controls();
+		KvTestControls controls = ServerInternals.of(this.server).controls();
 		controls.alarm(AlarmType.NOSPACE, true, TIMEOUT);
 		assertThat(controls.hasAlarm(AlarmType.NOSPACE)).isTrue();
 		assertThatThrownBy(() -> this.server.store().put("a", utf8("1"), TIMEOUT))

@@ -17,6 +17,7 @@ import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.internal.access.ServerInternals;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.AfterEach;
@@ -87,7 +88,7 @@ class FullStoreTests {
 	}
 
 	private void setFull(boolean full) {
-		this.server.server().controls().alarm(AlarmType.NOSPACE, full, LONG);
+		ServerInternals.of(this.server.server()).controls().alarm(AlarmType.NOSPACE, full, LONG);
 	}
 
 	private static ThrowableAssertAlternative<EtcdException> assertNoSpace(ThrowingCallable call) {

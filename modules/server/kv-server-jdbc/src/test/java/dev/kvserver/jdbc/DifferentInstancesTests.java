@@ -27,6 +27,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.OtherRelease;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.options.MemoryShare;
 import dev.kvserver.server.options.KvServerOptions;
@@ -117,11 +118,11 @@ class DifferentInstancesTests extends OnPostgres {
 		KvServer next = start(NEW, 0);
 		put(next, "key", "value");
 		assertThat(value(older, "key")).isEqualTo("value");
-		assertThat(next.formats().level()).isEqualTo(1);
+		assertThat(ServerInternals.of(next).formats().level()).isEqualTo(1);
 
 		older.close();
 
-		await().until(() -> next.formats().level() == 2);
+		await().until(() -> ServerInternals.of(next).formats().level() == 2);
 		assertThatExceptionOfType(UnsupportedFormatException.class).isThrownBy(() -> start(OLD, 0))
 			.withMessageContainingAll("format level 2", "too old");
 		assertThat(next.status().members()).hasSize(1);
@@ -140,13 +141,13 @@ class DifferentInstancesTests extends OnPostgres {
 
 		KvServer allowed = start(NEW, 2);
 
-		await().until(() -> allowed.formats().level() == 2);
+		await().until(() -> ServerInternals.of(allowed).formats().level() == 2);
 	}
 
 	/** Waits longer than the interval at which the leader compares the builds. */
 	private static void assertLevelStays(KvServer server) {
 		await().during(Duration.ofMillis(1_200))
-			.until(() -> server.status().leaderId() != 0 && server.formats().level() == 1);
+			.until(() -> server.status().leaderId() != 0 && ServerInternals.of(server).formats().level() == 1);
 	}
 
 	@Test

@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,7 +77,10 @@ abstract class OnDatabase {
 
 	/** Returns the sum of a metric. */
 	static double metric(KvServer instance, String name) {
-		return requireNonNull(instance.metric(name)).samples().stream().mapToDouble(MetricSample::value).sum();
+		return requireNonNull(ServerInternals.of(instance).metric(name)).samples()
+			.stream()
+			.mapToDouble(MetricSample::value)
+			.sum();
 	}
 
 }

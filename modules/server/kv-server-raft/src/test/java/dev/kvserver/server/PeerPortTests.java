@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.raft.internal.port.PeerPort;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
@@ -85,7 +86,7 @@ class PeerPortTests {
 	void certificatesAreReloadedFromTheReplacedOptions() {
 		AtomicInteger loads = new AtomicInteger();
 		try (KvServer secure = KvServer.open(options(new CountedSource(new AtomicInteger())))) {
-			secure.replaceOptions(options(new CountedSource(loads)));
+			ServerInternals.of(secure).replaceOptions(options(new CountedSource(loads)));
 			secure.reloadTls();
 		}
 		assertThat(loads).hasValue(1);

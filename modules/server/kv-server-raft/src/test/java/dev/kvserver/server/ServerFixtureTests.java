@@ -22,6 +22,7 @@ import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.store.bolt.BoltReader;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
@@ -162,10 +163,10 @@ class ServerFixtureTests {
 			finally {
 				channel.shutdownNow();
 			}
-			assertThat(server.controls().leases()).containsExactly(1L);
-			assertThat(server.controls().hasAlarm(AlarmType.NOSPACE)).isFalse();
+			assertThat(ServerInternals.of(server).controls().leases()).containsExactly(1L);
+			assertThat(ServerInternals.of(server).controls().hasAlarm(AlarmType.NOSPACE)).isFalse();
 			assertThat(server.status().members()).hasSize(1);
-			assertThat(server.formats().level()).isEqualTo(level);
+			assertThat(ServerInternals.of(server).formats().level()).isEqualTo(level);
 		}
 	}
 

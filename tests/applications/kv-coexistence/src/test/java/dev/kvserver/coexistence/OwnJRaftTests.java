@@ -20,6 +20,7 @@ import com.lmax.disruptor.dsl.Disruptor;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -66,7 +67,7 @@ class OwnJRaftTests {
 			members.put("m" + i, List.of("http://" + network + i + ":2380"));
 		}
 		members.keySet().forEach((name) -> servers.add(startMember(name, members, directory)));
-		await().until(() -> servers.stream().allMatch(KvServer::hasJoined));
+		await().until(() -> servers.stream().allMatch((each) -> ServerInternals.of(each).hasJoined()));
 	}
 
 	private static KvServer startMember(String name, Map<String, List<String>> members, Path directory) {

@@ -9,11 +9,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.testing.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -77,17 +79,17 @@ class ThreeMembersFailureTests extends FailureContract {
 	/** If the others kept a majority, the first instance could pass its calls to them. */
 	@Override
 	void freeze() {
-		IntStream.range(0, 3).forEach((member) -> server(member).controls().isolate(true));
+		IntStream.range(0, 3).forEach((member) -> ServerInternals.of(server(member)).controls().isolate(true));
 	}
 
 	@Override
 	void failOver() {
-		server(2).controls().isolate(true);
+		ServerInternals.of(server(2)).controls().isolate(true);
 	}
 
 	@Override
 	void heal() {
-		IntStream.range(0, 3).forEach((member) -> server(member).controls().isolate(false));
+		IntStream.range(0, 3).forEach((member) -> ServerInternals.of(server(member)).controls().isolate(false));
 	}
 
 }

@@ -7,6 +7,7 @@ import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.report.KvServerStatus;
 import io.github.bucket4j.Bucket;
@@ -90,7 +91,7 @@ class KvBackend implements Backend {
 	}
 
 	private MetricFamily metric(String name) {
-		return requireNonNull(this.server.getObject().metric(name), name);
+		return requireNonNull(ServerInternals.of(this.server.getObject()).metric(name), name);
 	}
 
 	private static long value(MetricFamily metric) {

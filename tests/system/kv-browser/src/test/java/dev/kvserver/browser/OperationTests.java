@@ -19,17 +19,17 @@ import com.google.protobuf.ByteString;
 import com.microsoft.playwright.Locator;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.test.KvTestCluster;
 import dev.kvserver.testing.Waiting;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.browser.Tab.expect;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,7 +49,7 @@ class OperationTests {
 				expect(ofLeader.show("live").main()).containsText("Waiting for changes");
 				expect(ofFollower.show("overview").row("member" + leader)).containsText("leader");
 				expect(ofFollower.row("member" + leader))
-					.containsText(cluster.server(leader).formats().build().version() + " level");
+					.containsText(ServerInternals.of(cluster.server(leader)).formats().build().version() + " level");
 				expect(ofFollower.main()).containsText("format level 1");
 				Locator url = ofFollower.row("member" + follower).locator(".key");
 				assertThat(url.evaluate("(text) => text.getClientRects().length")).as("lines").isEqualTo(1);
@@ -165,7 +165,7 @@ class OperationTests {
 		try (ConsoleServer kv = new ConsoleServer(); Tab tab = new Tab(kv.url())) {
 			kv.client.put("a", "1");
 			long revision = kv.client.put("a", "2");
-			kv.server.controls().alarm(AlarmType.NOSPACE, true, Duration.ofSeconds(30));
+			ServerInternals.of(kv.server).controls().alarm(AlarmType.NOSPACE, true, Duration.ofSeconds(30));
 			expect(tab.show("overview").main()).containsText("Delete keys, compact, defragment");
 			tab.show("maintenance").loaded("maintenance");
 			for (String action : List.of("Compact", "Defragment", "Disarm")) {

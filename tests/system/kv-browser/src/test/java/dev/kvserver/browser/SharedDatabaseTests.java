@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import com.zaxxer.hikari.HikariConfig;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.jdbc.JdbcDatabase;
 import dev.kvserver.jdbc.internal.pool.StorePool;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.testing.DatabaseProxy;
 import dev.kvserver.testing.DatabaseServer;
 import dev.kvserver.testing.Postgres;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.browser.Tab.expect;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -83,7 +83,7 @@ class SharedDatabaseTests {
 	@Test
 	void anAlarmHasARemedyForThisStore() {
 		try (ConsoleServer kv = start("first", POSTGRES.port()); Tab tab = new Tab(kv.url())) {
-			kv.server.controls().alarm(AlarmType.CORRUPT, true, Duration.ofSeconds(30));
+			ServerInternals.of(kv.server).controls().alarm(AlarmType.CORRUPT, true, Duration.ofSeconds(30));
 			expect(tab.show("overview").main()).containsText("loads the data from the database");
 			expectNothingMisleading(tab, "overview", "maintenance");
 			tab.press("Disarm");

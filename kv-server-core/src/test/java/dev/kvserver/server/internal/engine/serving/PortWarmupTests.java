@@ -4,11 +4,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +23,7 @@ class PortWarmupTests {
 			server.listen();
 			assertThat(PortWarmup.ping(new InetSocketAddress(LOOPBACK, server.port()), 60_000)).isTrue();
 			assertThat(PortWarmup.ping(new InetSocketAddress(server.port()), 60_000)).isTrue();
-			assertThat(server.metric("grpc_server_started_total")).isNotNull()
+			assertThat(ServerInternals.of(server).metric("grpc_server_started_total")).isNotNull()
 				.satisfies((calls) -> assertThat(calls.samples()).allMatch((sample) -> sample.value() == 0));
 		}
 	}

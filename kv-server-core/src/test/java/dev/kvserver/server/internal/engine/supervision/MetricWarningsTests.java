@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.options.KvServerOptions;
@@ -28,7 +29,7 @@ class MetricWarningsTests {
 	@BeforeEach
 	void read() {
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build())) {
-			server.metrics().forEach((family) -> this.families.put(family.name(), family));
+			ServerInternals.of(server).metrics().forEach((family) -> this.families.put(family.name(), family));
 		}
 		this.warnings.check();
 	}

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.service.watch.WatchOptions;
 import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
@@ -132,11 +133,11 @@ class MemoryPlanTests {
 	@Test
 	void aKeyCountsAsTheGuideAssumes(@TempDir Path directory) {
 		try (KvServer server = KvServer.open(KvServerOptions.builder().dataDirectory(directory).build())) {
-			long before = requireNonNull(server.memory().shares().get(0).used());
+			long before = requireNonNull(ServerInternals.of(server).memory().shares().get(0).used());
 			for (int i = 0; i < 3; i++) {
 				server.store().put("k".repeat(64), ByteString.EMPTY, Duration.ofMinutes(1));
 			}
-			assertThat(server.memory().shares().get(0).used()).isEqualTo(before + KEY_BYTES);
+			assertThat(ServerInternals.of(server).memory().shares().get(0).used()).isEqualTo(before + KEY_BYTES);
 		}
 	}
 
@@ -156,7 +157,8 @@ class MemoryPlanTests {
 			.toString();
 		long advised = Long.parseLong(message.replaceFirst(".*Set memoryBytes to at \\w+ (\\d+)MB.*", "$1")) * MEGABYTE;
 		try (KvServer server = KvServer.open(options.memoryBytes(advised).build())) {
-			assertThat(server.memory().shares().stream().mapToLong(KvMemoryStatus.Share::limit).sum())
+			assertThat(
+					ServerInternals.of(server).memory().shares().stream().mapToLong(KvMemoryStatus.Share::limit).sum())
 				.isEqualTo(advised);
 		}
 	}

@@ -14,6 +14,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.TestCall;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -56,7 +57,8 @@ class CallCountTests {
 
 	/** The sum of the samples with all of the given label values. */
 	private double count(String family, String... labels) {
-		return this.server.metrics()
+		return ServerInternals.of(this.server)
+			.metrics()
 			.stream()
 			.filter((each) -> each.name().equals(family))
 			.flatMap((each) -> each.samples().stream())
@@ -67,7 +69,8 @@ class CallCountTests {
 
 	private double of(String family, String method, String... labels) {
 		String[] names = method.split("/", -1);
-		return this.server.metrics()
+		return ServerInternals.of(this.server)
+			.metrics()
 			.stream()
 			.filter((each) -> each.name().equals(family))
 			.flatMap((each) -> each.samples().stream())

@@ -14,6 +14,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.ClosableChannel;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.Loopback;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import io.grpc.ManagedChannel;
@@ -153,7 +154,8 @@ class UnreadPortTests {
 
 	/** Responses are counted when they start to wait for the client. */
 	private double sentBytes() {
-		return requireNonNull(this.server.metric("etcd_network_client_grpc_sent_bytes_total")).samples()
+		return requireNonNull(ServerInternals.of(this.server).metric("etcd_network_client_grpc_sent_bytes_total"))
+			.samples()
 			.stream()
 			.mapToDouble((sample) -> sample.value())
 			.sum();

@@ -2,13 +2,11 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.util.List;
 
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -43,6 +41,9 @@ import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import dev.kvserver.spring.boot.server.properties.StoreProperties;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -253,7 +254,8 @@ public final class KvServerAutoConfiguration {
 	@ConditionalOnClass(name = "io.etcd.jetcd.Client")
 	@ConditionalOnMissingBean
 	InProcessRedirect kvInProcessRedirect(KvServer server, InterceptorChain chain) {
-		return new InProcessRedirect(server.grpcServices(chain.interceptors(), chain.authenticator()));
+		return new InProcessRedirect(
+				ServerInternals.of(server).grpcServices(chain.interceptors(), chain.authenticator()));
 	}
 
 	@Bean

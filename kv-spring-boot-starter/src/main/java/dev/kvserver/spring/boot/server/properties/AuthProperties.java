@@ -7,11 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.spring.boot.internal.support.OptionsMapper;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.convert.DurationUnit;
 
 /**
@@ -142,7 +143,7 @@ public class AuthProperties {
 
 	/** Reads the key files, so that an error is reported with the property. */
 	private static AuthOptions.Builder verified(AuthOptions.Builder options) {
-		KvServer.verifyKeys(options.build());
+		ServerInternals.verifyKeys(options.build());
 		return options;
 	}
 

@@ -19,6 +19,7 @@ import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -215,7 +216,7 @@ class KvServicesTests {
 
 	private int watchers() {
 		// Waits until the thread of the watches has processed the cancellation.
-		this.server.server().slowestWatchers(1).join();
+		ServerInternals.of(this.server.server()).slowestWatchers(1).join();
 		return this.server.server().status().watches().watchers();
 	}
 

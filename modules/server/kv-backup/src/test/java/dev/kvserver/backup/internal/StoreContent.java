@@ -14,6 +14,7 @@ import dev.kvserver.proto.etcdserverpb.AuthUserListRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import io.grpc.ManagedChannel;
 import io.grpc.inprocess.InProcessChannelBuilder;
 
@@ -42,7 +43,7 @@ record StoreContent(Map<String, KeyValue> keys, Set<Long> leases, Set<String> us
 			.join()
 			.getKvsList()
 			.forEach((key) -> keys.put(key.getKey().toStringUtf8(), key));
-		return new StoreContent(keys, Set.copyOf(server.controls().leases()), Set
+		return new StoreContent(keys, Set.copyOf(ServerInternals.of(server).controls().leases()), Set
 			.copyOf(auth(server, (stub) -> stub.userList(AuthUserListRequest.getDefaultInstance()).getUsersList())));
 	}
 

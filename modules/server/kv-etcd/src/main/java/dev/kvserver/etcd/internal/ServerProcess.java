@@ -13,12 +13,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import com.google.common.base.Throwables;
-import io.netty.util.NetUtil;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.InvalidOptionException;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
@@ -30,6 +24,7 @@ import dev.kvserver.etcd.internal.systemd.SystemdNotifier;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.extension.KvHttpApi;
 import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
@@ -39,6 +34,11 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.v2.internal.KvV2Api;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 import static java.util.Objects.requireNonNull;
 
@@ -134,7 +134,7 @@ final class ServerProcess {
 	/** A replica without data only learns the format level when there is a leader. */
 	private static void requireSupport(KvServer server) throws FatalException {
 		try {
-			server.requireMember();
+			ServerInternals.of(server).requireMember();
 		}
 		catch (UnsupportedFormatException ex) {
 			throw failure(ex, FAILED, FAILED);
@@ -281,7 +281,7 @@ final class ServerProcess {
 		}
 		try {
 			KvServerStatus status = server.status();
-			if (status.leaderId() == 0 || !server.hasJoined()) {
+			if (status.leaderId() == 0 || !ServerInternals.of(server).hasJoined()) {
 				return false;
 			}
 			if (status.members().size() > 1) {

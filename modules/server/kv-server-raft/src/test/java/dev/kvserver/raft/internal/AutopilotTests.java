@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -86,7 +87,7 @@ class AutopilotTests {
 			cluster.startAll();
 			List<Long> before = ids(cluster.awaitVoters(3));
 			cluster.put(0, "key");
-			cluster.get(2).controls().alarm(AlarmType.NOSPACE, true, Duration.ofMinutes(1));
+			ServerInternals.of(cluster.get(2)).controls().alarm(AlarmType.NOSPACE, true, Duration.ofMinutes(1));
 			cluster.lose(2);
 			cluster.launch(2);
 			assertThat(cluster.has(2, "key")).isTrue();

@@ -17,6 +17,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvServerStatus;
@@ -165,7 +166,7 @@ class ClusterMetricsTests {
 
 		/** The value of a sample, -1 if there is none. */
 		double value(String name, String... labels) {
-			MetricFamily family = this.cluster.get(this.number).metric(name);
+			MetricFamily family = ServerInternals.of(this.cluster.get(this.number)).metric(name);
 			return (family == null) ? -1
 					: family.samples()
 						.stream()

@@ -36,6 +36,7 @@ import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.report.KvServerStatus;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -238,7 +239,7 @@ class ClusterTests {
 	}
 
 	private static double metric(int member, String name) {
-		return requireNonNull(cluster.get(member).metric(name)).samples().get(0).value();
+		return requireNonNull(ServerInternals.of(cluster.get(member)).metric(name)).samples().get(0).value();
 	}
 
 	/** Returns the status and the content of an HTTP endpoint. */

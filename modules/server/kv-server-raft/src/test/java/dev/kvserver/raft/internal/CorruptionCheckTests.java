@@ -11,6 +11,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
@@ -49,7 +50,8 @@ class CorruptionCheckTests {
 			cluster.launch(healthy, (options) -> check(options, initial));
 			cluster.launch(corrupt, (options) -> check(options, initial));
 			int leader = cluster.leader();
-			await("an alarm").until(() -> cluster.get(leader).controls().hasAlarm(AlarmType.CORRUPT));
+			await("an alarm")
+				.until(() -> ServerInternals.of(cluster.get(leader)).controls().hasAlarm(AlarmType.CORRUPT));
 			assertThat(cluster.get(leader).status().alarms())
 				.containsExactly(AlarmMember.newBuilder().setMemberID(id).setAlarm(AlarmType.CORRUPT).build());
 			assertThatExceptionOfType(EtcdException.class)

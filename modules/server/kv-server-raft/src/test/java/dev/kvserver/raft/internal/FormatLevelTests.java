@@ -14,6 +14,7 @@ import dev.kvserver.server.FileTrees;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.Release;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.KvBuild;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -90,7 +91,7 @@ class FormatLevelTests {
 			cluster.openWith((replica, options) -> Release.THIRD.open(options.maxFormatLevel(2).build()));
 			cluster.restart(0);
 			cluster.restart(1);
-			await("level 2").until(() -> cluster.get(0).formats().level() == 2);
+			await("level 2").until(() -> ServerInternals.of(cluster.get(0)).formats().level() == 2);
 		}
 	}
 
@@ -103,7 +104,7 @@ class FormatLevelTests {
 			cluster.put(2, "key");
 			assertLevelStays(cluster, "while a member is old");
 			await("the build of the member on the others").until(() -> Stream.of(0, 1, 3)
-				.map((replica) -> cluster.get(replica).formats().members().get(memberId))
+				.map((replica) -> ServerInternals.of(cluster.get(replica)).formats().members().get(memberId))
 				.allMatch(new KvBuild("SECOND", 1, 1, 2)::equals));
 			cluster.stop(2);
 			assertLevelStays(cluster, "while a member is down");
@@ -115,10 +116,11 @@ class FormatLevelTests {
 			cluster.stop(2, 3);
 			start(cluster, Release.FIRST, 3);
 			start(cluster, Release.THIRD, 2);
-			await("level 2")
-				.until(() -> Stream.of(0, 1, 2, 3).allMatch((each) -> cluster.get(each).formats().level() == 2));
+			await("level 2").until(() -> Stream.of(0, 1, 2, 3)
+				.allMatch((each) -> ServerInternals.of(cluster.get(each)).formats().level() == 2));
 			await("the old replica is not ready").until(() -> cluster.get(3).health().reason().contains("too old"));
-			assertThatThrownBy(cluster.get(3)::requireMember).isInstanceOf(UnsupportedFormatException.class);
+			assertThatThrownBy(ServerInternals.of(cluster.get(3))::requireMember)
+				.isInstanceOf(UnsupportedFormatException.class);
 
 			cluster.stop(2, 3);
 			assertRefused(cluster.directory(2), () -> start(cluster, Release.FIRST, 2), "THIRD", "FIRST", "too old");
@@ -142,23 +144,24 @@ class FormatLevelTests {
 		try (ServerCluster cluster = new ServerCluster(directory, 0)) {
 			cluster.openWith((member, options) -> Release.THIRD.open(options.build()));
 			cluster.launch(cluster.add());
-			await("level 2").until(() -> cluster.get(0).formats().level() == 2);
+			await("level 2").until(() -> ServerInternals.of(cluster.get(0)).formats().level() == 2);
 			cluster.shortenLog(0);
 			cluster.shortenLog(0);
 			addLearner(cluster);
 
 			cluster.openWith((member, options) -> Release.FIRST.open(options.build()));
 			cluster.launch(1, (peers) -> peers.existing(true));
-			await("the refusal").untilAsserted(() -> assertThatThrownBy(cluster.get(1)::requireMember)
-				.isInstanceOf(UnsupportedFormatException.class)
-				.hasMessageContainingAll("level 2", "FIRST"));
+			await("the refusal")
+				.untilAsserted(() -> assertThatThrownBy(ServerInternals.of(cluster.get(1))::requireMember)
+					.isInstanceOf(UnsupportedFormatException.class)
+					.hasMessageContainingAll("level 2", "FIRST"));
 			await("the reason").until(() -> cluster.get(1).health().reason().contains("The data is intact"));
 			cluster.stop(1);
 			assertThat(cluster.directory(1).resolve("meta")).content().contains("level 1");
 
 			cluster.openWith((member, options) -> Release.SECOND.open(options.build()));
 			cluster.launch(1, (peers) -> peers.existing(true));
-			await("level 2").until(() -> cluster.get(1).formats().level() == 2);
+			await("level 2").until(() -> ServerInternals.of(cluster.get(1)).formats().level() == 2);
 			assertThat(cluster.directory(1).resolve("meta")).content().contains("level 2");
 		}
 	}
@@ -181,7 +184,7 @@ class FormatLevelTests {
 	private static int writeWith(Release release, KvServerOptions options) {
 		try (KvServer server = release.open(options)) {
 			server.store().put("key", ByteString.EMPTY, TIMEOUT);
-			return server.formats().level();
+			return ServerInternals.of(server).formats().level();
 		}
 	}
 
@@ -192,7 +195,7 @@ class FormatLevelTests {
 
 	private static void assertLevelStays(ServerCluster cluster, String when) {
 		cluster.put(0, when);
-		await("level 1 " + when).during(CHECK).until(() -> cluster.get(0).formats().level() == 1);
+		await("level 1 " + when).during(CHECK).until(() -> ServerInternals.of(cluster.get(0)).formats().level() == 1);
 	}
 
 	private static void assertRefused(Path directory, Runnable start, String... words) throws IOException {

@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,7 +44,7 @@ class ForwardingFailoverTests {
 	}
 
 	private static void failOver(KvServer leader, KvStore forwarder) {
-		leader.controls().isolate(true);
+		ServerInternals.of(leader).controls().isolate(true);
 		try {
 			CompletableFuture<String> read = outcome(forwarder.range(RangeRequest.newBuilder().setKey(KEY).build()));
 			CompletableFuture<String> write = outcome(forwarder.put(PutRequest.newBuilder().setKey(KEY).build()));
@@ -52,7 +52,7 @@ class ForwardingFailoverTests {
 			assertThat(write.join()).contains("KvUnavailableException", "The leader has changed");
 		}
 		finally {
-			leader.controls().isolate(false);
+			ServerInternals.of(leader).controls().isolate(false);
 		}
 	}
 

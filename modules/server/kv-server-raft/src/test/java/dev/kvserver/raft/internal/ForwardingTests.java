@@ -65,6 +65,7 @@ import dev.kvserver.server.ServerCluster;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.access.KvGrpcServices;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.options.AuthDeclaration;
@@ -456,8 +457,8 @@ class ForwardingTests {
 			for (int replica : List.of(0, CLIENT)) {
 				assertThat(http(replica, "/metrics", "")).contains("kvserver_format_level 1")
 					.anyMatch((line) -> line.startsWith("kvserver_build{") && line.contains(Build.CURRENT.version()));
-				assertThat(this.cluster.get(replica).metric("kvserver_build")).isNotNull();
-				assertThat(this.cluster.get(replica).formats().members()).hasSize(3);
+				assertThat(ServerInternals.of(this.cluster.get(replica)).metric("kvserver_build")).isNotNull();
+				assertThat(ServerInternals.of(this.cluster.get(replica)).formats().members()).hasSize(3);
 			}
 			assertThat(http(CLIENT, "/metrics", "")).contains("kvserver_cluster_failures_tolerated 1")
 				.anyMatch((line) -> line.startsWith("go_memstats_alloc_bytes "))
@@ -470,7 +471,8 @@ class ForwardingTests {
 
 	@Test
 	void servicesOfAnotherServerAreForwardedUntilTheyAreClosed() throws Exception {
-		KvGrpcServices services = this.cluster.get(CLIENT).grpcServices(List.of(), (call, headers) -> "alice");
+		KvGrpcServices services = ServerInternals.of(this.cluster.get(CLIENT))
+			.grpcServices(List.of(), (call, headers) -> "alice");
 		Channel channel = inProcess(services);
 		Watching watch = new Watching(channel, "a/watched");
 		assertThat(outcome(() -> put(channel, "b"))).isEqualTo(EtcdError.PERMISSION_DENIED.text());
@@ -523,7 +525,8 @@ class ForwardingTests {
 	@Test
 	@Order(LAST + 1)
 	void aRemovedMemberReplacesItselfAndServesMeanwhile() throws IOException {
-		Channel channel = inProcess(this.cluster.get(0).grpcServices(List.of(), (call, headers) -> "alice"));
+		Channel channel = inProcess(
+				ServerInternals.of(this.cluster.get(0)).grpcServices(List.of(), (call, headers) -> "alice"));
 		long removed = this.cluster.awaitVoters(3).members().get(0).id();
 		assertThat(outcome(() -> this.cluster.get(CLIENT).admin().remove(Long.toHexString(removed)))).isIn("OK",
 				EtcdError.MEMBER_NOT_FOUND.text());

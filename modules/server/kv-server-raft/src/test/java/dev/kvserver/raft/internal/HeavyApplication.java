@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
 import dev.kvserver.server.options.ClusterOptions;
@@ -64,7 +65,8 @@ final class HeavyApplication {
 	}
 
 	private static String underPressure(KvServer server) {
-		return server.memory()
+		return ServerInternals.of(server)
+			.memory()
 			.shares()
 			.stream()
 			.filter((share) -> Objects.requireNonNullElse(share.used(), 0L) >= share.limit() / 2)

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.PeerOptions;
 import io.grpc.ManagedChannel;
 import org.junit.jupiter.api.AfterEach;
@@ -53,7 +54,7 @@ class MajorityStartTests {
 	void majorityFormsTheClusterAndTheLastMemberJoinsIt() {
 		launch(0);
 		assertThat(this.cluster.get(0).health().reason()).contains("when a majority of its initial members");
-		assertThat(this.cluster.get(0).hasJoined()).isFalse();
+		assertThat(ServerInternals.of(this.cluster.get(0)).hasJoined()).isFalse();
 		launch(1);
 		this.cluster.get(0).store().put("key", VALUE, TIMEOUT);
 		launch(2);

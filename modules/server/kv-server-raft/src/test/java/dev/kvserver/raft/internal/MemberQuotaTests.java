@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class MemberQuotaTests {
 			cluster.get(small).store().put("still below", ByteString.EMPTY, TIMEOUT);
 			writer.store().put("above", ByteString.copyFrom(new byte[QUOTA_BYTES]), TIMEOUT);
 
-			await("an alarm").until(() -> writer.controls().hasAlarm(AlarmType.NOSPACE));
+			await("an alarm").until(() -> ServerInternals.of(writer).controls().hasAlarm(AlarmType.NOSPACE));
 			assertThat(writer.status().alarms()).extracting(AlarmMember::getMemberID)
 				.containsExactly(cluster.get(small).status().memberId());
 			assertThatExceptionOfType(EtcdException.class)

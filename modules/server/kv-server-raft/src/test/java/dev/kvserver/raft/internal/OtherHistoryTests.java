@@ -9,6 +9,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.server.FileTrees;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.junit.jupiter.api.AfterEach;
@@ -96,7 +97,8 @@ class OtherHistoryTests {
 		assertThat(get(1)).isEqualTo("saved");
 		this.cluster.customize((options) -> options);
 		start(2);
-		await("the data").ignoreExceptions().until(() -> get(2).equals("saved") && this.cluster.get(2).hasJoined());
+		await("the data").ignoreExceptions()
+			.until(() -> get(2).equals("saved") && ServerInternals.of(this.cluster.get(2)).hasJoined());
 		this.cluster.stop(0);
 		put(2, "new");
 		start(0);
@@ -123,7 +125,7 @@ class OtherHistoryTests {
 	void memberThatRestoresAgainDoesNotVote() throws IOException {
 		Path snapshot = snapshot("saved");
 		restore(snapshot, 0, 1, 2);
-		await("the name of the member").until(this.cluster.get(2)::hasJoined);
+		await("the name of the member").until(ServerInternals.of(this.cluster.get(2))::hasJoined);
 		this.cluster.lose(2);
 		restore(snapshot, 2);
 		await("the end of the member").until(() -> !this.cluster.get(2).health().up());

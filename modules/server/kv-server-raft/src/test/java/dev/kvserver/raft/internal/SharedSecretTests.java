@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
 import dev.kvserver.server.ServerCluster;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.tls.ClusterSecret;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PortOptions;
@@ -65,7 +66,7 @@ class SharedSecretTests {
 	@Test
 	void addedMemberJoins() {
 		start(0, OLD.options(false));
-		await("the start").until(this.cluster.get(0)::hasJoined);
+		await("the start").until(ServerInternals.of(this.cluster.get(0))::hasJoined);
 		MemberAddRequest add = MemberAddRequest.newBuilder().addPeerURLs(this.cluster.url(this.cluster.add())).build();
 		ManagedChannel channel = this.cluster.channel(0);
 		try {

@@ -12,6 +12,7 @@ import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.cache.Instances.Instance;
@@ -42,7 +43,7 @@ class CacheBudgetTests {
 	@AfterEach
 	void storeWasNeverFull() {
 		this.instances.close();
-		assertThat(this.server.controls().hasAlarm(AlarmType.NOSPACE)).isFalse();
+		assertThat(ServerInternals.of(this.server).controls().hasAlarm(AlarmType.NOSPACE)).isFalse();
 	}
 
 	@Test

@@ -24,6 +24,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.cache.FaultyConnection.State;
@@ -208,7 +209,7 @@ class SharedValuesTests {
 			Instance instance = this.instances.start(server.store(), timeout, () -> {
 			});
 			instance.cache().put("a", "large");
-			server.controls().alarm(AlarmType.NOSPACE, true, timeout);
+			ServerInternals.of(server).controls().alarm(AlarmType.NOSPACE, true, timeout);
 			assertThat(instance.cache().get("b", () -> "loaded")).isEqualTo("loaded");
 			assertThatThrownBy(instance.cache()::clear).isSameAs(EtcdError.NO_SPACE.exception());
 			assertThat(instance.client().getAll(this.prefix + "values/")).isEmpty();

@@ -30,6 +30,7 @@ import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
@@ -109,7 +110,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
 		advance(LATEST);
 		assertThat(keys()).isEmpty();
-		assertThat(running.controls().leases()).isEmpty();
+		assertThat(ServerInternals.of(running).controls().leases()).isEmpty();
 	}
 
 	@Test
@@ -278,7 +279,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		Instant end = requireNonNull(DeadlineLeases.deadline(entry(saved(Map.of(PRINCIPAL, "bob"))).lease()));
 		KvValues.of(client(), "values/", KvCodec.text())
 			.put("a", "1", Duration.between(KvClient.contextOf(client()).timer().now(), end));
-		assertThat(running.controls().leases()).hasSize(1);
+		assertThat(ServerInternals.of(running).controls().leases()).hasSize(1);
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(100);
 	}
 

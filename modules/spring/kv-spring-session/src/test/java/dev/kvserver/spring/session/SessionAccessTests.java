@@ -12,6 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.HeldCall;
+import dev.kvserver.spring.boot.test.KvMethod;
+import dev.kvserver.spring.boot.test.TestKvExtension;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,16 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.proto.extensionpb.SpaceLimit;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.SyncPolicy;
-import dev.kvserver.spring.boot.internal.codec.KvSerialization;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
-import dev.kvserver.spring.boot.test.HeldCall;
-import dev.kvserver.spring.boot.test.KvMethod;
-import dev.kvserver.spring.boot.test.TestKvExtension;
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -97,7 +98,9 @@ class SessionAccessTests {
 		}
 
 		private double logBytes(KvServer running) {
-			return requireNonNull(running.metric("etcd_disk_wal_write_bytes_total")).samples().get(0).value();
+			return requireNonNull(ServerInternals.of(running).metric("etcd_disk_wal_write_bytes_total")).samples()
+				.get(0)
+				.value();
 		}
 
 	}

@@ -15,6 +15,7 @@ import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
@@ -63,7 +64,7 @@ class SessionBudgetTests {
 	@AfterEach
 	void storeWasNeverFull() {
 		this.client.close();
-		assertThat(this.server.controls().hasAlarm(AlarmType.NOSPACE)).isFalse();
+		assertThat(ServerInternals.of(this.server).controls().hasAlarm(AlarmType.NOSPACE)).isFalse();
 	}
 
 	@Test

@@ -22,6 +22,7 @@ import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.conformance.cluster.PeerNetwork;
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.api.AfterEach;
@@ -148,7 +149,7 @@ class HolderProcessTests {
 				awaitChanges();
 				signal("CONT", holder);
 			}
-			case 1 -> this.server.controls().cutConnections();
+			case 1 -> ServerInternals.of(this.server).controls().cutConnections();
 			case 2 -> {
 				this.network.isolate(index);
 				awaitChanges();

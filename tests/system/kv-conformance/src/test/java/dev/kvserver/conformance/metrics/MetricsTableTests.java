@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 
 import dev.kvserver.conformance.process.LocalServer;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
@@ -51,7 +52,8 @@ class MetricsTableTests {
 
 	private final Map<String, org.hawkular.agent.prometheus.types.MetricFamily> scraped = playAndScrape();
 
-	private final Map<String, MetricFamily> known = this.server.metrics()
+	private final Map<String, MetricFamily> known = ServerInternals.of(this.server)
+		.metrics()
 		.stream()
 		.collect(Collectors.toMap(MetricFamily::name, Function.identity()));
 

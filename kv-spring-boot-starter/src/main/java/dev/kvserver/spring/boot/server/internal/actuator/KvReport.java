@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.KvBuild;
 import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
@@ -59,20 +60,20 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
 			List<SlowWatcher> slowest, Space space, KvServer server, Application application) {
-		KvFormatStatus formats = server.formats();
+		KvFormatStatus formats = ServerInternals.of(server).formats();
 		return new KvReport(Status.of(status, health), Cluster.of(cluster), formats.level(), formats.build(),
 				status.members().stream().map((member) -> MemberRow.of(member, status, cluster, formats)).toList(),
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
-				server.memory(), server.backupStatus(), application.coordination(), application.refusals(),
-				application.addresses(), application.interceptors(), Store.of(server.options().store()),
-				Keepalive.of(server.options().port().keepalive()));
+				ServerInternals.of(server).memory(), server.backupStatus(), application.coordination(),
+				application.refusals(), application.addresses(), application.interceptors(),
+				Store.of(server.options().store()), Keepalive.of(server.options().port().keepalive()));
 	}
 
 	/** Returns the report of a replica that has no data, or cannot read it. */
 	static KvReport withoutData(KvServer server, KvServerHealth health, @Nullable KvClusterStatus cluster,
 			Application application) {
 		KvServerOptions options = server.options();
-		KvFormatStatus formats = server.formats();
+		KvFormatStatus formats = ServerInternals.of(server).formats();
 		long leaderId = (cluster != null) ? cluster.leaderId() : 0;
 		Status status = new Status(health.up() && leaderId != 0, health.reason().isEmpty() ? null : health.reason(),
 				options.name(), options.version(), hex((cluster != null) ? cluster.clusterId() : 0), null,
@@ -80,9 +81,10 @@ public record KvReport(Status status, @Nullable Cluster cluster, int formatLevel
 		List<MemberStatus> members = (cluster != null) ? cluster.members() : List.of();
 		return new KvReport(status, Cluster.of(cluster), formats.level(), formats.build(),
 				members.stream().map((member) -> MemberRow.of(member, leaderId, formats)).toList(), List.of(), 0,
-				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), server.memory(), null,
-				application.coordination(), application.refusals(), application.addresses(), application.interceptors(),
-				Store.of(server.options().store()), Keepalive.of(server.options().port().keepalive()));
+				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null),
+				ServerInternals.of(server).memory(), null, application.coordination(), application.refusals(),
+				application.addresses(), application.interceptors(), Store.of(server.options().store()),
+				Keepalive.of(server.options().port().keepalive()));
 	}
 
 	private static @Nullable String hex(long id) {

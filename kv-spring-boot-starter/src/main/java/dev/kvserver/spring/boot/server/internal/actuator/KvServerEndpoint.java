@@ -7,6 +7,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.SlowWatcher;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;
@@ -80,7 +81,7 @@ public final class KvServerEndpoint {
 	/** Returns an empty list if the watch thread does not respond in time. */
 	private List<SlowWatcher> slowest() throws InterruptedException {
 		try {
-			return this.server.slowestWatchers(SLOWEST_MAX).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+			return ServerInternals.of(this.server).slowestWatchers(SLOWEST_MAX).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {
 			return List.of();

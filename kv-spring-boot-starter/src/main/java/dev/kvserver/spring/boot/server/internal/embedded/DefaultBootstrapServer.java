@@ -14,6 +14,7 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.KvDatabase;
 import dev.kvserver.server.options.KvServerOptions;
@@ -206,7 +207,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 	@Override
 	public synchronized void requireMember() {
 		if (this.server != null) {
-			this.server.requireMember();
+			ServerInternals.of(this.server).requireMember();
 		}
 	}
 
@@ -257,7 +258,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 		if (open == null || !open.options().equals(options)) {
 			return false;
 		}
-		open.replaceOptions(options);
+		ServerInternals.of(open).replaceOptions(options);
 		confirmBackups();
 		this.server = null;
 		logLeader(open);
@@ -351,7 +352,7 @@ public final class DefaultBootstrapServer implements BootstrapServer {
 			// An autopilot restores only what is missing, and needs the snapshot until
 			// the cluster has formed.
 			this.restored = this.database == null && open.options().store().restore() != null
-					&& (open.cluster() == null || (this.fresh && open.hasJoined()));
+					&& (open.cluster() == null || (this.fresh && ServerInternals.of(open).hasJoined()));
 			this.managed.close();
 		}
 		if (this.database != null) {

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;
@@ -76,7 +77,7 @@ public final class MajorityWait implements AutoCloseable {
 
 	private boolean hasLeft() {
 		try {
-			this.server.requireMember();
+			ServerInternals.of(this.server).requireMember();
 			return false;
 		}
 		catch (MembershipException | UnsupportedFormatException ex) {

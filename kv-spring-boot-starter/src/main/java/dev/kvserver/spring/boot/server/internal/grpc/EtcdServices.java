@@ -17,6 +17,7 @@ import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.KvGrpcServices;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 import io.grpc.ServerInterceptor;
 
@@ -74,7 +75,8 @@ public final class EtcdServices extends PhasedLifecycle implements AutoCloseable
 	Supplier<KvGrpcServices> withoutConnectionChecks(Function<InterceptorChain, List<ServerInterceptor>> interceptors) {
 		return SingletonSupplier.of(() -> {
 			InterceptorChain current = this.chain.get();
-			KvGrpcServices services = this.server.grpcServices(interceptors.apply(current), current.authenticator());
+			KvGrpcServices services = ServerInternals.of(this.server)
+				.grpcServices(interceptors.apply(current), current.authenticator());
 			this.created.add(services);
 			services.resume();
 			return services;

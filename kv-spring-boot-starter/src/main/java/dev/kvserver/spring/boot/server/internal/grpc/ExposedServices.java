@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.KvGrpcServices;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import dev.kvserver.spring.boot.server.internal.ports.ServedAddress;
@@ -60,7 +61,7 @@ public final class ExposedServices implements SmartInitializingSingleton {
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		this.server.requireMember();
+		ServerInternals.of(this.server).requireMember();
 		this.servers.stream().filter(ApplicationServer::listens).forEach(this::prepare);
 	}
 

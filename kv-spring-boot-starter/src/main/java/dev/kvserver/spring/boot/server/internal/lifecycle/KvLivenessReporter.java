@@ -4,6 +4,7 @@ import java.util.concurrent.Executor;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -31,7 +32,7 @@ public final class KvLivenessReporter implements ApplicationListener<Application
 	public KvLivenessReporter(KvServer server, ApplicationContext context) {
 		this.server = server;
 		this.context = context;
-		this.unsubscribe = server.onLiveChange(this::publishLater);
+		this.unsubscribe = ServerInternals.of(server).onLiveChange(this::publishLater);
 	}
 
 	/**

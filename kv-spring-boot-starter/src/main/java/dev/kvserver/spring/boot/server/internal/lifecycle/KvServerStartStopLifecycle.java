@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
 
@@ -61,7 +62,7 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 	 * configuration was imported, before its log messages were visible
 	 */
 	public void open(KvServerExtensions first) {
-		this.server.requireMember();
+		ServerInternals.of(this.server).requireMember();
 		this.server.listen(first);
 		this.open = true;
 		if (!this.server.addresses().isEmpty()) {
@@ -95,7 +96,7 @@ public final class KvServerStartStopLifecycle extends PhasedLifecycle implements
 
 	@Override
 	public void start() {
-		this.server.requireMember();
+		ServerInternals.of(this.server).requireMember();
 		KvServerExtensions all = this.extensions.get();
 		if (this.open) {
 			this.server.listen(all);

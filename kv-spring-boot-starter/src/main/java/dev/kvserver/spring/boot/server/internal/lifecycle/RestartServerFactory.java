@@ -3,11 +3,13 @@ package dev.kvserver.spring.boot.server.internal.lifecycle;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.devtools.restart.Restarter;
 
 /**
@@ -33,7 +35,7 @@ public final class RestartServerFactory implements KvServerFactory {
 		}
 		if (kept.options.equals(options)) {
 			// They are equal, but use the SSL bundles of the new context.
-			kept.server.replaceOptions(options);
+			ServerInternals.of(kept.server).replaceOptions(options);
 			return kept.server;
 		}
 		logger.info("The settings of the KV server have changed, so its in-memory data is discarded");

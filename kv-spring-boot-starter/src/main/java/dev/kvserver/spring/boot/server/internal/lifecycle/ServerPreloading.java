@@ -3,11 +3,12 @@ package dev.kvserver.spring.boot.server.internal.lifecycle;
 import java.util.concurrent.atomic.AtomicReference;
 
 import dev.kvserver.api.internal.DaemonThreads;
-import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.internal.support.ServerMode;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.NativeDetector;
@@ -42,7 +43,7 @@ final class ServerPreloading implements ApplicationListener<ApplicationEnvironme
 	/** Ignores failures, since the server reports them when it starts. */
 	private static void preload(boolean durable) {
 		try {
-			KvServer.preload(durable);
+			ServerInternals.preload(durable);
 			logger.debug("Loaded the classes of the server");
 		}
 		catch (RuntimeException | LinkageError ex) {

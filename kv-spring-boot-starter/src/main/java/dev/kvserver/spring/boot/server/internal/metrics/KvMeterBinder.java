@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.internal.shared.report.MetricType;
@@ -63,7 +64,7 @@ public final class KvMeterBinder implements MeterBinder, AutoCloseable {
 		Map<String, RecordedMeters> byFamily = Arrays.stream(KvMeter.values())
 			.filter((meter) -> meter.kind().isRecorded())
 			.collect(Collectors.toMap(KvMeter::family, (meter) -> new RecordedMeters(meter, registry, this.poller)));
-		this.listenerRemovals.add(this.server.addMetricListener((family, labels) -> {
+		this.listenerRemovals.add(ServerInternals.of(this.server).addMetricListener((family, labels) -> {
 			RecordedMeters meters = byFamily.get(family);
 			return (meters != null) ? meters.recorder(labels) : null;
 		}));
@@ -77,7 +78,7 @@ public final class KvMeterBinder implements MeterBinder, AutoCloseable {
 
 	/** A replica without a member still knows the state of its cluster. */
 	private @Nullable MetricFamily read(KvMeter meter) {
-		MetricFamily family = this.server.metric(meter.family());
+		MetricFamily family = ServerInternals.of(this.server).metric(meter.family());
 		KvClusterStatus cluster = this.server.cluster();
 		if (family != null || cluster == null || !this.server.health().readable()) {
 			return family;

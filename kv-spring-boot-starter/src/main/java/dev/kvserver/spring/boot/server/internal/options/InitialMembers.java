@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.flags.FlagException;
 import dev.kvserver.server.internal.shared.options.DnsMembers;
@@ -68,7 +68,7 @@ final class InitialMembers {
 	/** Whether there can be other replicas. DNS records are assumed to have some. */
 	boolean hasOthers() {
 		if (this.service != null) {
-			return size(PODS) > 1 || (this.properties.isAutopilot() && KvServer.supportsClusters());
+			return size(PODS) > 1 || (this.properties.isAutopilot() && ServerInternals.supportsClusters());
 		}
 		return this.domain != null || this.listed.size() > 1 || (!this.listed.isEmpty() && hasSize());
 	}

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import dev.kvserver.server.KvDataDirectory;
-import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
@@ -65,7 +65,7 @@ public final class PodDefaults {
 
 	/** Returns the pod of this process, which may be an ordinary machine. */
 	public static PodDefaults current() {
-		return new PodDefaults(System.getenv("KUBERNETES_SERVICE_HOST") != null, KvServer::supportsClusters,
+		return new PodDefaults(System.getenv("KUBERNETES_SERVICE_HOST") != null, ServerInternals::supportsClusters,
 				PodDefaults::hostName, VOLUME);
 	}
 

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.internal.DefaultHost;
-import dev.kvserver.server.KvServer;
 import dev.kvserver.server.failure.TlsException;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
 import dev.kvserver.server.internal.shared.tls.SelfSigned;
 import dev.kvserver.server.options.PortOptions;
@@ -151,7 +151,7 @@ final class TlsOptionsMapper {
 			option.accept(value);
 			TlsOptions built = this.options.build();
 			if (this.verifiesKeys) {
-				KvServer.verifyKeys(built);
+				ServerInternals.verifyKeys(built);
 			}
 		}
 		catch (IllegalArgumentException | TlsException | NoSuchSslBundleException ex) {

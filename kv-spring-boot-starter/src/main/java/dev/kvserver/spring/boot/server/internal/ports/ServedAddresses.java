@@ -10,17 +10,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-import io.netty.util.NetUtil;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.DefaultHost;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
 import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses at which clients reach the store: those of the client port, and those of
@@ -90,7 +90,7 @@ public final class ServedAddresses {
 	public synchronized void serverStarted(Object owner, List<ServedAddress> addresses) {
 		this.ofOtherServers.put(owner, addresses);
 		if (this.advertisesOthers) {
-			this.server.advertiseOtherServers(others().flatMap(this::url).toList());
+			ServerInternals.of(this.server).advertiseOtherServers(others().flatMap(this::url).toList());
 		}
 	}
 

@@ -21,6 +21,7 @@ import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.internal.context.Recoverable.Progress;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -104,7 +105,7 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 					.forEach((client) -> renewals.addAll(client.renewLeases((id) -> isMissing(id, server, checked))));
 				// Only a single server can always finish its work.
 				if (!DefaultEmbeddedServer.hasOtherServers(server.options()) && parts().findAny().isPresent()) {
-					server.controls().settle(PENDING_TIMEOUT);
+					ServerInternals.of(server).controls().settle(PENDING_TIMEOUT);
 				}
 			}
 			Duration waited = Duration.ofNanos(System.nanoTime() - begin);
@@ -127,7 +128,7 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 	/** Reports each lease once. Its client would not notice the loss before a renewal. */
 	private static boolean isMissing(long lease, KvServer server, Set<Long> checked) {
 		if (!checked.contains(lease)) {
-			checked.addAll(server.controls().leases());
+			checked.addAll(ServerInternals.of(server).controls().leases());
 		}
 		return checked.add(lease);
 	}

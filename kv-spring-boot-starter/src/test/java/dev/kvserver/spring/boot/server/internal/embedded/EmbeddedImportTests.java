@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -164,7 +165,8 @@ class EmbeddedImportTests {
 
 	private static double authRevision(String... properties) {
 		try (ConfigurableApplicationContext context = ImportingApplication.run(properties)) {
-			MetricFamily metric = context.getBean(KvServer.class).metric("etcd_debugging_auth_revision");
+			MetricFamily metric = ServerInternals.of(context.getBean(KvServer.class))
+				.metric("etcd_debugging_auth_revision");
 			return requireNonNull(metric).samples().get(0).value();
 		}
 	}

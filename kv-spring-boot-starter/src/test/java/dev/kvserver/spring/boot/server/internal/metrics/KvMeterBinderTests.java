@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MockClock;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -63,7 +65,8 @@ class KvMeterBinderTests {
 		put(2);
 		this.server.store().compact(CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build()).join();
 		await().ignoreExceptions()
-			.untilAsserted(() -> assertThat(requireNonNull(this.server.metric(KvMeter.COMPACTIONS.family())).samples())
+			.untilAsserted(() -> assertThat(
+					requireNonNull(ServerInternals.of(this.server).metric(KvMeter.COMPACTIONS.family())).samples())
 				.filteredOn((sample) -> sample.suffix().equals("_sum"))
 				.singleElement()
 				.satisfies((

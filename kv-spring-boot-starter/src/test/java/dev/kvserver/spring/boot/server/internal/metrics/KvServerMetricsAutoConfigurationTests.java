@@ -18,6 +18,7 @@ import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.server.internal.shared.report.MetricSample;
 import dev.kvserver.server.internal.shared.report.MetricType;
@@ -76,7 +77,7 @@ class KvServerMetricsAutoConfigurationTests {
 		this.contextRunner.withPropertyValues("kv.server.http.metrics=extensive").run((context) -> {
 			KvServer server = context.getBean(KvServer.class);
 			for (KvMeter meter : OF_SINGLE_SERVER) {
-				MetricFamily family = requireNonNull(server.metric(meter.family()), meter.family());
+				MetricFamily family = requireNonNull(ServerInternals.of(server).metric(meter.family()), meter.family());
 				assertThat(family.type()).as(meter.family()).isIn(switch (meter.kind()) {
 					case GAUGE, STATE -> List.of(MetricType.GAUGE);
 					case COUNTER -> List.of(MetricType.COUNTER);
@@ -100,13 +101,13 @@ class KvServerMetricsAutoConfigurationTests {
 			.run((context) -> {
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
 				KvServer server = context.getBean(KvServer.class);
-				List<MetricFamily> atStart = server.metrics();
+				List<MetricFamily> atStart = ServerInternals.of(server).metrics();
 				try (GrpcClient client = new GrpcClient(server.port())) {
 					client.put("a", "1");
 					assertThat(client.get("a")).isEqualTo("1");
 					assertThatException().isThrownBy(() -> client.put("", ""));
 				}
-				server.controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
+				ServerInternals.of(server).controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
 				await().untilAsserted(() -> OF_SINGLE_SERVER.stream()
 					.filter((meter) -> !meter.family().startsWith("process_"))
 					.forEach((meter) -> assertThat(values(registry, meter)).as(meter.meterName())
@@ -136,7 +137,7 @@ class KvServerMetricsAutoConfigurationTests {
 	}
 
 	private static List<Double> values(KvServer server, KvMeter meter, List<MetricFamily> atStart) {
-		return requireNonNull(server.metric(meter.family())).samples()
+		return requireNonNull(ServerInternals.of(server).metric(meter.family())).samples()
 			.stream()
 			.filter((sample) -> List.of("", (meter.kind() == KvMeter.Kind.SUMMARY) ? "_sum" : "_count")
 				.contains(sample.suffix()))
@@ -169,10 +170,13 @@ class KvServerMetricsAutoConfigurationTests {
 				await().ignoreExceptions().until(() -> registry.get("kv.log.syncs").timer().count() >= 2);
 				Timer syncs = registry.get("kv.log.syncs").timer();
 				long before = syncs.count();
-				Instant opened = server.metrics().get(0).since();
+				Instant opened = ServerInternals.of(server).metrics().get(0).since();
 				clock.fail(server);
 				clock.recover();
-				await().until(() -> server.metrics().stream().anyMatch((family) -> !family.since().equals(opened)));
+				await().until(() -> ServerInternals.of(server)
+					.metrics()
+					.stream()
+					.anyMatch((family) -> !family.since().equals(opened)));
 				assertThat(syncs.count()).isGreaterThanOrEqualTo(before);
 				await().ignoreExceptions()
 					.until(() -> server.store().put("a", ByteString.EMPTY, TIMEOUT) > 0 && syncs.count() > before);
@@ -249,9 +253,9 @@ class KvServerMetricsAutoConfigurationTests {
 	void statusesHaveTheirNamesInJava() {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
-			.run((context) -> assertThat(
-					requireNonNull(context.getBean(KvServer.class).metric("grpc_server_handled_total")).samples())
-				.flatMap((sample) -> MeterTags.of(sample.labels()).stream().toList())
+			.run((context) -> assertThat(requireNonNull(
+					ServerInternals.of(context.getBean(KvServer.class)).metric("grpc_server_handled_total"))
+				.samples()).flatMap((sample) -> MeterTags.of(sample.labels()).stream().toList())
 				.filteredOn((tag) -> tag.getKey().equals("status"))
 				.map(Tag::getValue)
 				.hasSameElementsAs(Arrays.stream(Status.Code.values()).map(Status.Code::name).toList()));

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.report.MetricFamily;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
@@ -64,10 +65,10 @@ class MetersPageTests {
 		listed.remove(KvMeter.DECISION_NEEDED.family());
 		// Nor does this one make backups, or have a database.
 		listed.removeIf((family) -> family.matches("kvserver_(backup|database)_.*"));
-		this.contextRunner
-			.run((context) -> assertThat(context.getBean(KvServer.class).metrics()).extracting(MetricFamily::name)
-				.as("add a new metric to KvMeter")
-				.containsExactlyInAnyOrderElementsOf(listed));
+		this.contextRunner.run((context) -> assertThat(ServerInternals.of(context.getBean(KvServer.class)).metrics())
+			.extracting(MetricFamily::name)
+			.as("add a new metric to KvMeter")
+			.containsExactlyInAnyOrderElementsOf(listed));
 	}
 
 	@Test
@@ -82,13 +83,13 @@ class MetersPageTests {
 			await().until(() -> registry.find("jvm.gc.pause").meter() != null);
 			exceptions().forEach((family, meter) -> {
 				if (meter.equals("none")) {
-					assertThat(requireNonNull(server.metric(family)).samples()).as(family)
+					assertThat(requireNonNull(ServerInternals.of(server).metric(family)).samples()).as(family)
 						.allMatch((sample) -> sample.value() == 0);
 				}
 				else if (meter.equals(KvMeter.LOG_MARKS.meterName())) {
 					// Only a member of a cluster has values, and with them this meter.
-					assertThat(requireNonNull(server.metric(family)).samples())
-						.isEqualTo(requireNonNull(server.metric(KvMeter.LOG_MARKS.family())).samples());
+					assertThat(requireNonNull(ServerInternals.of(server).metric(family)).samples()).isEqualTo(
+							requireNonNull(ServerInternals.of(server).metric(KvMeter.LOG_MARKS.family())).samples());
 				}
 				else {
 					await(meter).until(() -> registry.find(meter).meter() != null);

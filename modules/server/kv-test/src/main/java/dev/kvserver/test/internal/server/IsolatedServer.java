@@ -19,6 +19,7 @@ import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.failure.TlsException;
 import dev.kvserver.server.internal.access.KvTestControls;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.test.internal.ServerControls;
@@ -91,7 +92,7 @@ public final class IsolatedServer implements ServerControls {
 
 	@Override
 	public synchronized void reset() {
-		KvTestControls controls = running().controls();
+		KvTestControls controls = ServerInternals.of(running()).controls();
 		KvStore store = running().store();
 		this.failures.clear();
 		disarm(AlarmType.CORRUPT);
@@ -109,8 +110,8 @@ public final class IsolatedServer implements ServerControls {
 	}
 
 	private void disarm(AlarmType alarm) {
-		if (running().controls().hasAlarm(alarm)) {
-			running().controls().alarm(alarm, false, TIMEOUT);
+		if (ServerInternals.of(running()).controls().hasAlarm(alarm)) {
+			ServerInternals.of(running()).controls().alarm(alarm, false, TIMEOUT);
 		}
 	}
 
@@ -132,9 +133,9 @@ public final class IsolatedServer implements ServerControls {
 
 	@Override
 	public synchronized void advance(Duration time) {
-		running().controls().settle(TIMEOUT);
+		ServerInternals.of(running()).controls().settle(TIMEOUT);
 		this.clock.advance(time);
-		running().controls().settle(TIMEOUT);
+		ServerInternals.of(running()).controls().settle(TIMEOUT);
 	}
 
 	@Override
@@ -145,7 +146,7 @@ public final class IsolatedServer implements ServerControls {
 
 	@Override
 	public synchronized void dropConnections() {
-		running().controls().cutConnections();
+		ServerInternals.of(running()).controls().cutConnections();
 	}
 
 	@Override

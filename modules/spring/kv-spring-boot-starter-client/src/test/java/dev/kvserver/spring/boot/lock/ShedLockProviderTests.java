@@ -7,6 +7,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.fixture.MovedClock;
+import dev.kvserver.testing.Waiting;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -19,18 +31,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import dev.kvserver.api.KvStore;
-import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.api.KvUnavailableException;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.spring.boot.fixture.MovedClock;
-import dev.kvserver.testing.Waiting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -246,7 +246,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 		losing.set(true);
 		assertThatExceptionOfType(LockException.class)
 			.isThrownBy(() -> lock.extend(Duration.ofMinutes(5), Duration.ZERO));
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		KvClient other = KvClient.builder(this.server.store()).build();
 		assertThat(other.getAll(this.prefix)).hasSize(1);
 		lock.unlock();

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.ClusterOptions;
@@ -280,7 +281,7 @@ public final class KvTestCluster implements AutoCloseable {
 	 * @throws IllegalStateException if it is stopped
 	 */
 	public void isolate(int member) {
-		server(member).controls().isolate(true);
+		ServerInternals.of(server(member)).controls().isolate(true);
 		this.isolated.add(member);
 	}
 
@@ -291,7 +292,7 @@ public final class KvTestCluster implements AutoCloseable {
 	}
 
 	private void connect() {
-		this.isolated.forEach((member) -> server(member).controls().isolate(false));
+		this.isolated.forEach((member) -> ServerInternals.of(server(member)).controls().isolate(false));
 		this.isolated.clear();
 	}
 

@@ -31,6 +31,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.server.internal.testing.ApplicationRecovery;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import io.grpc.Status;
@@ -102,7 +103,8 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	}
 
 	private boolean isImpaired() {
-		return this.server.controls().hasAlarm(AlarmType.NOSPACE) || this.heldCalls.stream().anyMatch(HeldCall::isHeld);
+		return ServerInternals.of(this.server).controls().hasAlarm(AlarmType.NOSPACE)
+				|| this.heldCalls.stream().anyMatch(HeldCall::isHeld);
 	}
 
 	void afterReset(Runnable action) {
@@ -184,8 +186,8 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	}
 
 	private void emptyServer() {
-		if (this.server.controls().hasAlarm(AlarmType.NOSPACE)) {
-			this.server.controls().alarm(AlarmType.NOSPACE, false, TIMEOUT);
+		if (ServerInternals.of(this.server).controls().hasAlarm(AlarmType.NOSPACE)) {
+			ServerInternals.of(this.server).controls().alarm(AlarmType.NOSPACE, false, TIMEOUT);
 		}
 		this.heldCalls.clear();
 		revokeLeases(this.server);
@@ -201,7 +203,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * replaced.
 	 */
 	static void revokeLeases(KvServer server) {
-		server.controls().leases().forEach((id) -> revoke(server.store(), id));
+		ServerInternals.of(server).controls().leases().forEach((id) -> revoke(server.store(), id));
 	}
 
 	static DeleteRangeRequest all() {
@@ -384,9 +386,9 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	public void advance(Duration time) {
 		VirtualClock virtual = virtualClock();
 		this.beforeAdvance.run();
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		virtual.advance(time);
-		this.server.controls().settle(TIMEOUT);
+		ServerInternals.of(this.server).controls().settle(TIMEOUT);
 		awaitRecovery();
 	}
 
@@ -462,7 +464,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * clients to reconnect.
 	 */
 	public void dropConnections() {
-		this.server.controls().cutConnections();
+		ServerInternals.of(this.server).controls().cutConnections();
 	}
 
 	/**
@@ -488,9 +490,9 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * @return disarms the alarm when it is closed
 	 */
 	public Outage noSpace() {
-		this.server.controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
+		ServerInternals.of(this.server).controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
 		return () -> {
-			this.server.controls().alarm(AlarmType.NOSPACE, false, TIMEOUT);
+			ServerInternals.of(this.server).controls().alarm(AlarmType.NOSPACE, false, TIMEOUT);
 			awaitRecovery();
 		};
 	}

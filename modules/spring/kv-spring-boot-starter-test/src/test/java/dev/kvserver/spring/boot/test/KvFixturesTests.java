@@ -11,6 +11,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.ClockType;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -77,14 +79,14 @@ class KvFixturesTests {
 		void nextMethodStartsWithAnEmptyServer() {
 			assertThat(this.kv).isEmpty().watch("").emitsNothingMore();
 			assertThat(this.store.put("p/c", VALUE, TIMEOUT)).isGreaterThan(3);
-			assertThat(this.server.controls().leases()).isEmpty();
+			assertThat(ServerInternals.of(this.server).controls().leases()).isEmpty();
 		}
 
 		@Test
 		@Order(4)
 		void watchOfTheApplicationReceivesAllChanges() {
 			this.kv.put("p/last", "1");
-			this.server.controls().settle(TIMEOUT);
+			ServerInternals.of(this.server).controls().settle(TIMEOUT);
 			assertThat(this.seen.changes).containsExactly(KvChange.put("p/a", "1"), KvChange.put("p/b", "1"),
 					KvChange.delete("p/b"), KvChange.delete("p/a"), KvChange.put("p/c", "1"), KvChange.delete("p/c"),
 					KvChange.put("p/last", "1"));

@@ -11,9 +11,11 @@ import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.AuthOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.support.GenericApplicationContext;
 
@@ -72,7 +74,7 @@ class KvTestClusterTests {
 	void membersDivideTheMemoryAndStillTakeTheLargestRequests() {
 		try (KvTestCluster cluster = KvTestCluster.start(3, AuthOptions.DEFAULTS, 159 << 20);
 				GrpcKvStore store = GrpcKvStore.builder(cluster.endpoints()).build()) {
-			assertThat(cluster.server(0).memory().total()).isEqualTo(53 << 20);
+			assertThat(ServerInternals.of(cluster.server(0)).memory().total()).isEqualTo(53 << 20);
 			ByteString value = ByteString.copyFrom(new byte[1_570_000]);
 			PutRequest put = PutRequest.newBuilder()
 				.setKey(ByteString.copyFromUtf8("key"))

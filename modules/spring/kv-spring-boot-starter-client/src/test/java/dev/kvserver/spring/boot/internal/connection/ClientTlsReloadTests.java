@@ -11,6 +11,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.RemoteServer;
@@ -19,6 +20,7 @@ import io.netty.handler.ssl.SslContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
@@ -66,10 +68,10 @@ class ClientTlsReloadTests {
 					bundles.updateBundle("kv", trusting(this.second.authority()));
 					assertThatAnEventIsReceived(remote.server(), "1");
 					assertThat(startedWatches(remote.server())).isEqualTo(1);
-					remote.server().controls().cutConnections();
+					ServerInternals.of(remote.server()).controls().cutConnections();
 					assertThatAnEventIsReceived(remote.server(), "2");
 					bundles.updateBundle("kv", trusting("classpath:nowhere.pem"));
-					remote.server().controls().cutConnections();
+					ServerInternals.of(remote.server()).controls().cutConnections();
 					assertThatAnEventIsReceived(remote.server(), "3");
 					assertThat(output).contains("The SSL bundle 'kv' has changed but cannot be used")
 						.contains("nowhere.pem")
@@ -96,7 +98,7 @@ class ClientTlsReloadTests {
 	}
 
 	private static double startedWatches(KvServer server) {
-		return requireNonNull(server.metric("grpc_server_started_total")).samples()
+		return requireNonNull(ServerInternals.of(server).metric("grpc_server_started_total")).samples()
 			.stream()
 			.filter((sample) -> sample.labels().contains("Watch"))
 			.mapToDouble((sample) -> sample.value())

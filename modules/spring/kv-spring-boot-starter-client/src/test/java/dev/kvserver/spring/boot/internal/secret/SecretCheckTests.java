@@ -25,6 +25,7 @@ import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
@@ -298,11 +299,11 @@ class SecretCheckTests {
 	@Test
 	void fullStoreIsCheckedAndGetsTheFingerprintsLater() {
 		this.old.run((context) -> cards(context).put("a", "100"));
-		this.server.server().controls().alarm(AlarmType.NOSPACE, true, Duration.ofMinutes(1));
+		ServerInternals.of(this.server.server()).controls().alarm(AlarmType.NOSPACE, true, Duration.ofMinutes(1));
 		assertRefused(this.application);
 		this.both.run((context) -> {
 			assertThat(cards(context).get("a")).isEqualTo("100");
-			this.server.server().controls().alarm(AlarmType.NOSPACE, false, Duration.ofMinutes(1));
+			ServerInternals.of(this.server.server()).controls().alarm(AlarmType.NOSPACE, false, Duration.ofMinutes(1));
 			await("the fingerprints").until(() -> this.root.getAll(KEY).get(0).version() == 2);
 		});
 		assertStarts(this.application);
