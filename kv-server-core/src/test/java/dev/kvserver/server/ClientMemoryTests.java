@@ -30,6 +30,7 @@ import dev.kvserver.server.internal.engine.serving.ClientPort;
 import dev.kvserver.server.internal.engine.serving.EngineBackend;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import io.grpc.CallOptions;
@@ -153,7 +154,7 @@ class ClientMemoryTests {
 			this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 			});
 			ClientMemoryTests.this.open.add(this.engine);
-			this.clientPort = new ClientPort(options, options.port(), KvServerExtensions.NONE,
+			this.clientPort = new ClientPort(options, options.port(), KvServerExtensions.NONE, HttpModules.NONE,
 					(urls) -> new EngineBackend(options, this.engine, KvServerExtensions.NONE, urls));
 			ClientMemoryTests.this.open.add(this.clientPort);
 			this.clientPort.open();

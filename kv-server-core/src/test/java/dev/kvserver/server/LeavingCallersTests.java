@@ -20,6 +20,7 @@ import dev.kvserver.server.internal.engine.serving.ClientPort;
 import dev.kvserver.server.internal.engine.serving.EngineBackend;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import io.grpc.CallOptions;
@@ -194,7 +195,7 @@ class LeavingCallersTests {
 	}
 
 	private ClientPort open() {
-		ClientPort opened = new ClientPort(this.options, this.options.port(), KvServerExtensions.NONE,
+		ClientPort opened = new ClientPort(this.options, this.options.port(), KvServerExtensions.NONE, HttpModules.NONE,
 				(urls) -> new EngineBackend(this.options, this.engine, KvServerExtensions.NONE, urls));
 		opened.open();
 		return opened;

@@ -25,6 +25,7 @@ import dev.kvserver.server.internal.engine.serving.EngineBackend;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import io.grpc.ManagedChannel;
@@ -111,7 +112,7 @@ class ManyRequestsTests {
 		KvServerOptions options = options().memoryBytes(16L << 30).build();
 		try (Engine engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT), OwnLog.INSTANCE, () -> {
 		});
-				ClientPort listener = new ClientPort(options, options.port(), KvServerExtensions.NONE,
+				ClientPort listener = new ClientPort(options, options.port(), KvServerExtensions.NONE, HttpModules.NONE,
 						(urls) -> new EngineBackend(options, engine, KvServerExtensions.NONE, urls))) {
 			listener.open();
 			int port = listener.addresses(Serves.ALL).get(0).getPort();

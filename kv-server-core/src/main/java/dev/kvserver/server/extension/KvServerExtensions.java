@@ -4,9 +4,6 @@ import java.util.Arrays;
 import java.util.List;
 
 import dev.kvserver.api.KvOptions;
-import dev.kvserver.api.KvSpi;
-import dev.kvserver.server.internal.shared.extension.KvHttpApi;
-import dev.kvserver.server.internal.shared.extension.KvWebUi;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Extensions of the application for the client port. Immutable.
  * <p>
- * Interceptors, the authenticator, the web UI and the HTTP APIs must be known when the
- * port is opened, since they apply from the first call on. Handlers and services can be
- * added later.
+ * Interceptors and the authenticator must be known when the port is opened, since they
+ * apply from the first call on. Handlers and services can be added later.
  */
 public final class KvServerExtensions extends KvOptions<KvServerExtensions.Builder> {
 
@@ -72,22 +68,10 @@ public final class KvServerExtensions extends KvOptions<KvServerExtensions.Build
 		return this.values.starting;
 	}
 
-	/** Web pages that call the server's own services, {@code null} for none. */
-	@KvSpi
-	public @Nullable KvWebUi webUi() {
-		return this.values.webUi;
-	}
-
-	/** Further HTTP protocols for the store, with different paths. */
-	@KvSpi
-	public List<KvHttpApi> httpApis() {
-		return this.values.httpApis;
-	}
-
 	@Override
 	protected List<?> namesAndValues() {
 		return Arrays.asList("httpHandlers", httpHandlers(), "services", services(), "interceptors", interceptors(),
-				"authenticator", authenticator(), "starting", starting(), "webUi", webUi(), "httpApis", httpApis());
+				"authenticator", authenticator(), "starting", starting());
 	}
 
 	/** Collects the settings. Not thread-safe; {@link #build()} checks the values. */
@@ -102,10 +86,6 @@ public final class KvServerExtensions extends KvOptions<KvServerExtensions.Build
 		private @Nullable KvAuthenticator authenticator;
 
 		private boolean starting;
-
-		private @Nullable KvWebUi webUi;
-
-		private List<KvHttpApi> httpApis = List.of();
 
 		private Builder() {
 		}
@@ -137,20 +117,6 @@ public final class KvServerExtensions extends KvOptions<KvServerExtensions.Build
 		/** Sets {@link KvServerExtensions#starting()}. */
 		public Builder starting(boolean value) {
 			this.starting = value;
-			return this;
-		}
-
-		/** Sets {@link KvServerExtensions#webUi()}. */
-		@KvSpi
-		public Builder webUi(@Nullable KvWebUi value) {
-			this.webUi = value;
-			return this;
-		}
-
-		/** Sets {@link KvServerExtensions#httpApis()}. */
-		@KvSpi
-		public Builder httpApis(List<KvHttpApi> value) {
-			this.httpApis = List.copyOf(value);
 			return this;
 		}
 

@@ -16,6 +16,7 @@ import dev.kvserver.server.internal.engine.runtime.ServerProvider;
 import dev.kvserver.server.internal.engine.runtime.ServerRuntime;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.supervision.CurrentKvStore;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.report.KvFormatStatus;
 import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
@@ -139,6 +140,11 @@ public final class ServerInternals {
 	 */
 	public void advertiseOtherServers(List<String> urls) {
 		this.runtime.ports().advertiseOtherServers(urls);
+	}
+
+	/** Sets what the client port serves for other modules when it is next opened. */
+	public void setHttpModules(HttpModules modules) {
+		this.runtime.ports().setHttpModules(modules);
 	}
 
 	/**

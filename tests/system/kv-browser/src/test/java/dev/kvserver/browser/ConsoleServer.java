@@ -12,7 +12,8 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredRole;
@@ -40,7 +41,8 @@ final class ConsoleServer implements AutoCloseable {
 	ConsoleServer(KvServerOptions.Builder options, boolean readOnly, int port) {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
 		this.server = KvServer.open(options.port(PortOptions.builder().addresses(List.of(address)).build()).build());
-		this.server.listen(KvServerExtensions.builder().webUi(KvConsole.of(readOnly).webUi()).build());
+		ServerInternals.of(this.server).setHttpModules(new HttpModules(KvConsole.of(readOnly).webUi(), List.of()));
+		this.server.listen();
 		this.client = KvClient.builder(this.server.store()).build();
 	}
 
@@ -58,7 +60,8 @@ final class ConsoleServer implements AutoCloseable {
 	/** Adds the console to a server that is listening, and returns its URL. */
 	static String addConsole(KvServer server) {
 		server.stopListening();
-		server.listen(KvServerExtensions.builder().webUi(KvConsole.of(false).webUi()).build());
+		ServerInternals.of(server).setHttpModules(new HttpModules(KvConsole.of(false).webUi(), List.of()));
+		server.listen();
 		return url(server);
 	}
 

@@ -12,7 +12,6 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
-import dev.kvserver.console.internal.KvConsole;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvServerExtensions;
@@ -93,7 +92,6 @@ class SafetyTests {
 		this.kv.server.stopListening();
 		this.kv.server.listen(KvServerExtensions.builder()
 			.interceptors(List.of(KvInterceptors.guard((effect) -> effect.isWithin("flags/"))))
-			.webUi(KvConsole.of(false).webUi())
 			.build());
 		expect(this.tab.mayFail("inspect/children").logIn("root").main())
 			.containsText("the application restricts them");

@@ -17,6 +17,7 @@ import dev.kvserver.server.internal.engine.serving.ClientPort;
 import dev.kvserver.server.internal.engine.serving.ListenAddresses;
 import dev.kvserver.server.internal.engine.serving.MemoryUse;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.shared.report.KvMemoryStatus;
 import dev.kvserver.server.internal.shared.report.MetricListener;
@@ -47,6 +48,8 @@ public final class ServerPorts implements EngineListener {
 	 * lock.
 	 */
 	private @Nullable KvServerExtensions extensions;
+
+	private volatile HttpModules httpModules = HttpModules.NONE;
 
 	/** The last addresses, to use the same port numbers again. Written under the lock. */
 	private volatile @Nullable ListenAddresses bound;
@@ -107,7 +110,7 @@ public final class ServerPorts implements EngineListener {
 		ListenAddresses before = this.bound;
 		PortOptions port = this.engine.options().port();
 		ClientPort next = new ClientPort(this.engine.options(), (before != null) ? before.in(port) : port, added,
-				(urls) -> this.server.get().backend(on, added, () -> withOtherUrls(urls.get())));
+				this.httpModules, (urls) -> this.server.get().backend(on, added, () -> withOtherUrls(urls.get())));
 		replicaMetrics(next).setListeners(this.metricListeners);
 		next.open();
 		this.bound = new ListenAddresses(next.addresses(Serves.ALL), next.addresses(Serves.HTTP),
@@ -137,6 +140,11 @@ public final class ServerPorts implements EngineListener {
 			this.grpcServices.remove(services);
 			services.close();
 		}
+	}
+
+	/** Sets what the client port serves for other modules when it is next opened. */
+	public void setHttpModules(HttpModules modules) {
+		this.httpModules = modules;
 	}
 
 	/** Sets the client URLs of the gRPC servers of the application. */

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.internal.shared.extension.KvHttpApi;
 import dev.kvserver.server.internal.shared.extension.KvWebUi;
 import dev.kvserver.server.internal.shared.flags.EtcdUrl;
@@ -78,7 +79,7 @@ public final class ClientPort implements AutoCloseable {
 	private volatile boolean complete;
 
 	/** Creates the port. The function gets the port's client URLs. */
-	public ClientPort(KvServerOptions options, PortOptions portOptions, KvServerExtensions added,
+	public ClientPort(KvServerOptions options, PortOptions portOptions, KvServerExtensions added, HttpModules modules,
 			Function<Supplier<List<String>>, PortBackend> backend) {
 		this.options = options;
 		this.backend = backend.apply(this::advertisedUrls);
@@ -92,11 +93,11 @@ public final class ClientPort implements AutoCloseable {
 		List<ServerInterceptor> interceptors = this.backend.interceptors(List.of());
 		CallMetrics calls = this.backend.calls();
 		MemoryPlan plan = MemoryPlan.of(options);
-		this.apis = added.httpApis()
+		this.apis = modules.apis()
 			.stream()
-			.map((api) -> apiRoutes(api, interceptors, plan.bytes(MemoryShare.HTTP_APIS) / added.httpApis().size()))
+			.map((api) -> apiRoutes(api, interceptors, plan.bytes(MemoryShare.HTTP_APIS) / modules.apis().size()))
 			.toList();
-		this.routes = routes(services, interceptors, added.webUi());
+		this.routes = routes(services, interceptors, modules.webUi());
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
 				Http2Memory.ofClients(plan, this.backend.memory()), new ClientMemoryLimiter(
 						plan.bytes(MemoryShare.OPEN), portOptions.maxConnections(), this.backend::requiresLogin));

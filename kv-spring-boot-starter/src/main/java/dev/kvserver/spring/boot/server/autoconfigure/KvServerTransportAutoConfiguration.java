@@ -5,6 +5,8 @@ import java.util.function.Supplier;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvHttpHandler;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServices;
 import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.server.internal.lifecycle.ConsoleSetup;
@@ -16,6 +18,7 @@ import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.server.internal.ports.ProtectionCheck;
 import dev.kvserver.spring.boot.server.properties.KvConsoleProperties;
 import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -72,12 +75,12 @@ public final class KvServerTransportAutoConfiguration {
 		ApplicationServices services = new ApplicationServices(context, properties.getGrpc().getServices(),
 				properties.getInterceptors());
 		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context, chain.names());
+		ServerInternals.of(server)
+			.setHttpModules(new HttpModules((console != null) ? console.webUi() : null, v2.apis()));
 		KvServerExtensions first = KvServerExtensions.builder()
 			.interceptors(chain.interceptors())
 			.authenticator(chain.authenticator())
 			.starting(true)
-			.webUi((console != null) ? console.webUi() : null)
-			.httpApis(v2.apis())
 			.build();
 		Supplier<KvServerExtensions> all = () -> first.toBuilder()
 			.httpHandlers(handlers.orderedStream().toList())

@@ -16,6 +16,8 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.BudgetBounds;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.LockKeys;
@@ -44,11 +46,12 @@ class SharedApiArchitectureTests {
 
 	/**
 	 * Types that are shared as a whole, with what they call: protocols and formats, of
-	 * which each side calls its own half, and the vocabulary for requests and their
-	 * futures.
+	 * which each side calls its own half, and the vocabulary for requests, futures and
+	 * threads.
 	 */
 	private static final DescribedPredicate<JavaClass> INDIVISIBLE = belongToAnyOf(BlockingCall.class, Futures.class,
-			ServerTrustManager.class, DeadlineLeases.class, Build.class, LockKeys.class, Requests.class);
+			DaemonThreads.class, ServerTrustManager.class, DeadlineLeases.class, Build.class, LockKeys.class,
+			Requests.class);
 
 	private static final JavaClasses CLASSES = new ClassFileImporter()
 		.withImportOption(new ImportOption.DoNotIncludeTests())
@@ -60,6 +63,8 @@ class SharedApiArchitectureTests {
 		assertThat(CLASSES.that(API))
 			.filteredOn((type) -> type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC))
 			.isNotEmpty()
+			// Class files do not show who uses its constants.
+			.filteredOn((type) -> !type.isEquivalentTo(BudgetBounds.class))
 			.filteredOn((type) -> !hasBothSides(reachable(type, SharedApiArchitectureTests::users).stream()))
 			.isEmpty();
 	}

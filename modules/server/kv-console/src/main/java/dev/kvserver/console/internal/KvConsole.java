@@ -6,7 +6,7 @@ import java.util.Set;
 
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.internal.shared.extension.KvWebUi;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The console in the browser, at {@value #PATH} on the client port. Immutable.
- * <pre>{@code
- * server.listen(KvServerExtensions.builder().webUi(KvConsole.of(false).webUi()).build());
- * }</pre>
  */
 public final class KvConsole {
 
@@ -89,7 +86,7 @@ public final class KvConsole {
 	/**
 	 * Creates what the server needs to serve the console. No file is read before the
 	 * first request.
-	 * @return the value for {@link KvServerExtensions#webUi()}
+	 * @return the value for {@link HttpModules#webUi()}
 	 */
 	public KvWebUi webUi() {
 		return new KvWebUi(new ConsoleFiles(this.readOnly), METHODS,

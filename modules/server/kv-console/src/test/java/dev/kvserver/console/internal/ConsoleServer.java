@@ -21,6 +21,8 @@ import java.util.Set;
 import com.google.gson.JsonParser;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredRole;
@@ -57,7 +59,8 @@ record ConsoleServer(KvServer server, HttpClient http) implements AutoCloseable 
 
 	static ConsoleServer open(KvServerOptions.Builder options, boolean readOnly, KvServerExtensions added) {
 		KvServer server = KvServer.open(options.build());
-		server.listen(added.toBuilder().webUi(KvConsole.of(readOnly).webUi()).build());
+		ServerInternals.of(server).setHttpModules(new HttpModules(KvConsole.of(readOnly).webUi(), List.of()));
+		server.listen(added);
 		return new ConsoleServer(server, PLAIN);
 	}
 

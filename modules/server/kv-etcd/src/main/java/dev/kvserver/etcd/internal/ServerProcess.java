@@ -22,9 +22,9 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.GoFiles;
 import dev.kvserver.etcd.internal.systemd.SystemdNotifier;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.internal.shared.extension.KvHttpApi;
 import dev.kvserver.server.internal.shared.failure.HistoryConflictException;
 import dev.kvserver.server.internal.shared.failure.MembershipException;
@@ -233,10 +233,9 @@ final class ServerProcess {
 			console = KvConsole.of(server.options(), ifSet(EtcdFlag.ENABLE_CONSOLE), ifSet(EtcdFlag.CONSOLE_READ_ONLY));
 			List<KvHttpApi> apis = this.values.bool(EtcdFlag.ENABLE_V2)
 					? List.of(KvV2Api.start(server, this.values.text(EtcdFlag.V2_PREFIX))) : List.of();
-			server.listen(KvServerExtensions.builder()
-				.webUi((console != null) ? console.webUi() : null)
-				.httpApis(apis)
-				.build());
+			ServerInternals.of(server)
+				.setHttpModules(new HttpModules((console != null) ? console.webUi() : null, apis));
+			server.listen();
 		}
 		catch (RuntimeException ex) {
 			if (this.etcdImport != null && hasOneAddress()) {

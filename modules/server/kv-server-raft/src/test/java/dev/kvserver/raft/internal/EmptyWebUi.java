@@ -18,15 +18,25 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvHttpHandler;
 import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.internal.shared.extension.KvWebUi;
+import dev.kvserver.server.options.KvServerOptions;
 
 /** A read-only web UI without files. */
 final class EmptyWebUi implements KvHttpHandler {
 
-	static final KvWebUi UI = new KvWebUi(new EmptyWebUi(), Set.of("etcdserverpb.KV/*", "inspectpb.Inspect/*"),
+	private static final KvWebUi UI = new KvWebUi(new EmptyWebUi(), Set.of("etcdserverpb.KV/*", "inspectpb.Inspect/*"),
 			List.of(KvInterceptors.readOnly()));
 
 	private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+	/** Opens a member that serves this UI. */
+	static KvServer open(int member, KvServerOptions.Builder options) {
+		KvServer server = KvServer.open(options.build());
+		ServerInternals.of(server).setHttpModules(new HttpModules(UI, List.of()));
+		return server;
+	}
 
 	/** Sends a request with the user in the metadata "known-user". */
 	static HttpResponse<String> post(KvServer server, String user, String path, String body)

@@ -180,8 +180,8 @@ class ForwardingTests {
 			.interceptors(List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant")),
 					KvInterceptors.guard(this::allows), new MessageCheck()))
 			.authenticator((call, headers) -> user(headers))
-			.webUi(EmptyWebUi.UI)
 			.build());
+		this.cluster.openWith(EmptyWebUi::open);
 		this.cluster.start(0, 1, 2, CLIENT);
 		this.cluster.awaitVoters(3);
 		this.root = with(plain(CLIENT), KNOWN, "root");

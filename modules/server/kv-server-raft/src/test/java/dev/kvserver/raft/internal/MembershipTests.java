@@ -21,7 +21,6 @@ import dev.kvserver.proto.etcdserverpb.MemberRemoveResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.ServerCluster;
-import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvServerStatus;
@@ -256,7 +255,7 @@ class MembershipTests {
 		long id = add(learner, true).getID();
 		assertThatThrownBy(() -> promote(id)).isInstanceOf(StatusRuntimeException.class)
 			.hasMessageContaining("can only promote a learner member which is in sync with leader");
-		this.cluster.extend(KvServerExtensions.builder().webUi(EmptyWebUi.UI).build());
+		this.cluster.openWith(EmptyWebUi::open);
 		this.cluster.launch(learner, (peers) -> peers.existing(true));
 		await("the learner's data").until(
 				() -> this.cluster.get(learner).status().appliedIndex() == this.cluster.get(0).status().appliedIndex());

@@ -14,10 +14,7 @@ import io.grpc.StatusRuntimeException;
 /**
  * The v2 API of etcd 3.5 and earlier, on the keys below one prefix of the store:
  * {@code /v2/keys}, {@code /v2/machines}, {@code /v2/members} and {@code /v2/stats}.
- * Thread-safe. <pre>
- * KvV2Api v2 = KvV2Api.start(server, KvV2Api.DEFAULT_PREFIX);
- * server.listen(KvServerExtensions.builder().httpApis(List.of(v2)).build());
- * </pre>
+ * Thread-safe.
  */
 public final class KvV2Api implements KvHttpApi, AutoCloseable {
 

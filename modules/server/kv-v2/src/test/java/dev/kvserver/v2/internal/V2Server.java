@@ -22,6 +22,8 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.KvServerOptions;
@@ -64,8 +66,8 @@ final class V2Server implements Clock, AutoCloseable {
 		this.server = KvServer
 			.open(options.port(port).clock(this).auth(AuthOptions.builder().bcryptCost(4).build()).build());
 		this.api = KvV2Api.start(this.server, "old/");
-		this.server.listen(
-				KvServerExtensions.builder().interceptors(List.of(interceptors)).httpApis(List.of(this.api)).build());
+		ServerInternals.of(this.server).setHttpModules(new HttpModules(null, List.of(this.api)));
+		this.server.listen(KvServerExtensions.builder().interceptors(List.of(interceptors)).build());
 	}
 
 	/** Sends a request like {@code PUT /a?value=1}. Paths are below {@code /v2/keys}. */

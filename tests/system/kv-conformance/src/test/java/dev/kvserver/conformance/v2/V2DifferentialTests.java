@@ -14,7 +14,8 @@ import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.LocalServer;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.server.internal.shared.extension.HttpModules;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.v2.internal.KvV2Api;
 import org.assertj.core.api.SoftAssertions;
@@ -49,7 +50,8 @@ class V2DifferentialTests {
 
 	V2DifferentialTests() throws IOException {
 		this.server.stopListening();
-		this.server.listen(KvServerExtensions.builder().httpApis(List.of(this.api)).build());
+		ServerInternals.of(this.server).setHttpModules(new HttpModules(null, List.of(this.api)));
+		this.server.listen();
 		this.ours = new V2Side(this.server.port());
 	}
 
