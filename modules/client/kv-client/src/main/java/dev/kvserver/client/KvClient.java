@@ -7,15 +7,21 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.parts.ClientAccess;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.watch.KvEvent;
@@ -23,10 +29,11 @@ import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client for applications, which reads and writes keys as text or bytes. It works on a
@@ -50,12 +57,16 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  * Keys are encoded as UTF-8. For keys with other bytes, use {@link #store()}.
  */
-public final class KvClient implements AutoCloseable {
+public final class KvClient extends ClientAccess implements AutoCloseable {
 
-	private final ClientContext context;
+	private final KvStore store;
 
-	KvClient(ClientContext context) {
-		this.context = context;
+	private final RequestTimeout timeouts;
+
+	KvClient(ClientParts parts, RequestTimeout timeouts) {
+		super(parts);
+		this.store = parts.store();
+		this.timeouts = timeouts;
 	}
 
 	/**
@@ -68,22 +79,12 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the implementation of a client, on which the recipes and the Spring modules
-	 * are built. The method is static so that it also works for a mock, whose fields are
-	 * not set.
-	 */
-	@KvSpi
-	public static ClientContext contextOf(KvClient client) {
-		return (client.context != null) ? client.context : ClientContext.ofMocks();
-	}
-
-	/**
 	 * The underlying store, restricted to the namespace. It supports etcd's own requests,
 	 * and any bytes as keys. The store of an embedded server has no timeout.
 	 * @return the store
 	 */
 	public KvStore store() {
-		return this.context.store();
+		return this.store;
 	}
 
 	/**
@@ -91,7 +92,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the request timeout
 	 */
 	public Duration requestTimeout() {
-		return this.context.requestTimeout();
+		return this.timeouts.timeout();
 	}
 
 	/**
@@ -109,7 +110,8 @@ public final class KvClient implements AutoCloseable {
 	 * @return its value and revisions, or {@code null} if it does not exist
 	 */
 	public CompletableFuture<@Nullable KvEntry> getAsync(String key) {
-		return this.context.getAsync(key);
+		return this.timeouts.withTimeout(this.store.range(Requests.range(Keys.of(key))))
+			.thenApply((response) -> (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : null);
 	}
 
 	/**
@@ -131,7 +133,7 @@ public final class KvClient implements AutoCloseable {
 	 * maximum heap
 	 */
 	public CompletableFuture<List<KvEntry>> getAllAsync(String prefix) {
-		return this.context.getAllAsync(prefix);
+		return PagedRead.all(ClientParts.of(this).reader(), Requests.prefix(Keys.of(prefix)).build());
 	}
 
 	/**
@@ -172,7 +174,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public CompletableFuture<Long> putAsync(String key, ByteString value) {
-		return this.context.putAsync(Requests.put(Keys.of(key), value, 0));
+		return send(Requests.put(Keys.of(key), value, 0));
 	}
 
 	/**
@@ -183,7 +185,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public CompletableFuture<Long> putAsync(String key, ByteString value, KvLease lease) {
-		return this.context.putAsync(Requests.put(Keys.of(key), value, lease.id()));
+		return send(Requests.put(Keys.of(key), value, lease.id()));
 	}
 
 	/**
@@ -262,7 +264,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return whether it existed
 	 */
 	public CompletableFuture<Boolean> deleteAsync(String key) {
-		return this.context.deleteAsync(Requests.delete(Keys.of(key))).thenApply((count) -> count > 0);
+		return send(Requests.delete(Keys.of(key))).thenApply((count) -> count > 0);
 	}
 
 	/**
@@ -280,7 +282,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the number of deleted keys
 	 */
 	public CompletableFuture<Long> deleteAllAsync(String prefix) {
-		return this.context.deleteAsync(Requests.deletePrefix(Keys.of(prefix)));
+		return send(Requests.deletePrefix(Keys.of(prefix)));
 	}
 
 	/**
@@ -298,7 +300,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return etcd's response
 	 */
 	public CompletableFuture<TxnResponse> txnAsync(TxnRequest request) {
-		return this.context.txnAsync(request);
+		return this.timeouts.withTimeout(this.store.txn(request));
 	}
 
 	/**
@@ -307,7 +309,10 @@ public final class KvClient implements AutoCloseable {
 	 * @return whether the lease existed
 	 */
 	public CompletableFuture<Boolean> revokeAsync(long lease) {
-		return this.context.revokeAsync(lease);
+		CompletableFuture<Boolean> revoked = this.timeouts
+			.withTimeout(this.store.leaseRevoke(Requests.leaseRevoke(lease)))
+			.thenApply((response) -> true);
+		return Futures.recover(revoked, EtcdError.LEASE_NOT_FOUND, () -> CompletableFuture.completedFuture(false));
 	}
 
 	/**
@@ -321,7 +326,7 @@ public final class KvClient implements AutoCloseable {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public KvWatch watch(KvWatchRequest request, KvWatchListener listener) {
-		return this.context.watch(request, listener);
+		return ClientParts.of(this).watcher().watch(request, listener);
 	}
 
 	/**
@@ -337,7 +342,8 @@ public final class KvClient implements AutoCloseable {
 	 * @return a publisher, which does not watch before it has a subscriber
 	 */
 	public Flow.Publisher<KvEvent> watchPublisher(KvWatchRequest request) {
-		return new KvWatchPublisher(this.context, request);
+		ClientParts parts = ClientParts.of(this);
+		return new KvWatchPublisher(parts.watcher(), parts.lifecycle(), request);
 	}
 
 	/**
@@ -360,7 +366,7 @@ public final class KvClient implements AutoCloseable {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public CompletableFuture<KvLease> leaseAsync(Duration timeToLive, Consumer<KvLease> listener) {
-		return this.context.leaseAsync(timeToLive, listener);
+		return ClientParts.of(this).leases().keepAlive(timeToLive, listener);
 	}
 
 	/**
@@ -374,7 +380,16 @@ public final class KvClient implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		this.context.close();
+		ClientParts.of(this).close();
+	}
+
+	private CompletableFuture<Long> send(PutRequest request) {
+		return this.timeouts.withTimeout(this.store.put(request))
+			.thenApply((response) -> response.getHeader().getRevision());
+	}
+
+	private CompletableFuture<Long> send(DeleteRangeRequest request) {
+		return this.timeouts.withTimeout(this.store.deleteRange(request)).thenApply(DeleteRangeResponse::getDeleted);
 	}
 
 }

@@ -11,29 +11,30 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
-import dev.kvserver.api.KvSpi;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.ClientStore;
 import dev.kvserver.client.internal.context.ClientTracing;
 import dev.kvserver.client.internal.context.DelayedKvStore;
-import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.internal.context.ListenerExecutor;
 import dev.kvserver.client.internal.context.SystemTimer;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
-import dev.kvserver.client.internal.namespace.NamespacedKvStore;
+import dev.kvserver.client.internal.parts.BuilderAccess;
+import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.transport.GrpcKvStore;
-import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link KvClient}. Not thread-safe. */
-public final class KvClientBuilder {
+public final class KvClientBuilder extends BuilderAccess {
 
 	private static final long LIMIT_BYTES_MIN = 1 << 20;
 
@@ -52,8 +53,6 @@ public final class KvClientBuilder {
 	private Duration maxBackoff = Backoff.DEFAULT_MAX;
 
 	private @Nullable Executor executor;
-
-	private @Nullable KvTimer timer;
 
 	private @Nullable KvTracer tracer;
 
@@ -196,18 +195,6 @@ public final class KvClientBuilder {
 	}
 
 	/**
-	 * The timer for leases and reconnects.
-	 * @param value the timer, which the client does not close; by default, the system's
-	 * time
-	 * @return this builder
-	 */
-	@KvSpi
-	public KvClientBuilder timer(KvTimer value) {
-		this.timer = value;
-		return this;
-	}
-
-	/**
 	 * Creates spans for requests, for waiting for locks, and for the calls of watch
 	 * listeners. If the store is a {@link GrpcKvStore}, traces continue on its servers.
 	 * @param value the tracer; by default, there is none
@@ -246,7 +233,7 @@ public final class KvClientBuilder {
 	 */
 	public KvClient build() {
 		List<Runnable> actions = new ArrayList<>();
-		KvTimer time = this.timer;
+		KvTimer time = ClientInternals.timerOf(this);
 		if (time == null) {
 			SystemTimer own = new SystemTimer();
 			actions.add(own::close);
@@ -264,16 +251,13 @@ public final class KvClientBuilder {
 		CompletableFuture<Boolean> started = this.start.toCompletableFuture().handle((result, failure) -> true);
 		KvStore target = started.isDone() ? this.store : new DelayedKvStore(this.store, started);
 		RequestTimeout timeouts = new RequestTimeout(this.requestTimeout, this.store instanceof GrpcKvStore, started);
-		ClientTracing tracing = (this.tracer != null)
-				? new ClientTracing(this.tracer, target, this.namespace, this.startsTraces, null) : null;
-		ClientContext context = new ClientContext(
-				new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace), timeouts, time, listeners,
-						this.initialBackoff, this.maxBackoff, new ValueEncryption(this.namespace, this.secrets),
-						new FeatureRegistry(this.namespace),
-						(this.store instanceof GrpcKvStore external) ? external : null, this.namespace),
-				tracing, actions);
-		this.limits.forEach(Budgets.of(context)::setLimit);
-		return new KvClient(context);
+		ClientStore traced = new ClientStore(target, this.namespace, new ClientTracing(this.tracer, this.startsTraces));
+		ClientScheduler scheduler = new ClientScheduler(time, listeners, timeouts, this.initialBackoff,
+				this.maxBackoff);
+		ClientParts parts = new ClientParts(traced, timeouts, scheduler,
+				new ValueEncryption(this.namespace, this.secrets), actions);
+		this.limits.forEach(parts.budgets()::setLimit);
+		return new KvClient(parts, timeouts);
 	}
 
 	private static Duration positive(String name, Duration value) {

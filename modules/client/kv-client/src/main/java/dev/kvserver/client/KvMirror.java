@@ -7,14 +7,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.HeapLimit;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A local copy of all keys with a prefix, for keys that are read often. Reading the copy
@@ -53,9 +54,9 @@ public final class KvMirror implements KvWatch {
 
 	private final KvWatch watch;
 
-	private KvMirror(ClientContext client, String prefix, KvWatchListener listener) {
-		this.listener = client.traced(listener);
-		this.watch = client.background().copy(prefix, new Updater());
+	private KvMirror(KvClient client, String prefix, KvWatchListener listener) {
+		this.listener = listener;
+		this.watch = ClientParts.of(client).watcher().background().copy(prefix, new Updater());
 	}
 
 	/**
@@ -67,7 +68,7 @@ public final class KvMirror implements KvWatch {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvMirror open(KvClient client, String prefix) {
-		return new KvMirror(KvClient.contextOf(client).background(), prefix, (changes) -> {
+		return new KvMirror(client, prefix, (changes) -> {
 		});
 	}
 
@@ -84,7 +85,7 @@ public final class KvMirror implements KvWatch {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvMirror open(KvClient client, String prefix, KvWatchListener listener) {
-		return new KvMirror(KvClient.contextOf(client), prefix, listener);
+		return new KvMirror(client, prefix, ClientParts.of(client).tracing().traced(listener));
 	}
 
 	/**

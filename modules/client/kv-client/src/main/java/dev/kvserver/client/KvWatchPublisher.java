@@ -8,7 +8,8 @@ import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientLifecycle;
+import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -17,14 +18,27 @@ import dev.kvserver.client.watch.KvWatchRequest;
 import static java.util.Objects.requireNonNull;
 
 /** Opens a watch for each subscriber. */
-record KvWatchPublisher(ClientContext client, KvWatchRequest request) implements Flow.Publisher<KvEvent> {
+final class KvWatchPublisher implements Flow.Publisher<KvEvent> {
+
+	private final Watcher watcher;
+
+	private final ClientLifecycle lifecycle;
+
+	private final KvWatchRequest request;
+
+	KvWatchPublisher(Watcher watcher, ClientLifecycle lifecycle, KvWatchRequest request) {
+		this.watcher = watcher;
+		this.lifecycle = lifecycle;
+		this.request = request;
+	}
 
 	@Override
 	public void subscribe(Flow.Subscriber<? super KvEvent> subscriber) {
-		WatchSubscription subscription = new WatchSubscription(requireNonNull(subscriber), this.client.closeActions());
+		WatchSubscription subscription = new WatchSubscription(requireNonNull(subscriber),
+				this.lifecycle.closeActions());
 		subscriber.onSubscribe(subscription);
 		try {
-			subscription.begin(this.client.watch(this.request, subscription));
+			subscription.begin(this.watcher.watch(this.request, subscription));
 		}
 		catch (IllegalStateException ex) {
 			subscription.onFailed(ex);

@@ -4,12 +4,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
@@ -19,8 +23,6 @@ import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.testing.FormatFixtures;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -38,8 +40,7 @@ class ClientFixtureTests {
 	private final KvClient client = client(new VirtualTimer());
 
 	private KvClient client(VirtualTimer timer) {
-		return KvClient.builder(this.store)
-			.timer(timer)
+		return ClientInternals.withTimer(KvClient.builder(this.store), timer)
 			.requestTimeout(TwoInstances.LONG)
 			.secrets(() -> List.of(FormatFixtures.SECRET))
 			.build();

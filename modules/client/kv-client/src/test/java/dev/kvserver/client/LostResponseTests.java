@@ -28,12 +28,13 @@ import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.DaemonThreads;
-import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
@@ -350,11 +351,11 @@ class LostResponseTests {
 	@Test
 	void repeatedWriteIsNotReportedAsRefusedAfterALostResponse() {
 		this.far.put("a", "x");
-		ClientContext context = KvClient.contextOf(this.near);
+		StoreWriter writer = ClientParts.of(this.near).writer();
 		TxnRequest delete = TxnRequest.newBuilder().addSuccess(Requests.deleteOp(Keys.of("a"))).build();
 		this.store.loseWrite(true, () -> this.store.outage = new KvOutageException("away", false));
 		assertThatExceptionOfType(KvOutageException.class)
-			.isThrownBy(() -> Futures.await(context.repeat(() -> context.txnAsync(delete))))
+			.isThrownBy(() -> writer.execute(Write.of(delete).idempotent()))
 			.matches(KvException::isOutcomeUnknown);
 		assertThat(this.far.get("a")).isNull();
 	}

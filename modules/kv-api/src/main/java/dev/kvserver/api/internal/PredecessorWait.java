@@ -2,17 +2,22 @@ package dev.kvserver.api.internal;
 
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until fewer keys with a prefix are older than the own key than there are permits;
@@ -22,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PredecessorWait {
 
-	private final KvStore store;
+	private final Function<RangeRequest, CompletableFuture<RangeResponse>> ranges;
+
+	private final BiFunction<WatchCreateRequest, KvStore.WatchListener, KvStore.Watch> watches;
 
 	private final ByteString prefix;
 
@@ -41,19 +48,23 @@ public final class PredecessorWait {
 	 * @param createRevision the revision that created the own key
 	 */
 	public PredecessorWait(KvStore store, ByteString prefix, long createRevision) {
-		this(store, prefix, createRevision, 1);
+		this(store::range, store::watch, prefix, createRevision, 1);
 	}
 
 	/**
 	 * Creates an instance without sending a request.
-	 * @param store the store
+	 * @param ranges reads from the store
+	 * @param watches watches the store
 	 * @param prefix the prefix of the keys to wait for
 	 * @param createRevision the revision that created the own key
 	 * @param permits the number of holders at a time, above 0
 	 */
-	public PredecessorWait(KvStore store, ByteString prefix, long createRevision, int permits) {
+	public PredecessorWait(Function<RangeRequest, CompletableFuture<RangeResponse>> ranges,
+			BiFunction<WatchCreateRequest, KvStore.WatchListener, KvStore.Watch> watches, ByteString prefix,
+			long createRevision, int permits) {
 		this.permits = permits;
-		this.store = store;
+		this.ranges = ranges;
+		this.watches = watches;
 		this.prefix = prefix;
 		this.createRevision = createRevision;
 	}
@@ -84,7 +95,7 @@ public final class PredecessorWait {
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void findOlder() {
 		if (!this.done.isDone()) {
-			this.store.range(LockKeys.newestBefore(this.prefix, this.createRevision, this.permits))
+			this.ranges.apply(LockKeys.newestBefore(this.prefix, this.createRevision, this.permits))
 				.whenComplete(this::found);
 		}
 	}
@@ -132,7 +143,7 @@ public final class PredecessorWait {
 					.setRangeEnd(Keys.prefixEnd(PredecessorWait.this.prefix))
 					.setFragment(true);
 			}
-			this.watch = PredecessorWait.this.store.watch(request.build(), this);
+			this.watch = PredecessorWait.this.watches.apply(request.build(), this);
 			if (this.ended) {
 				end();
 			}

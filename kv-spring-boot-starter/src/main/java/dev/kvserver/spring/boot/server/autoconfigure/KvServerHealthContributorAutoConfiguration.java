@@ -1,6 +1,9 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
@@ -8,8 +11,6 @@ import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
 import dev.kvserver.spring.boot.internal.secret.SecretCheck;
 import dev.kvserver.spring.boot.server.internal.actuator.KvServerHealthIndicator;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -53,7 +54,7 @@ public final class KvServerHealthContributorAutoConfiguration
 	@Nullable HealthContributor kvClientHealthContributor(KvClient client, KvConnectionDetails details,
 			ObjectProvider<SecretCheck> secrets) {
 		return details.getEndpoints().isEmpty() ? null
-				: new KvRemoteHealthIndicator(KvClient.contextOf(client).background().store(), secrets);
+				: new KvRemoteHealthIndicator(ClientParts.of(client).reader().background()::rangeAsync, secrets);
 	}
 
 }

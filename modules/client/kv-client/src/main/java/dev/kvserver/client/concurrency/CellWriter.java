@@ -2,30 +2,37 @@ package dev.kvserver.client.concurrency;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.WriteEvidence;
-import dev.kvserver.client.internal.update.Batches;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.update.CombinableWrite;
 import dev.kvserver.client.internal.update.Conflicts;
+import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.update.Step;
+import dev.kvserver.client.internal.write.Expiry;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Adds to a counter. Each transaction compares and sets one of its {@link Cells}, and
@@ -34,13 +41,21 @@ import org.jspecify.annotations.Nullable;
  * conflict. A writer stays in its cell until it competes with another one there. Not
  * thread-safe: one write follows the other.
  */
-final class CellWriter implements Batches.Writer<CellWriter.Addition> {
+final class CellWriter implements KeyQueues.Memory {
 
 	/** Conflicts that are further apart are not worth a further key. */
 	private static final long COMPETITION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	/** How long a new cell may outlast a counter whose expiry keeps changing. */
 	private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(1);
+
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
+
+	private final String namespace;
 
 	private final ByteString key;
 
@@ -51,28 +66,31 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 
 	private @Nullable Long lastConflictNanos;
 
-	CellWriter(ByteString key) {
+	CellWriter(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, String namespace, ByteString key) {
+		this.reader = reader.background();
+		this.writer = writer.background();
+		this.scheduler = scheduler;
+		this.namespace = namespace;
 		this.key = key;
 		this.cell = key;
 	}
 
-	@Override
-	public Step write(ClientContext client, List<Addition> batch, Supplier<List<Addition>> arrivals) {
-		client.checkOpen();
+	private Step write(List<Addition> batch) {
+		this.scheduler.checkOpen();
 		// If a step fails, the next write reads the cells.
 		Known remembered = this.known;
 		this.known = null;
-		Write write = new Write(client, batch);
+		Attempts attempts = new Attempts(batch);
 		// After an expiry, the counter may have begun again with another lease.
 		KvEntry first = (remembered != null) ? remembered.first() : null;
-		return (remembered != null && first != null && !client.expiring().isExpired(first))
-				? write.attempt(remembered, false) : write.read();
+		return (remembered != null && first != null && !Expiry.isExpired(this.scheduler.timer(), first))
+				? attempts.attempt(remembered, false) : attempts.read();
 	}
 
 	/** One call that adds a number. */
-	static final class Addition extends Batches.Member {
+	static final class Addition extends CombinableWrite<Long> {
 
-		final CompletableFuture<Long> future = new CompletableFuture<>();
+		private final Supplier<CellWriter> writers;
 
 		private final long delta;
 
@@ -80,14 +98,24 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 
 		private @Nullable KvException overflow;
 
-		Addition(long delta) {
+		Addition(long delta, Supplier<CellWriter> writers) {
+			this.writers = writers;
 			this.delta = delta;
 		}
 
 		@Override
-		protected void complete(@Nullable Throwable requestFailure) {
-			Futures.complete(this.future, this.result,
-					(requestFailure != null) ? Futures.unwrap(requestFailure) : this.overflow);
+		protected Step write(KeyQueues.Turn turn) {
+			List<Addition> batch = new ArrayList<>(List.of(this));
+			batch.addAll(turn.takeWaiting(Addition.class));
+			return turn.memory(CellWriter.class, this.writers).write(batch);
+		}
+
+		@Override
+		protected Long outcome() {
+			if (this.overflow != null) {
+				throw this.overflow;
+			}
+			return this.result;
 		}
 
 	}
@@ -113,11 +141,11 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 	}
 
 	/** The attempts for one batch. */
-	private final class Write {
+	private final class Attempts {
 
 		private final ByteString key = CellWriter.this.key;
 
-		private final ClientContext client;
+		private final Clock clock = CellWriter.this.scheduler.timer();
 
 		private final List<Addition> batch;
 
@@ -125,19 +153,19 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 
 		private boolean expiryChanged;
 
-		Write(ClientContext client, List<Addition> batch) {
-			this.client = client;
+		Attempts(List<Addition> batch) {
 			this.batch = batch;
-			this.conflicts = new Conflicts(client.requestTimeout(), client.timer()::nanoTime);
+			this.conflicts = new Conflicts(CellWriter.this.scheduler.requestTimeout(), this.clock::nanoTime);
 		}
 
 		Step read() {
-			return Step.after(Cells.read(this.client, this.key, 0), (cells) -> attempt(toKnown(cells, false), true));
+			return Step.after(Cells.read(CellWriter.this.reader, this.key, 0),
+					(cells) -> attempt(toKnown(cells, false), true));
 		}
 
 		/** A cell that was just written counts even if it has expired since then. */
 		private Known toKnown(Cells cells, boolean written) {
-			Cells counted = written ? cells.beforeExpiry(this.client) : cells.live(this.client);
+			Cells counted = written ? cells.beforeExpiry(this.clock) : cells.live(this.clock);
 			KvEntry first = counted.find(this.key);
 			if (first == null) {
 				CellWriter.this.cell = this.key;
@@ -152,7 +180,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 		 * @param current whether the cells were read after all additions had begun
 		 */
 		Step attempt(Known before, boolean current) {
-			this.batch.removeIf((addition) -> addition.future.isDone());
+			this.batch.removeIf(Addition::isWithdrawn);
 			long expected = apply(before.sum());
 			if (!current && this.batch.stream().anyMatch((addition) -> addition.overflow != null)) {
 				return read();
@@ -160,7 +188,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			if (this.batch.stream().allMatch((addition) -> addition.overflow != null)) {
 				return Step.END;
 			}
-			return Step.after(send(before, expected - before.sum()),
+			return Step.after(CellWriter.this.writer.submit(toWrite(before, expected - before.sum())),
 					(response) -> response.getSucceeded()
 							? Step.after(cellsAfter(response), (after) -> end(after, after.sum() - expected))
 							: onConflict(Cells.of(this.key, response), before));
@@ -183,7 +211,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			return value;
 		}
 
-		private CompletableFuture<TxnResponse> send(Known before, long delta) {
+		private Write toWrite(Known before, long delta) {
 			// Another instance in this cell may compute the same value.
 			WriteEvidence evidence = new WriteEvidence(before.revision(), false);
 			KvEntry first = before.first();
@@ -191,10 +219,10 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			Instant deadline = DeadlineLeases.deadline(lease);
 			if (this.expiryChanged && deadline != null && !before.keepsLease()) {
 				// The lease of the counter may change again before the write arrives.
-				return this.client.withLease(deadline.plus(EXPIRY_MARGIN),
-						(later) -> this.client.txnOnceAsync(request(before, delta, later), evidence));
+				return Write.expiring(deadline.plus(EXPIRY_MARGIN), (later) -> request(before, delta, later))
+					.atMostOnce(evidence);
 			}
-			return this.client.txnOnceAsync(request(before, delta, lease), evidence);
+			return Write.of(request(before, delta, lease)).atMostOnce(evidence);
 		}
 
 		/** The lease is for a cell that cannot keep its own. */
@@ -207,7 +235,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 				// Each new expiry changes the revision of the cell. Without that
 				// condition, the client stops a lost attempt with a fence.
 				txn.addCompare(Requests.createdAt(cell, own.createRevision()))
-					.addCompare(Cells.sameLifetime(this.client, first));
+					.addCompare(Cells.sameLifetime(this.clock, first));
 			}
 			else {
 				txn.addCompare(Requests.modifiedAt(cell, (own != null) ? own.modRevision() : 0));
@@ -216,7 +244,8 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 				// Also needed beside the revision, which a restored store uses again.
 				txn.addCompare(Requests.hasValue(cell, own.value()));
 			}
-			PutRequest.Builder put = Requests.put(cell, Cells.format(this.client, cell, before.part() + delta), 0)
+			PutRequest.Builder put = Requests
+				.put(cell, Cells.format(CellWriter.this.namespace, cell, before.part() + delta), 0)
 				.toBuilder();
 			if (first == null) {
 				txn.addSuccess(Cells.deleteFurther(this.key));
@@ -227,7 +256,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			else if (lease != first.lease()) {
 				// The cell may end after the counter, but never before it.
 				put.setLease(lease);
-				txn.addCompare(Cells.sameLifetime(this.client, first))
+				txn.addCompare(Cells.sameLifetime(this.clock, first))
 					.addCompare(Requests.hasLease(this.key, lease).toBuilder().setResult(Compare.CompareResult.LESS));
 			}
 			else {
@@ -246,7 +275,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 		private CompletableFuture<Known> cellsAfter(TxnResponse success) {
 			CompletableFuture<Cells> cells = (success.getResponsesCount() > 0)
 					? CompletableFuture.completedFuture(Cells.of(this.key, success))
-					: this.client.repeat(() -> Cells.read(this.client, this.key, success.getHeader().getRevision()));
+					: readAt(success.getHeader().getRevision());
 			return cells.thenApply((after) -> toKnown(after, true)).exceptionally((failure) -> {
 				RuntimeException cause = Futures.unwrap(failure);
 				throw new KvException(Status.Code.UNKNOWN,
@@ -256,6 +285,13 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 			});
 		}
 
+		/** This ends the recovery of a write, so it has to outlast a further failover. */
+		private CompletableFuture<Cells> readAt(long revision) {
+			TxnRequest reads = TxnRequest.newBuilder().addAllSuccess(Cells.reads(this.key, revision)).build();
+			return CellWriter.this.writer.submit(Write.of(reads).idempotent())
+				.thenApply((response) -> Cells.of(this.key, response));
+		}
+
 		private Step end(Known after, long addedByOthers) {
 			this.batch.forEach((addition) -> addition.result += addedByOthers);
 			CellWriter.this.known = after;
@@ -263,10 +299,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 		}
 
 		private Step onConflict(Cells cells, Known compared) {
-			KvConflictException tooMany = this.conflicts.add(this.key);
-			if (tooMany != null) {
-				throw tooMany;
-			}
+			this.conflicts.addOrThrow(this.key);
 			KvEntry first = cells.find(this.key);
 			if (first != null && compared.first() != null && first.lease() != compared.first().lease()) {
 				this.expiryChanged = true;
@@ -276,7 +309,7 @@ final class CellWriter implements Batches.Writer<CellWriter.Addition> {
 					return attempt(current, true);
 				}
 			}
-			long now = this.client.timer().nanoTime();
+			long now = this.clock.nanoTime();
 			Long last = CellWriter.this.lastConflictNanos;
 			if (this.conflicts.count() > 1 || (last != null && now - last < COMPETITION_NANOS)) {
 				CellWriter.this.cell = cells.unusedSince(compared.revision(), this.conflicts.count());

@@ -8,12 +8,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.write.Expiry;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -21,7 +25,6 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a counter at one revision. Its value is the sum of these cells. The first
@@ -52,8 +55,8 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 	 * Reads all cells in one request.
 	 * @param revision the revision at which to read; 0 for the current one
 	 */
-	static CompletableFuture<Cells> read(ClientContext client, ByteString key, long revision) {
-		return client.txnAsync(TxnRequest.newBuilder().addAllSuccess(reads(key, revision)).build())
+	static CompletableFuture<Cells> read(StoreReader reader, ByteString key, long revision) {
+		return reader.readAsync(TxnRequest.newBuilder().addAllSuccess(reads(key, revision)).build())
 			.thenApply((response) -> of(key, response));
 	}
 
@@ -99,13 +102,11 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 	 * The condition that a counter is still live, or still expired, as its first key was
 	 * when it was read. A deadline that is still ahead may have moved.
 	 */
-	static Compare sameLifetime(ClientContext client, KvEntry first) {
-		if (!hasDeadline(first) || client.expiring().isExpired(first)) {
+	static Compare sameLifetime(Clock clock, KvEntry first) {
+		if (!hasDeadline(first) || Expiry.isExpired(clock, first)) {
 			return Requests.hasLease(first.key(), first.lease());
 		}
-		// The ids of leases are ordered by their deadlines.
-		long lastExpired = DeadlineLeases.id(client.timer().now(), DeadlineLeases.NUMBERS - 1);
-		return Requests.hasLease(first.key(), lastExpired).toBuilder().setResult(Compare.CompareResult.GREATER).build();
+		return Expiry.notExpired(clock, first.key());
 	}
 
 	static boolean hasDeadline(KvEntry cell) {
@@ -113,22 +114,22 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 	}
 
 	/** Returns what a cell stores for a number. */
-	static ByteString format(ClientContext client, ByteString cell, long number) {
-		return RestoreRule.counterValue(Keys.of(client.settings().namespace()).concat(cell), number);
+	static ByteString format(String namespace, ByteString cell, long number) {
+		return RestoreRule.counterValue(Keys.of(namespace).concat(cell), number);
 	}
 
 	/** Returns the cells that count now; none if the counter is deleted or expired. */
-	Cells live(ClientContext client) {
+	Cells live(Clock clock) {
 		KvEntry first = find(this.key);
-		return (first != null && client.expiring().isExpired(first)) ? new Cells(this.key, List.of(), this.revision)
-				: beforeExpiry(client);
+		return (first != null && Expiry.isExpired(clock, first)) ? new Cells(this.key, List.of(), this.revision)
+				: beforeExpiry(clock);
 	}
 
 	/** Returns the cells that count until the counter expires. */
-	Cells beforeExpiry(ClientContext client) {
+	Cells beforeExpiry(Clock clock) {
 		KvEntry first = find(this.key);
 		List<KvEntry> counted = this.entries.stream()
-			.filter((cell) -> first != null && (cell.lease() == first.lease() || !client.expiring().isExpired(cell)))
+			.filter((cell) -> first != null && (cell.lease() == first.lease() || !Expiry.isExpired(clock, cell)))
 			.toList();
 		return new Cells(this.key, counted, this.revision);
 	}

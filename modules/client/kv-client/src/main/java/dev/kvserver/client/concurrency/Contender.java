@@ -6,8 +6,12 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvOutageException;
@@ -17,21 +21,22 @@ import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.call.Reserve;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.call.TracedFuture;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.ClientTracing;
+import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.Session;
 import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires a lock, a permit or a leadership:
@@ -50,7 +55,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Contender {
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
 
 	private final SessionPool sessions;
 
@@ -89,22 +98,28 @@ final class Contender {
 
 	/**
 	 * Creates a contender, which does not start yet.
-	 * @param client the client
+	 * @param reader reads from the store
+	 * @param writer writes to the store
+	 * @param scheduler the time and the threads of the client
+	 * @param tracing gives the wait its span
 	 * @param sessions provides the leases
 	 * @param spec what to acquire
 	 * @param waits whether to wait for older keys
 	 * @param onEnd called, possibly more than once, when there is no key and none is
 	 * needed
 	 */
-	Contender(ClientContext client, SessionPool sessions, LockSpec spec, boolean waits, Consumer<Contender> onEnd) {
-		this.outcome = client.beginWait(spec.name(), spec.kind() == LockSpec.Kind.ELECTION);
-		this.client = client.within(this.outcome);
+	Contender(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ClientTracing tracing,
+			SessionPool sessions, LockSpec spec, boolean waits, Consumer<Contender> onEnd) {
+		this.outcome = tracing.beginWait(spec.name(), spec.kind() == LockSpec.Kind.ELECTION);
+		this.reader = reader.background();
+		this.writer = writer.background();
+		this.scheduler = scheduler;
 		this.sessions = sessions;
 		this.spec = spec;
 		this.waits = waits;
 		this.expired = !waits;
 		this.onEnd = onEnd;
-		this.backoff = client.newBackoff();
+		this.backoff = scheduler.newBackoff();
 		Futures.onDone(this.outcome, (ownership, reason) -> {
 			if (ownership == null) {
 				abort();
@@ -207,11 +222,11 @@ final class Contender {
 		synchronized (this) {
 			this.timed = true;
 		}
-		return this.client.timer().schedule(this::expire, wait);
+		return this.scheduler.timer().schedule(this::expire, wait);
 	}
 
 	private void limitRequests() {
-		Futures.onDone(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(this.outcome),
+		Futures.onDone(new RequestTimeout(this.scheduler.requestTimeout(), false).withTimeout(this.outcome),
 				(ownership, reason) -> {
 					if (reason != null) {
 						this.outcome.completeExceptionally(Futures.unwrap(reason));
@@ -239,7 +254,7 @@ final class Contender {
 			this.onEnd.accept(this);
 			return;
 		}
-		Futures.onDone(this.sessions.take(this.client), (session, error) -> {
+		Futures.onDone(inSpan(this.sessions::take), (session, error) -> {
 			if (session == null) {
 				retry(error, this::attempt);
 			}
@@ -266,7 +281,8 @@ final class Contender {
 			.addSuccess(put)
 			.addAllFailure(counts ? countAndCheckPermits(queue) : queue)
 			.build();
-		Futures.onDone(this.client.untilFailover(Reserve.txn(enter, this.client::txnAsync)), (entered, error) -> {
+		Write write = Write.of(enter).revocable().usingReserve();
+		Futures.onDone(inSpan(() -> this.writer.submit(write)), (entered, error) -> {
 			if (entered == null) {
 				rejected(session, error);
 			}
@@ -346,7 +362,7 @@ final class Contender {
 		if (error != null && Futures.failedWith(error, EtcdError.LEASE_NOT_FOUND)) {
 			attempt();
 		}
-		else if (error != null && Failovers.isLoss(error) && ++this.losses <= Failovers.LOSSES_MAX) {
+		else if (error != null && CallFailures.isLoss(error) && ++this.losses <= CallFailures.LOSSES_MAX) {
 			Futures.onDone(revoked, (ended, never) -> attempt());
 		}
 		else {
@@ -355,8 +371,7 @@ final class Contender {
 	}
 
 	private void entered(Session session, ByteString key, long token, boolean free) {
-		OwnedKey position = new OwnedKey(this.client.background(), this.sessions, session, this.spec.name(), key, token,
-				this::ended);
+		OwnedKey position = this.sessions.own(session, this.spec.name(), key, token, this::ended);
 		if (free) {
 			grant(position);
 		}
@@ -380,8 +395,8 @@ final class Contender {
 
 	private void await(OwnedKey position) {
 		this.queued = position;
-		PredecessorWait next = new PredecessorWait(this.client.store(), this.spec.awaitedPrefix(), position.token(),
-				this.spec.permits());
+		PredecessorWait next = new PredecessorWait((range) -> inSpan(() -> this.reader.rangeAsync(range)),
+				this.reader::stream, this.spec.awaitedPrefix(), position.token(), this.spec.permits());
 		boolean expired;
 		synchronized (this) {
 			this.failure = null;
@@ -420,7 +435,7 @@ final class Contender {
 
 	/** The lease may have expired while waiting, and the own key with it. */
 	private void verify(OwnedKey position) {
-		Futures.onDone(this.client.txnAsync(position.check()), (found, error) -> {
+		Futures.onDone(inSpan(() -> this.reader.readAsync(position.check())), (found, error) -> {
 			if (found == null) {
 				retry(error, () -> await(position));
 			}
@@ -469,7 +484,7 @@ final class Contender {
 		boolean permanent;
 		synchronized (this) {
 			this.failure = cause;
-			permanent = this.expired || this.client.isClosed() || !CallFailures.isTransient(cause)
+			permanent = this.expired || this.scheduler.isClosed() || !CallFailures.isTransient(cause)
 					|| (this.timed && cause instanceof KvOutageException);
 		}
 		if (permanent) {
@@ -477,8 +492,13 @@ final class Contender {
 			step.run();
 		}
 		else {
-			this.client.timer().schedule(step, this.backoff.next());
+			this.scheduler.timer().schedule(step, this.backoff.next());
 		}
+	}
+
+	/** Sends a request within the span of this wait, if it has one. */
+	private <T> T inSpan(Supplier<T> request) {
+		return (this.outcome instanceof TracedFuture<?> traced) ? traced.span().run(request) : request.get();
 	}
 
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.DeadlineLeases;
@@ -15,15 +16,17 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.ExpiringLeases;
-import dev.kvserver.client.internal.context.WriteEvidence;
-import dev.kvserver.client.internal.update.Batches;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.client.internal.update.Conflicts;
+import dev.kvserver.client.internal.update.KeyQueues;
+import dev.kvserver.client.internal.write.Expiry;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 /**
  * A number that all instances change atomically, like an {@code AtomicLong}. Get it from
@@ -40,12 +43,25 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
  */
 public final class KvCounter {
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final KeyQueues keyQueues;
+
+	private final ClientScheduler scheduler;
+
+	private final String namespace;
 
 	private final ByteString key;
 
-	KvCounter(ClientContext client, String key) {
-		this.client = client;
+	KvCounter(StoreReader reader, StoreWriter writer, KeyQueues keyQueues, ClientScheduler scheduler, String namespace,
+			String key) {
+		this.reader = reader;
+		this.writer = writer;
+		this.keyQueues = keyQueues;
+		this.scheduler = scheduler;
+		this.namespace = namespace;
 		this.key = Keys.of(key);
 	}
 
@@ -55,7 +71,7 @@ public final class KvCounter {
 	 * @throws KvDecodeException if one of its keys has something else than a {@code long}
 	 */
 	public long get() {
-		return read().live(this.client).sum();
+		return read().live(this.scheduler.timer()).sum();
 	}
 
 	/**
@@ -91,10 +107,9 @@ public final class KvCounter {
 	 * @return the new value; fails like {@link #addAndGet}
 	 */
 	public CompletableFuture<Long> addAndGetAsync(long delta) {
-		CellWriter.Addition addition = new CellWriter.Addition(delta);
-		this.client.shared(Shared.class, Shared::new).batches.submit(this.client, this.key, addition,
-				() -> new CellWriter(this.key));
-		return addition.future;
+		CellWriter.Addition addition = new CellWriter.Addition(delta,
+				() -> new CellWriter(this.reader, this.writer, this.scheduler, this.namespace, this.key));
+		return this.keyQueues.combine(this.key, addition);
 	}
 
 	/**
@@ -105,7 +120,7 @@ public final class KvCounter {
 	 * set once or not at all
 	 */
 	public void set(long value) {
-		write(value, 0);
+		replace(Write.of(setting(value, 0)));
 	}
 
 	/**
@@ -115,8 +130,8 @@ public final class KvCounter {
 	 * @param timeToLive as for {@link #expire}
 	 */
 	public void set(long value, Duration timeToLive) {
-		ExpiringLeases.check(timeToLive);
-		this.client.expiring().write((leases) -> write(value, leases.applyAsLong(timeToLive)));
+		Instant deadline = this.scheduler.timer().now().plus(Expiry.check(timeToLive));
+		replace(Write.expiring(deadline, (lease) -> setting(value, lease)));
 	}
 
 	/**
@@ -127,12 +142,14 @@ public final class KvCounter {
 	 * deleted once or not at all
 	 */
 	public boolean delete() {
-		return change((cells,
-				live) -> cells.entries().isEmpty() || this.client
-					.txnOnce(ifSameCounter(cells).addSuccess(Requests.deleteOp(this.key))
-						.addSuccess(Cells.deleteFurther(this.key))
-						.build(), new WriteEvidence(cells.revision(), false))
-					.getSucceeded());
+		return change((cells, live) -> cells.entries().isEmpty() || deleteIfSame(cells));
+	}
+
+	private boolean deleteIfSame(Cells cells) {
+		TxnRequest txn = ifSameCounter(cells).addSuccess(Requests.deleteOp(this.key))
+			.addSuccess(Cells.deleteFurther(this.key))
+			.build();
+		return this.writer.execute(Write.of(txn).atMostOnce(new WriteEvidence(cells.revision(), false))).getSucceeded();
 	}
 
 	/**
@@ -147,9 +164,8 @@ public final class KvCounter {
 	 * set once or not at all
 	 */
 	public boolean expire(Duration timeToLive) {
-		ExpiringLeases.check(timeToLive);
-		return change((cells, live) -> live.entries().isEmpty()
-				|| this.client.expiring().write((leases) -> attach(cells, live, leases.applyAsLong(timeToLive))));
+		Expiry.check(timeToLive);
+		return change((cells, live) -> live.entries().isEmpty() || moveDeadline(cells, live, timeToLive));
 	}
 
 	/**
@@ -162,15 +178,19 @@ public final class KvCounter {
 	}
 
 	private Cells read() {
-		return BlockingCall.run(() -> Cells.read(this.client, this.key, 0));
+		return BlockingCall.run(() -> Cells.read(this.reader, this.key, 0));
 	}
 
-	private TxnResponse write(long value, long lease) {
-		this.client.checkOpen();
-		return this.client.txnOnce(TxnRequest.newBuilder()
-			.addSuccess(Requests.putOp(this.key, Cells.format(this.client, this.key, value), lease))
+	private void replace(Write.Transaction txn) {
+		this.scheduler.checkOpen();
+		this.writer.execute(txn.atMostOnce(WriteEvidence.NONE));
+	}
+
+	private TxnRequest setting(long value, long lease) {
+		return TxnRequest.newBuilder()
+			.addSuccess(Requests.putOp(this.key, Cells.format(this.namespace, this.key, value), lease))
 			.addSuccess(Cells.deleteFurther(this.key))
-			.build(), WriteEvidence.NONE);
+			.build();
 	}
 
 	/**
@@ -178,18 +198,15 @@ public final class KvCounter {
 	 * @param attempt gets all cells, and those that count
 	 */
 	private boolean change(BiPredicate<Cells, Cells> attempt) {
-		this.client.checkOpen();
-		Conflicts conflicts = new Conflicts(this.client.requestTimeout(), this.client.timer()::nanoTime);
+		this.scheduler.checkOpen();
+		Conflicts conflicts = new Conflicts(this.scheduler.requestTimeout(), this.scheduler.timer()::nanoTime);
 		while (true) {
 			Cells cells = read();
-			Cells live = cells.live(this.client);
+			Cells live = cells.live(this.scheduler.timer());
 			if (attempt.test(cells, live)) {
 				return !live.entries().isEmpty();
 			}
-			KvConflictException tooMany = conflicts.add(this.key);
-			if (tooMany != null) {
-				throw tooMany;
-			}
+			conflicts.addOrThrow(this.key);
 		}
 	}
 
@@ -198,17 +215,25 @@ public final class KvCounter {
 		KvEntry first = cells.find(this.key);
 		return TxnRequest.newBuilder()
 			.addCompare(Requests.createdAt(this.key, (first != null) ? first.createRevision() : 0))
-			.addCompare((first != null) ? Cells.sameLifetime(this.client, first) : Requests.hasLease(this.key, 0));
+			.addCompare((first != null) ? Cells.sameLifetime(this.scheduler.timer(), first)
+					: Requests.hasLease(this.key, 0));
 	}
 
-	/** Moves the live cells to a lease, with whatever numbers they have by then. */
-	private boolean attach(Cells cells, Cells live, long lease) {
-		Instant deadline = DeadlineLeases.deadline(lease);
+	private boolean moveDeadline(Cells cells, Cells live, Duration timeToLive) {
+		Instant deadline = Expiry.roundUp(this.scheduler.timer().now().plus(timeToLive));
 		if (live.entries()
 			.stream()
 			.allMatch((cell) -> Objects.equals(deadline, DeadlineLeases.deadline(cell.lease())))) {
 			return true;
 		}
+		// It does not matter who has given the counter this lease during the call.
+		Write write = Write.expiring(deadline, (lease) -> attaching(cells, live, lease))
+			.atMostOnce(new WriteEvidence(cells.revision(), true));
+		return this.writer.execute(write).getSucceeded();
+	}
+
+	/** Moves the live cells to a lease, with whatever numbers they have by then. */
+	private TxnRequest attaching(Cells cells, Cells live, long lease) {
 		TxnRequest.Builder txn = ifSameCounter(cells).addCompare(cells.noneCreated());
 		for (KvEntry cell : cells.entries()) {
 			if (live.find(cell.key()) != null) {
@@ -220,15 +245,7 @@ public final class KvCounter {
 				txn.addCompare(Requests.modifiedAt(cell.key(), cell.modRevision()));
 			}
 		}
-		// It does not matter who has given the counter this lease during the call.
-		return this.client.txnOnce(txn.build(), new WriteEvidence(cells.revision(), true)).getSucceeded();
-	}
-
-	/** The waiting additions of all counters of a client. */
-	private static final class Shared {
-
-		private final Batches<CellWriter.Addition> batches = new Batches<>();
-
+		return txn.build();
 	}
 
 }

@@ -1,13 +1,28 @@
 package dev.kvserver.client.concurrency;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.FeatureRegistry;
+import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.update.KeyQueues;
+import dev.kvserver.client.internal.write.StoreWriter;
 
 /** The counters below a prefix. Thread-safe, and cheap to create. */
 public final class KvCounters {
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final KeyQueues keyQueues;
+
+	private final ClientScheduler scheduler;
+
+	private final FeatureRegistry features;
+
+	private final String namespace;
 
 	private final String prefix;
 
@@ -26,7 +41,13 @@ public final class KvCounters {
 	 * may be empty
 	 */
 	public KvCounters(KvClient client, String prefix) {
-		this.client = KvClient.contextOf(client);
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader();
+		this.writer = parts.writer();
+		this.keyQueues = parts.keyQueues();
+		this.scheduler = parts.scheduler();
+		this.features = parts.features();
+		this.namespace = parts.namespace();
 		this.prefix = prefix;
 	}
 
@@ -42,8 +63,9 @@ public final class KvCounters {
 			throw new IllegalArgumentException("name: '" + name
 					+ "' (expected: no /cell- followed by a digit, which the cells of a counter have)");
 		}
-		this.client.features().use("counters");
-		return new KvCounter(this.client, this.prefix + KeyNames.checkName(name));
+		this.features.use("counters");
+		return new KvCounter(this.reader, this.writer, this.keyQueues, this.scheduler, this.namespace,
+				this.prefix + KeyNames.checkName(name));
 	}
 
 }

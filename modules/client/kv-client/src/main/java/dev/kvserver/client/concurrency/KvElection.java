@@ -11,24 +11,33 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientLifecycle;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.ClientTracing;
+import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.internal.context.Recoverable.Progress;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.internal.write.Leases;
+import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A candidate in an election, which chooses one leader among the instances. Candidates
@@ -52,7 +61,21 @@ public final class KvElection implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(KvElection.class);
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final Leases leases;
+
+	private final Watcher watcher;
+
+	private final ClientScheduler scheduler;
+
+	private final ClientLifecycle lifecycle;
+
+	private final ClientTracing tracing;
+
+	private final FeatureRegistry features;
 
 	private final LockSpec spec;
 
@@ -105,14 +128,22 @@ public final class KvElection implements AutoCloseable {
 
 	private KvElection(KvClient client, LockSpec spec, Duration timeToLive, Duration handOverTimeout,
 			KvElectionListener listener) {
-		this.client = KvClient.contextOf(client).background();
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader().background();
+		this.writer = parts.writer().background();
+		this.leases = parts.leases().background();
+		this.watcher = parts.watcher().background();
+		this.scheduler = parts.scheduler();
+		this.lifecycle = parts.lifecycle();
+		this.tracing = parts.tracing().background();
+		this.features = parts.features();
 		this.spec = spec;
 		this.timeToLive = timeToLive;
 		this.handOverTimeout = handOverTimeout;
 		this.listener = listener;
-		this.sessions = new SessionPool(this.client, timeToLive, 0);
-		this.backoff = new Backoff(this.client.settings().initialBackoff(), timeToLive, this.client.timer().nanoTime());
-		this.events = this.client.listeners().sequential();
+		this.sessions = new SessionPool(this.writer, this.leases, this.watcher, this.scheduler, timeToLive, 0);
+		this.backoff = this.scheduler.newBackoff(timeToLive);
+		this.events = this.scheduler.listeners().sequential();
 		this.candidates = new Candidates(this.spec.key());
 	}
 
@@ -148,15 +179,15 @@ public final class KvElection implements AutoCloseable {
 		String key = prefix + KeyNames.escape(KeyNames.checkName(name));
 		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, key, key, ByteString.copyFromUtf8(identity), 1);
 		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
-		election.start(KvClient.contextOf(client));
+		election.start(ClientParts.of(client).tracing());
 		return election;
 	}
 
 	/** Only the first campaign is a call of the application, which may start a trace. */
-	private void start(ClientContext caller) {
-		this.client.features().use("leader election");
-		this.client.closeActions().add(this.onClientClose);
-		this.client.recoverables().add(this.recovery);
+	private void start(ClientTracing caller) {
+		this.features.use("leader election");
+		this.lifecycle.closeActions().add(this.onClientClose);
+		this.lifecycle.recoverables().add(this.recovery);
 		campaign(caller);
 	}
 
@@ -167,16 +198,17 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	private void campaign() {
-		campaign(this.client);
+		campaign(this.tracing);
 	}
 
-	private void campaign(ClientContext caller) {
+	private void campaign(ClientTracing caller) {
 		Contender next;
 		synchronized (this) {
 			if (this.closed) {
 				return;
 			}
-			next = new Contender(caller, this.sessions, this.spec, true, this::ended);
+			next = new Contender(this.reader, this.writer, this.scheduler, caller, this.sessions, this.spec, true,
+					this::ended);
 			this.contender = next;
 		}
 		Futures.onDone(next.outcome(), (won, failure) -> decided((OwnedKey) won, failure));
@@ -195,7 +227,7 @@ public final class KvElection implements AutoCloseable {
 			}
 			this.leadership = won;
 			this.contender = null;
-			this.grantedNanos = this.client.timer().nanoTime();
+			this.grantedNanos = this.scheduler.timer().nanoTime();
 			dispatch(() -> granted(won));
 		}
 		won.onLost(() -> lost(won));
@@ -222,7 +254,7 @@ public final class KvElection implements AutoCloseable {
 		// The client gives up a lease before the server does, whose clock a test may have
 		// stopped.
 		if (this.revocation.isDone()) {
-			this.revocation = this.client.revokeAsync(first.lease());
+			this.revocation = this.leases.revoke(first.lease());
 		}
 		return Progress.PENDING;
 	}
@@ -267,7 +299,7 @@ public final class KvElection implements AutoCloseable {
 			}
 		}
 		logger.warn("The server rejects the candidate for '{}'. It is retried", this.spec.name(), failure);
-		this.client.timer().schedule(this::campaign, this.client.settings().maxBackoff());
+		this.scheduler.timer().schedule(this::campaign, this.scheduler.maxBackoff());
 	}
 
 	/**
@@ -304,7 +336,7 @@ public final class KvElection implements AutoCloseable {
 				workEnded.complete(true);
 			}
 		});
-		Runnable cancel = this.client.timer().schedule(() -> workEnded.complete(false), this.handOverTimeout);
+		Runnable cancel = this.scheduler.timer().schedule(() -> workEnded.complete(false), this.handOverTimeout);
 		return workEnded.thenCompose((inTime) -> {
 			cancel.run();
 			if (!inTime) {
@@ -367,7 +399,7 @@ public final class KvElection implements AutoCloseable {
 	 * @param failed the leadership; nothing happens if it has already ended
 	 */
 	public void stepDownAfterFailure(KvOwnership failed) {
-		KvTimer timer = this.client.timer();
+		KvTimer timer = this.scheduler.timer();
 		CompletableFuture<?> given;
 		Duration delay;
 		synchronized (this) {
@@ -422,7 +454,7 @@ public final class KvElection implements AutoCloseable {
 		CompletableFuture<?> given;
 		synchronized (this) {
 			this.closed = true;
-			this.client.recoverables().remove(this.recovery);
+			this.lifecycle.recoverables().remove(this.recovery);
 			OwnedKey led = this.leadership;
 			given = (led != null) ? release(led) : this.handedOver;
 			if (this.contender != null) {
@@ -430,7 +462,7 @@ public final class KvElection implements AutoCloseable {
 			}
 			this.candidates.watch.close();
 		}
-		return given.thenAccept((released) -> this.client.closeActions().remove(this.onClientClose));
+		return given.thenAccept((released) -> this.lifecycle.closeActions().remove(this.onClientClose));
 	}
 
 	/** Watches the keys of all candidates. */
@@ -445,7 +477,7 @@ public final class KvElection implements AutoCloseable {
 		private volatile @Nullable KvEntry first;
 
 		Candidates(String election) {
-			this.watch = KvElection.this.client.copy(election + "/", this);
+			this.watch = KvElection.this.watcher.copy(election + "/", this);
 		}
 
 		@Override
@@ -463,8 +495,8 @@ public final class KvElection implements AutoCloseable {
 		/** Retries even permanent errors, as for the candidate. */
 		@Override
 		public void onFailed(RuntimeException cause) {
-			KvElection.this.client.timer()
-				.schedule(KvElection.this::observeAgain, KvElection.this.client.settings().maxBackoff());
+			KvElection.this.scheduler.timer()
+				.schedule(KvElection.this::observeAgain, KvElection.this.scheduler.maxBackoff());
 		}
 
 	}

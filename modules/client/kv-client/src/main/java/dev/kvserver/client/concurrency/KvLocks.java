@@ -16,19 +16,25 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvSpi;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientLifecycle;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.ClientTracing;
+import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.internal.context.ProcessIdentity;
+import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.lease.KvOwnership;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -69,7 +75,17 @@ public final class KvLocks implements AutoCloseable {
 	/** The time that the server has to grant a free lock, however short the wait is. */
 	private static final Duration RESPONSE_TIME = Duration.ofSeconds(1);
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
+
+	private final ClientLifecycle lifecycle;
+
+	private final ClientTracing tracing;
+
+	private final FeatureRegistry features;
 
 	private final String prefix;
 
@@ -135,11 +151,18 @@ public final class KvLocks implements AutoCloseable {
 	public KvLocks(KvClient client, String prefix, Duration timeToLive, KvLockListener listener, String identity) {
 		this.holder = "holder=" + identity;
 		this.listener = listener;
-		this.client = KvClient.contextOf(client);
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader();
+		this.writer = parts.writer();
+		this.scheduler = parts.scheduler();
+		this.lifecycle = parts.lifecycle();
+		this.tracing = parts.tracing();
+		this.features = parts.features();
 		this.prefix = prefix;
-		this.sessions = new SessionPool(this.client, timeToLive, IDLE_LEASES_MAX);
-		this.owners = new LockOwners(this.client.timer());
-		this.client.closeActions().add(this.closeAction);
+		this.sessions = new SessionPool(this.writer, parts.leases(), parts.watcher(), this.scheduler, timeToLive,
+				IDLE_LEASES_MAX);
+		this.owners = new LockOwners(this.scheduler.timer());
+		this.lifecycle.closeActions().add(this.closeAction);
 	}
 
 	/**
@@ -247,7 +270,7 @@ public final class KvLocks implements AutoCloseable {
 	/** Returns {@code null} after the wait, even if the server has not responded. */
 	@Nullable KvOwnership acquireInTime(String name, Duration wait) throws InterruptedException {
 		Contender contender = join(lockOf(name), true);
-		KvTimer timer = this.client.timer();
+		KvTimer timer = this.scheduler.timer();
 		Runnable cancelWait = timer.schedule(contender::expire, wait);
 		Runnable cancelRequests = timer.schedule(
 				() -> contender.outcome().completeExceptionally(new TimeoutException()),
@@ -292,19 +315,6 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Sets when a {@link #lock(String) lock} of the calling thread is lost if it is still
-	 * held. This replaces an earlier time.
-	 * @param name the name of the lock
-	 * @param time the time from now, or {@code null} for never
-	 * @return {@code false} if the lock is already lost
-	 * @throws IllegalMonitorStateException if the thread does not hold the lock
-	 */
-	@KvSpi
-	public boolean expireAfter(String name, @Nullable Duration time) {
-		return this.owners.expireAfter(name, time);
-	}
-
-	/**
 	 * The locks and permits that are held at the moment.
 	 * @return a copy, in no particular order
 	 */
@@ -335,7 +345,7 @@ public final class KvLocks implements AutoCloseable {
 	@Override
 	public void close() {
 		releaseAll();
-		this.client.closeActions().remove(this.closeAction);
+		this.lifecycle.closeActions().remove(this.closeAction);
 	}
 
 	private CompletableFuture<?> stop() {
@@ -349,8 +359,9 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	private Contender join(LockSpec spec, boolean waits) {
-		this.client.features().use((spec.kind() == LockSpec.Kind.PERMIT) ? "semaphores" : "locks");
-		Contender contender = new Contender(this.client, this.sessions, spec, waits, this::leave);
+		this.features.use((spec.kind() == LockSpec.Kind.PERMIT) ? "semaphores" : "locks");
+		Contender contender = new Contender(this.reader, this.writer, this.scheduler, this.tracing, this.sessions, spec,
+				waits, this::leave);
 		observe(contender);
 		Futures.onDone(contender.admitted(), (nothing, never) -> startNext(spec.name()));
 		boolean taken;
@@ -393,7 +404,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	private void observe(Contender contender) {
-		KvTimer timer = this.client.timer();
+		KvTimer timer = this.scheduler.timer();
 		long begin = timer.nanoTime();
 		Futures.onDone(contender.outcome(), (ownership, refusal) -> {
 			if (ownership != null) {

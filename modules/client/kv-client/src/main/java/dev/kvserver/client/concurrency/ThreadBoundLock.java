@@ -5,22 +5,31 @@ import java.util.ConcurrentModificationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.concurrency.LockOwners.ReentrantOwnership;
+import dev.kvserver.client.internal.session.ExpiringLock;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A lock of {@link KvLocks} that belongs to a thread. It has no state of its own: all
  * held locks are in a map, so names that are not in use need no memory.
- *
- * @param locks acquires the lock
- * @param name the name of the lock
- * @param owners the locks that are held
  */
-record ThreadBoundLock(KvLocks locks, String name, LockOwners owners) implements Lock {
+final class ThreadBoundLock implements ExpiringLock {
+
+	private final KvLocks locks;
+
+	private final String name;
+
+	private final LockOwners owners;
+
+	ThreadBoundLock(KvLocks locks, String name, LockOwners owners) {
+		this.locks = locks;
+		this.name = name;
+		this.owners = owners;
+	}
 
 	/**
 	 * Acquires the lock once more if the thread already holds it; returns whether it
@@ -95,8 +104,23 @@ record ThreadBoundLock(KvLocks locks, String name, LockOwners owners) implements
 	}
 
 	@Override
+	public boolean expireAfter(@Nullable Duration time) {
+		return this.owners.expireAfter(this.name, time);
+	}
+
+	@Override
 	public Condition newCondition() {
 		throw new UnsupportedOperationException("Distributed locks do not support conditions");
+	}
+
+	@Override
+	public boolean equals(@Nullable Object other) {
+		return other instanceof ThreadBoundLock lock && this.locks.equals(lock.locks) && this.name.equals(lock.name);
+	}
+
+	@Override
+	public int hashCode() {
+		return this.name.hashCode();
 	}
 
 	@Override

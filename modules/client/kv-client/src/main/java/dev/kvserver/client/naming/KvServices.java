@@ -7,14 +7,21 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import io.grpc.NameResolver;
+
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientLifecycle;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.FeatureRegistry;
+import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.endpoint.DiscoveryLibraries;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.internal.write.Leases;
+import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.watch.KvWatch;
-import io.grpc.NameResolver;
 
 /**
  * Registration and discovery of services. The keys and values are those of the package
@@ -50,7 +57,17 @@ public final class KvServices {
 	/** How long an unused watch stays open, so that idle channels resume quickly. */
 	private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
-	private final ClientContext client;
+	private final StoreWriter writer;
+
+	private final Leases leases;
+
+	private final Watcher watcher;
+
+	private final ClientScheduler scheduler;
+
+	private final ClientLifecycle lifecycle;
+
+	private final FeatureRegistry features;
 
 	private final Duration timeToLive;
 
@@ -74,9 +91,15 @@ public final class KvServices {
 	 * died; rounded up to seconds, above 0
 	 */
 	public KvServices(KvClient client, Duration timeToLive) {
-		this.client = KvClient.contextOf(client).background();
+		ClientParts parts = ClientParts.of(client);
+		this.writer = parts.writer().background();
+		this.leases = parts.leases().background();
+		this.watcher = parts.watcher().background();
+		this.scheduler = parts.scheduler();
+		this.lifecycle = parts.lifecycle();
+		this.features = parts.features();
 		this.timeToLive = timeToLive;
-		this.timeouts = new RequestTimeout(client.requestTimeout(), false);
+		this.timeouts = new RequestTimeout(this.scheduler.requestTimeout(), false);
 	}
 
 	/**
@@ -87,8 +110,9 @@ public final class KvServices {
 	 * @return the registration
 	 */
 	public KvRegistration register(String service, KvServiceInstance instance) {
-		this.client.features().use("service registration");
-		Registration registration = new Registration(this.client, this.timeToLive, checked(service), instance);
+		this.features.use("service registration");
+		Registration registration = new Registration(this.writer, this.leases, this.watcher, this.scheduler,
+				this.lifecycle, this.timeToLive, checked(service), instance);
 		registration.start();
 		return registration;
 	}
@@ -121,7 +145,7 @@ public final class KvServices {
 	 * @return the watch
 	 */
 	public KvWatch watch(String service, KvServiceListener listener) {
-		return use(service, (watch) -> watch.subscribe(listener, this.client.listeners()));
+		return use(service, (watch) -> watch.subscribe(listener, this.scheduler.listeners()));
 	}
 
 	private <T> T use(String service, Function<ServiceWatch, T> action) {
@@ -129,8 +153,8 @@ public final class KvServices {
 		synchronized (this.watches) {
 			ServiceWatch watch = this.watches.get(service);
 			if (watch == null) {
-				this.client.features().use("service discovery");
-				watch = new ServiceWatch(this.client, service, this.timeToLive, this::remove);
+				this.features.use("service discovery");
+				watch = new ServiceWatch(this.watcher, this.scheduler, service, this.timeToLive, this::remove);
 				this.watches.put(service, watch);
 				closeLater(service, watch);
 			}
@@ -150,7 +174,7 @@ public final class KvServices {
 	}
 
 	private void closeLater(String service, ServiceWatch watch) {
-		this.client.timer().schedule(() -> {
+		this.scheduler.timer().schedule(() -> {
 			synchronized (this.watches) {
 				if (watch.isRunning() && !watch.isIdleFor(IDLE_TIMEOUT)) {
 					closeLater(service, watch);

@@ -5,21 +5,27 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientLifecycle;
+import dev.kvserver.client.internal.context.ClientScheduler;
 import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.internal.context.Recoverable.Progress;
+import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
+import dev.kvserver.client.internal.write.Leases;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -34,7 +40,15 @@ final class Registration implements KvRegistration, Recoverable {
 
 	private static final Logger logger = LoggerFactory.getLogger(Registration.class);
 
-	private final ClientContext client;
+	private final StoreWriter writer;
+
+	private final Leases leases;
+
+	private final Watcher watcher;
+
+	private final ClientScheduler scheduler;
+
+	private final ClientLifecycle lifecycle;
 
 	private final Duration timeToLive;
 
@@ -60,17 +74,22 @@ final class Registration implements KvRegistration, Recoverable {
 
 	private volatile boolean closed;
 
-	Registration(ClientContext client, Duration timeToLive, String service, KvServiceInstance instance) {
-		this.client = client;
+	Registration(StoreWriter writer, Leases leases, Watcher watcher, ClientScheduler scheduler,
+			ClientLifecycle lifecycle, Duration timeToLive, String service, KvServiceInstance instance) {
+		this.writer = writer;
+		this.leases = leases;
+		this.watcher = watcher;
+		this.scheduler = scheduler;
+		this.lifecycle = lifecycle;
 		this.timeToLive = timeToLive;
 		this.key = service + "/" + instance.id();
 		this.id = instance.id();
 		this.value = InstanceJson.write(instance);
-		this.backoff = client.newBackoff();
+		this.backoff = scheduler.newBackoff();
 	}
 
 	void start() {
-		this.client.recoverables().add(this);
+		this.lifecycle.recoverables().add(this);
 		register();
 	}
 
@@ -80,7 +99,7 @@ final class Registration implements KvRegistration, Recoverable {
 		}
 		CompletableFuture<KvLease> granted;
 		try {
-			granted = this.client.leaseAsync(this.timeToLive, this::onLost);
+			granted = this.leases.keepAlive(this.timeToLive, this::onLost);
 		}
 		catch (IllegalStateException ex) {
 			logger.debug("{} is not registered again, since the client is closed", this.key, ex);
@@ -97,8 +116,9 @@ final class Registration implements KvRegistration, Recoverable {
 	}
 
 	private void put(KvLease next) {
-		Futures.onDone(this.client.putAsync(Requests.put(Keys.of(this.key), this.value, next.id())),
-				(revision, failure) -> {
+		Futures.onDone(
+				this.writer.submit(Write.of(Requests.putOp(Keys.of(this.key), this.value, next.id())).idempotent()),
+				(response, failure) -> {
 					if (failure != null) {
 						next.close();
 						scheduleRetry(failure);
@@ -110,7 +130,8 @@ final class Registration implements KvRegistration, Recoverable {
 	}
 
 	private void done(KvLease next) {
-		OwnKeyWatch changes = new OwnKeyWatch(this.client, Keys.of(this.key), (entry) -> compare(next, entry));
+		OwnKeyWatch changes = new OwnKeyWatch(this.watcher, this.scheduler, Keys.of(this.key),
+				(entry) -> compare(next, entry));
 		synchronized (this) {
 			this.backoff.reset();
 			this.lease = next;
@@ -165,16 +186,18 @@ final class Registration implements KvRegistration, Recoverable {
 	private void rewrite(KvLease own) {
 		ByteString name = Keys.of(this.key);
 		Compare leased = Requests.hasLease(name, own.id());
-		Futures.onDone(this.client.txnAsync(Requests.txnIf(leased, Requests.putOp(name, this.value, own.id()))),
+		Futures.onDone(
+				this.writer
+					.submit(Write.of(Requests.txnIf(leased, Requests.putOp(name, this.value, own.id()))).idempotent()),
 				(response, failure) -> {
 					if (failure != null && isCurrent(own)) {
-						this.client.timer().schedule(() -> rewrite(own), this.client.settings().maxBackoff());
+						this.scheduler.timer().schedule(() -> rewrite(own), this.scheduler.maxBackoff());
 					}
 				});
 	}
 
 	private synchronized boolean isCurrent(KvLease own) {
-		return this.lease == own && !this.client.isClosed();
+		return this.lease == own && !this.scheduler.isClosed();
 	}
 
 	private synchronized void replaced(KvLease own) {
@@ -209,7 +232,7 @@ final class Registration implements KvRegistration, Recoverable {
 			}
 			delay = this.backoff.next();
 		}
-		this.client.timer().schedule(this::register, delay);
+		this.scheduler.timer().schedule(this::register, delay);
 	}
 
 	private void onLost(KvLease ended) {
@@ -236,7 +259,7 @@ final class Registration implements KvRegistration, Recoverable {
 	@Override
 	public void close() {
 		this.closed = true;
-		this.client.recoverables().remove(this);
+		this.lifecycle.recoverables().remove(this);
 		this.first.completeExceptionally(new CancellationException("The registration was closed"));
 		KvLease current;
 		synchronized (this) {

@@ -10,13 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
 import dev.kvserver.client.internal.context.ListenerExecutor;
+import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the instances of a service, for all its users in this process.
@@ -62,18 +64,20 @@ final class ServiceWatch implements KvWatchListener {
 
 	/**
 	 * Starts the watch.
-	 * @param client the client
+	 * @param watcher opens the watches
+	 * @param scheduler the time and the threads of the client
 	 * @param service the name of the service
 	 * @param timeToLive how long to wait for instances to register again
 	 * @param onFailure called when the server rejects the watch
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // failures are reported to the listener
-	ServiceWatch(ClientContext client, String service, Duration timeToLive, Consumer<ServiceWatch> onFailure) {
+	ServiceWatch(Watcher watcher, ClientScheduler scheduler, String service, Duration timeToLive,
+			Consumer<ServiceWatch> onFailure) {
 		this.prefix = service + "/";
 		this.onFailure = onFailure;
-		this.timer = client.timer();
+		this.timer = scheduler.timer();
 		this.timeToLive = timeToLive;
-		this.watch = client.copy(this.prefix, this);
+		this.watch = watcher.copy(this.prefix, this);
 		// Without instances there are no events.
 		this.watch.started().thenRun(this::publish);
 	}

@@ -8,6 +8,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
@@ -15,15 +19,14 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvWatch;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -70,7 +73,7 @@ public final class KvQueue<T> {
 
 	private final KvClient client;
 
-	private final ClientContext context;
+	private final ClientScheduler scheduler;
 
 	private final QueueItems items;
 
@@ -89,7 +92,8 @@ public final class KvQueue<T> {
 	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, KvRetryPolicy policy,
 			String identity) {
 		this.client = client;
-		this.context = KvClient.contextOf(client);
+		ClientParts parts = ClientParts.of(client);
+		this.scheduler = parts.scheduler();
 		this.items = items;
 		this.consumers = consumers;
 		this.codec = codec;
@@ -138,7 +142,7 @@ public final class KvQueue<T> {
 	 * see {@link #queued()}
 	 */
 	public KvClaim<T> take() throws InterruptedException {
-		return requireNonNull(claim(new QueueConsumer(this.context)));
+		return requireNonNull(claim(new QueueConsumer(this.scheduler)));
 	}
 
 	/**
@@ -151,7 +155,7 @@ public final class KvQueue<T> {
 	 * @throws KvException if the server cannot be reached in time, or returns an error
 	 */
 	public @Nullable KvClaim<T> poll(Duration wait) throws InterruptedException {
-		QueueConsumer consumer = new QueueConsumer(this.context);
+		QueueConsumer consumer = new QueueConsumer(this.scheduler);
 		Runnable cancel = consumer.expireIn(wait);
 		try {
 			return claim(consumer);
@@ -181,7 +185,7 @@ public final class KvQueue<T> {
 	}
 
 	private @Nullable KvClaim<T> search(QueueConsumer consumer) throws InterruptedException {
-		Backoff backoff = this.context.newBackoff();
+		Backoff backoff = this.scheduler.newBackoff();
 		while (true) {
 			consumer.check();
 			try {
@@ -203,7 +207,7 @@ public final class KvQueue<T> {
 				if (consumer.isExpired() || !CallFailures.isTransient(ex)) {
 					throw ex;
 				}
-				Runnable cancel = this.context.timer().schedule(consumer::wake, backoff.next());
+				Runnable cancel = this.scheduler.timer().schedule(consumer::wake, backoff.next());
 				consumer.awaitSignal();
 				cancel.run();
 			}
@@ -264,7 +268,8 @@ public final class KvQueue<T> {
 
 	private void fail(QueueConsumer consumer, QueueItems.Claimed claimed, String logged, String stored)
 			throws InterruptedException {
-		if (this.items.fail(consumer, claimed, new FailureReason(this.context.timer().now(), this.identity, stored))) {
+		if (this.items.fail(consumer, claimed,
+				new FailureReason(this.scheduler.timer().now(), this.identity, stored))) {
 			logger.error("An item of the queue '{}' has failed, and was moved to {}{}. {}", this.items.name(),
 					this.items.failedPrefix(), claimed.id().toStringUtf8(), logged);
 		}
@@ -284,7 +289,7 @@ public final class KvQueue<T> {
 		}
 		try {
 			// The consumer that has taken the item may have a deadline.
-			fail(new QueueConsumer(this.context), claimed,
+			fail(new QueueConsumer(this.scheduler), claimed,
 					"Its last attempt has ended with " + cause.getClass().getName(),
 					FailureReason.describe(cause, this.policy.keepMessages()));
 		}
@@ -314,7 +319,7 @@ public final class KvQueue<T> {
 	private void awaitChange(QueueConsumer consumer, QueueItems.Search search) throws InterruptedException {
 		KvWatch watch = this.items.watch(search.revision(), consumer);
 		long now = this.items.now();
-		Runnable cancel = this.context.timer()
+		Runnable cancel = this.scheduler.timer()
 			.schedule(consumer::wake, Duration.ofMillis(Math.max(0, search.nextRead() - now)));
 		try (watch) {
 			// The clock may have jumped before the task was scheduled.
@@ -374,7 +379,8 @@ public final class KvQueue<T> {
 	 * @return the items by their ids
 	 */
 	public KvValues<T> failed() {
-		return KvValues.of(this.client, this.items.failedPrefix(), this.codec).alsoDeleting(this.items.reasonsPrefix());
+		return ClientInternals.alsoDeleting(KvValues.of(this.client, this.items.failedPrefix(), this.codec),
+				this.items.reasonsPrefix());
 	}
 
 	/**

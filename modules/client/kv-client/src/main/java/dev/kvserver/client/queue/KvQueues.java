@@ -12,15 +12,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.common.cache.CacheBuilder;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientLifecycle;
+import dev.kvserver.client.internal.context.ClientScheduler;
 import dev.kvserver.client.internal.context.FeatureRegistry;
 import dev.kvserver.client.internal.context.ProcessIdentity;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.value.KvCodec;
 
 /**
@@ -44,7 +50,19 @@ public final class KvQueues implements AutoCloseable {
 
 	private final KvClient client;
 
-	private final ClientContext context;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final Watcher watcher;
+
+	private final ClientScheduler scheduler;
+
+	private final ClientLifecycle lifecycle;
+
+	private final Budgets budgets;
+
+	private final FeatureRegistry features;
 
 	private final String prefix;
 
@@ -100,10 +118,18 @@ public final class KvQueues implements AutoCloseable {
 	public KvQueues(KvClient client, String prefix, Duration timeToLive, String identity) {
 		this.identity = identity;
 		this.client = client;
-		this.context = KvClient.contextOf(client);
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader();
+		this.writer = parts.writer();
+		this.watcher = parts.watcher();
+		this.scheduler = parts.scheduler();
+		this.lifecycle = parts.lifecycle();
+		this.budgets = parts.budgets();
+		this.features = parts.features();
 		this.prefix = prefix;
-		this.sessions = new SessionPool(this.context, timeToLive, IDLE_LEASES_MAX);
-		this.context.closeActions().add(this.closeAction);
+		this.sessions = new SessionPool(this.writer, parts.leases(), this.watcher, this.scheduler, timeToLive,
+				IDLE_LEASES_MAX);
+		this.lifecycle.closeActions().add(this.closeAction);
 	}
 
 	/**
@@ -140,10 +166,10 @@ public final class KvQueues implements AutoCloseable {
 	 */
 	public <T> KvQueue<T> queue(String name, KvCodec<T> codec, KvRetryPolicy policy) {
 		String escaped = KeyNames.escape(KeyNames.checkName(name));
-		this.context.features().add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
-		Budget budget = Budgets.of(this.context).get(BudgetKind.QUEUES, this.prefix);
-		QueueItems items = new QueueItems(this.context, budget, this.sessions, this.unreadableSince, name,
-				this.prefix + escaped + "/");
+		this.features.add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
+		Budget budget = this.budgets.get(BudgetKind.QUEUES, this.prefix);
+		QueueItems items = new QueueItems(this.reader, this.writer, this.watcher, this.scheduler, budget, this.sessions,
+				this.unreadableSince, name, this.prefix + escaped + "/");
 		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy, this.identity);
 		synchronized (this.reported) {
 			if (this.reported.size() < REPORTED_MAX && this.reported.putIfAbsent(name, queue) == null) {
@@ -185,7 +211,7 @@ public final class KvQueues implements AutoCloseable {
 	@Override
 	public void close() {
 		releaseAll();
-		this.context.closeActions().remove(this.closeAction);
+		this.lifecycle.closeActions().remove(this.closeAction);
 	}
 
 	private CompletableFuture<?> stop() {

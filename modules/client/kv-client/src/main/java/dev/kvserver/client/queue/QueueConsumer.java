@@ -8,11 +8,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
 import dev.kvserver.client.internal.session.OwnedKey;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A thread that takes an item from a {@link KvQueue}, from its call to the end of its
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueConsumer {
 
-	private final ClientContext client;
+	private final ClientScheduler scheduler;
 
 	private final Semaphore signals = new Semaphore(0);
 
@@ -44,8 +45,8 @@ final class QueueConsumer {
 	/** Done when the ownership has ended, and the server has responded to its release. */
 	private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
-	QueueConsumer(ClientContext client) {
-		this.client = client;
+	QueueConsumer(ClientScheduler scheduler) {
+		this.scheduler = scheduler;
 	}
 
 	/** Blocks until the next signal, unless there was one since the last call. */
@@ -66,11 +67,11 @@ final class QueueConsumer {
 			return () -> {
 			};
 		}
-		return this.client.timer().schedule(this::expire, wait);
+		return this.scheduler.timer().schedule(this::expire, wait);
 	}
 
 	private void expire() {
-		this.deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.client.requestTimeout());
+		this.deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.scheduler.requestTimeout());
 		this.expired = true;
 		wake();
 	}
@@ -123,7 +124,7 @@ final class QueueConsumer {
 		if (this.stopped) {
 			throw new CancellationException("All claims were released");
 		}
-		if (this.client.isClosed()) {
+		if (this.scheduler.isClosed()) {
 			throw new IllegalStateException("The client is closed");
 		}
 		if (cause != null) {

@@ -16,10 +16,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
@@ -27,12 +30,16 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.WriteCost;
-import dev.kvserver.client.internal.call.Failovers;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.Session;
 import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -47,9 +54,6 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The keys of a {@link KvQueue}. Thread-safe.
@@ -94,7 +98,13 @@ final class QueueItems {
 	 */
 	private static final long LOOKAHEAD_MILLIS = 60_000;
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final Watcher watcher;
+
+	private final ClientScheduler scheduler;
 
 	private final Budget budget;
 
@@ -131,10 +141,13 @@ final class QueueItems {
 	 */
 	private volatile boolean hasDueItems;
 
-	QueueItems(ClientContext client, Budget budget, SessionPool sessions, Map<ItemKey, Long> unreadableSince,
-			String name, String prefix) {
+	QueueItems(StoreReader reader, StoreWriter writer, Watcher watcher, ClientScheduler scheduler, Budget budget,
+			SessionPool sessions, Map<ItemKey, Long> unreadableSince, String name, String prefix) {
 		this.unreadableSince = unreadableSince;
-		this.client = client;
+		this.reader = reader;
+		this.writer = writer;
+		this.watcher = watcher;
+		this.scheduler = scheduler;
 		this.budget = budget;
 		this.sessions = sessions;
 		this.name = name;
@@ -174,7 +187,7 @@ final class QueueItems {
 	}
 
 	long now() {
-		return this.client.timer().now().toEpochMilli();
+		return this.scheduler.timer().now().toEpochMilli();
 	}
 
 	private ByteString dueAt(long time) {
@@ -196,7 +209,7 @@ final class QueueItems {
 
 	/** Fails if the queue has another layout. Returns the revision of the store. */
 	long checkFormat() {
-		RangeResponse response = this.client.range(Requests.range(this.format.key()));
+		RangeResponse response = this.reader.range(Requests.range(this.format.key()));
 		this.format.check(response);
 		return response.getHeader().getRevision();
 	}
@@ -207,8 +220,9 @@ final class QueueItems {
 		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, ItemKey.after(now(), delay), 0)
 				: key(id);
 		TxnRequest put = TxnRequest.newBuilder().addSuccess(Requests.putOp(key, value, 0)).build();
-		BlockingCall.run(() -> this.budget.write(WriteCost.ofNewKey(key.size() + value.size()),
-				() -> this.client.txnOnceAsync(put, new WriteEvidence(revision, true))));
+		this.writer.execute(Write.of(put)
+			.atMostOnce(new WriteEvidence(revision, true))
+			.within(this.budget, WriteCost.ofNewKey(key.size() + value.size())));
 		return id.toStringUtf8();
 	}
 
@@ -219,8 +233,8 @@ final class QueueItems {
 			.of(keys(this.items), keys(this.delayed).setRangeEnd(dueAt(now + 1)),
 					keys(this.delayed).setKey(dueAt(now + 1)), keys(Keys.of(failedPrefix())))
 			.forEach((range) -> request.addSuccess(Requests.op(range.setLimit(1).build())));
-		List<RangeResponse> ranges = this.client.background()
-			.txn(request.addSuccess(Requests.getOp(this.format.key())).build())
+		List<RangeResponse> ranges = this.reader.background()
+			.read(request.addSuccess(Requests.getOp(this.format.key())).build())
 			.getResponsesList()
 			.stream()
 			.map(ResponseOp::getResponseRange)
@@ -240,7 +254,7 @@ final class QueueItems {
 	Search claim(QueueConsumer consumer) throws InterruptedException {
 		while (true) {
 			long nanos = Math.min(consumer.remainingNanos(),
-					TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()));
+					TimeUnit.NANOSECONDS.convert(this.scheduler.requestTimeout()));
 			if (nanos <= 0 || !this.claiming.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
 				throw new KvTimeoutException("No response in time to the workers of the queue '" + this.name + "'");
 			}
@@ -268,7 +282,7 @@ final class QueueItems {
 
 	private Page read(QueueConsumer consumer, @Nullable Window within) throws InterruptedException {
 		long now = now();
-		TxnResponse response = consumer.await(this.client.background().txnAsync(readRequest(within, now)));
+		TxnResponse response = consumer.await(this.reader.background().readAsync(readRequest(within, now)));
 		long revision = response.getHeader().getRevision();
 		long formatRevision = this.format.check(response.getResponses(3).getResponseRange());
 		RangeResponse held = response.getResponses(0).getResponseRange();
@@ -371,7 +385,7 @@ final class QueueItems {
 			.addSuccess(Requests.deleteOp(claimed.ownership().key()))
 			.build();
 		try {
-			Futures.await(Futures.detached(() -> this.client.background().txnAsync(request)));
+			Futures.await(Futures.detached(() -> this.writer.background().submit(Write.of(request).idempotent())));
 		}
 		catch (KvException ex) {
 			logger.debug("An interrupted attempt in the queue '{}' may count", this.name, ex);
@@ -420,13 +434,13 @@ final class QueueItems {
 		Session session = takeSession(consumer);
 		TxnResponse response;
 		try {
-			response = consumer.await(this.client.untilFailover(this.client.background()
-				.txnAsync(this.format.unlessChanged(page.formatRevision(), claimRequest(candidates, session.id())))));
+			TxnRequest claim = this.format.unlessChanged(page.formatRevision(), claimRequest(candidates, session.id()));
+			response = consumer.await(this.writer.background().submit(Write.of(claim).revocable()));
 		}
 		catch (InterruptedException | RuntimeException ex) {
 			// The claim may exist. It is deleted with its lease.
 			CompletableFuture<?> revoked = session.revoke();
-			if (Failovers.isLoss(ex)) {
+			if (CallFailures.isLoss(ex)) {
 				consumer.await(revoked);
 				return null;
 			}
@@ -445,7 +459,7 @@ final class QueueItems {
 			response = response.getResponses(0).getResponseTxn();
 			if (response.getSucceeded()) {
 				CompletableFuture<Void> ended = new CompletableFuture<>();
-				OwnedKey ownership = new OwnedKey(this.client.background(), this.sessions, session, this.name,
+				OwnedKey ownership = this.sessions.own(session, this.name,
 						LockKeys.key(claimsOf(candidate.id()), session.id()), token, () -> ended.complete(null));
 				KeyValue item = response.getResponses(0).getResponseRange().getKvs(0);
 				return new Claimed(parse(item), KvEntry.of(item), ownership, ended);
@@ -456,7 +470,7 @@ final class QueueItems {
 	}
 
 	private Session takeSession(QueueConsumer consumer) throws InterruptedException {
-		CompletableFuture<Session> session = this.sessions.take(this.client.background());
+		CompletableFuture<Session> session = this.sessions.take();
 		try {
 			return consumer.await(session);
 		}
@@ -495,7 +509,8 @@ final class QueueItems {
 			.addSuccess(RequestOp.newBuilder().setRequestPut(put))
 			.build();
 		try {
-			return consumer.await(this.client.background().txnAsync(count)).getSucceeded();
+			return consumer.await(this.writer.background().submit(Write.of(count).atMostOnce(WriteEvidence.NONE)))
+				.getSucceeded();
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -519,14 +534,17 @@ final class QueueItems {
 		ByteString reasonKey = reasonKey(claimed.id());
 		try {
 			// If the worker of the last attempt has got this far, its reason is better.
-			consumer.await(this.client.background()
-				.txnAsync(Requests.txnIf(Requests.notModifiedAfter(reasonKey, item.modRevision()),
-						Requests.putOp(reasonKey, reason.encode(), 0))));
+			consumer.await(this.writer.background()
+				.submit(Write.of(Requests.txnIf(Requests.notModifiedAfter(reasonKey, item.modRevision()),
+						Requests.putOp(reasonKey, reason.encode(), 0)))
+					.idempotent()));
 		}
 		catch (KvException ex) {
 			logger.debug("A failed item of the queue '{}' may have no reason", this.name, ex);
 		}
-		consumer.await(this.client.background().putAsync(Requests.put(failedKey(claimed.id()), item.value(), 0)));
+		Write copy = Write.of(Requests.putOp(failedKey(claimed.id()), item.value(), 0))
+			.atMostOnce(WriteEvidence.PRESENT);
+		consumer.await(this.writer.background().submit(copy));
 		TxnRequest.Builder remove = ifUnchanged(item).addSuccess(Requests.deleteOp(item.key()))
 			.addFailure(Requests.deleteOp(failedKey(claimed.id())))
 			.addFailure(Requests.deleteOp(reasonKey));
@@ -534,7 +552,7 @@ final class QueueItems {
 	}
 
 	@Nullable FailureReason reason(ByteString id) {
-		TxnResponse response = this.client.txn(TxnRequest.newBuilder()
+		TxnResponse response = this.reader.read(TxnRequest.newBuilder()
 			.addSuccess(Requests.getOp(this.format.key()))
 			.addSuccess(Requests.op(Requests.range(failedKey(id)).toBuilder().setCountOnly(true).build()))
 			.addSuccess(Requests.getOp(reasonKey(id)))
@@ -550,21 +568,21 @@ final class QueueItems {
 	 */
 	boolean retry(KvEntry failed) {
 		ByteString id = failed.key().substring(Keys.of(failedPrefix()).size());
-		return this.client
-			.txnOnce(TxnRequest.newBuilder()
-				.addCompare(Requests.modifiedAt(failed.key(), failed.modRevision()))
-				.addCompare(Requests.createdAt(key(id), 0))
-				.addSuccess(Requests.putOp(key(id), failed.value(), 0))
-				.addSuccess(Requests.deleteOp(failed.key()))
-				.addSuccess(Requests.deleteOp(reasonKey(id)))
-				.build(), new WriteEvidence(failed.modRevision(), false))
+		TxnRequest move = TxnRequest.newBuilder()
+			.addCompare(Requests.modifiedAt(failed.key(), failed.modRevision()))
+			.addCompare(Requests.createdAt(key(id), 0))
+			.addSuccess(Requests.putOp(key(id), failed.value(), 0))
+			.addSuccess(Requests.deleteOp(failed.key()))
+			.addSuccess(Requests.deleteOp(reasonKey(id)))
+			.build();
+		return this.writer.execute(Write.of(move).atMostOnce(new WriteEvidence(failed.modRevision(), false)))
 			.getSucceeded();
 	}
 
 	/** Wakes up a consumer whenever an item may have become free after a revision. */
 	KvWatch watch(long revision, QueueConsumer consumer) {
 		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).fromRevision(revision + 1);
-		return this.client.background().watch(request, UnusedValues.ALL, new KvWatchListener() {
+		return this.watcher.background().watch(request, UnusedValues.ALL, new KvWatchListener() {
 
 			@Override
 			public void onEvents(List<KvEvent> events) {

@@ -1,6 +1,7 @@
 package dev.kvserver.client.value;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,28 +12,34 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
 import dev.kvserver.client.internal.context.PagedRead;
-import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.update.BufferedWrite;
 import dev.kvserver.client.internal.update.Change;
+import dev.kvserver.client.internal.write.Expiry;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes values within a transaction. The function that you pass to
@@ -62,7 +69,13 @@ public final class KvStm {
 	/** Larger values are read one by one, since the size of a response is limited. */
 	private static final long RETURNED_BYTES_MAX = 1 << 20;
 
-	private final ClientContext client;
+	private final KvClient client;
+
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
 
 	/** The values that the conflict of the previous attempt has returned. */
 	private final Map<ByteString, RangeResponse> returned = new HashMap<>();
@@ -91,8 +104,12 @@ public final class KvStm {
 
 	private boolean ended;
 
-	private KvStm(ClientContext client) {
+	private KvStm(KvClient client) {
 		this.client = client;
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader();
+		this.writer = parts.writer();
+		this.scheduler = parts.scheduler();
 	}
 
 	/**
@@ -124,10 +141,6 @@ public final class KvStm {
 	 */
 	public static <R extends @Nullable Object> R atomically(KvClient client, Duration timeout,
 			Function<KvStm, R> function) {
-		return run(KvClient.contextOf(client), timeout, function);
-	}
-
-	static <R extends @Nullable Object> R run(ClientContext client, Duration timeout, Function<KvStm, R> function) {
 		long begin = System.nanoTime();
 		Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, ThreadLocalRandom.current().nextLong());
 		KvStm attempt = new KvStm(client);
@@ -306,7 +319,7 @@ public final class KvStm {
 			RangeResponse response = Objects.requireNonNullElseGet(this.returned.get(key), () -> range(key));
 			KvEntry entry = (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : null;
 			this.stored.put(key, entry);
-			if (entry != null && !this.client.expiring().isExpired(entry)) {
+			if (entry != null && !Expiry.isExpired(this.scheduler.timer(), entry)) {
 				this.live.put(key, entry);
 			}
 			if (this.revision == 0) {
@@ -318,7 +331,7 @@ public final class KvStm {
 
 	private RangeResponse range(ByteString key) {
 		try {
-			return this.client.range(RangeRequest.newBuilder().setKey(key).setRevision(this.revision).build());
+			return this.reader.range(RangeRequest.newBuilder().setKey(key).setRevision(this.revision).build());
 		}
 		catch (KvException ex) {
 			this.revisionLost |= PagedRead.isRevisionLost(ex);
@@ -335,8 +348,9 @@ public final class KvStm {
 		if (this.returned.isEmpty() && bytes <= RETURNED_BYTES_MAX) {
 			this.requested = List.copyOf(this.stored.keySet());
 		}
-		TxnResponse response = this.client.expiring()
-			.write((leases) -> this.client.txnOnce(request(leases), new WriteEvidence(this.revision, false)));
+		List<Instant> deadlines = BufferedWrite.deadlines(this.writes.values(), this.scheduler.timer().now());
+		TxnResponse response = this.writer
+			.execute(Write.expiring(deadlines, this::request).atMostOnce(new WriteEvidence(this.revision, false)));
 		if (!response.getSucceeded() && !this.ownerships.isEmpty()
 				&& !response.getResponses(0).getResponseTxn().getSucceeded()) {
 			throw new KvConflictException("The transaction requires a lock or a leadership that is lost: "
@@ -346,7 +360,7 @@ public final class KvStm {
 		return response.getSucceeded();
 	}
 
-	private TxnRequest request(ToLongFunction<Duration> leases) {
+	private TxnRequest request(LongSupplier leases) {
 		TxnRequest.Builder request = TxnRequest.newBuilder();
 		this.stored.forEach((key, entry) -> request
 			.addCompare(Requests.modifiedAt(key, (entry != null) ? entry.modRevision() : 0)));

@@ -9,17 +9,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.BlockingCall;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.ExpiringLeases;
-import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.update.BufferedWrite;
+import dev.kvserver.client.internal.write.Expiry;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -27,7 +33,6 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.ResponseOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction with conditions and two branches, which the server runs as one step. If
@@ -55,7 +60,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvTxn {
 
-	private final ClientContext client;
+	private final KvClient client;
+
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
 
 	/** Each is created from the current entries of the compared keys. */
 	private final List<Function<Map<ByteString, KvEntry>, Compare>> conditions = new ArrayList<>();
@@ -68,7 +79,11 @@ public final class KvTxn {
 	private final Branch failure = new Branch();
 
 	private KvTxn(KvClient client) {
-		this.client = KvClient.contextOf(client);
+		this.client = client;
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader();
+		this.writer = parts.writer();
+		this.scheduler = parts.scheduler();
 	}
 
 	/**
@@ -166,23 +181,31 @@ public final class KvTxn {
 		Map<ByteString, KvEntry> stored = new HashMap<>();
 		WriteEvidence evidence = new WriteEvidence(readCompared(stored), false);
 		List<Compare> compares = this.conditions.stream().map((condition) -> condition.apply(stored)).toList();
-		ExpiringLeases expiring = this.client.expiring();
-		TxnResponse response = expiring.write((leases) -> {
-			TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(compares);
-			this.success.operations.forEach((each) -> request.addSuccess(each.apply(leases)));
-			this.failure.operations.forEach((each) -> request.addFailure(each.apply(leases)));
-			return isRecoverable() ? this.client.txnOnce(request.build(), evidence) : this.client.txn(request.build());
-		});
+		TxnResponse response = this.writer.execute(toWrite(compares, evidence));
 		Branch taken = response.getSucceeded() ? this.success : this.failure;
 		Map<ByteString, @Nullable KvEntry> read = new HashMap<>();
-		taken.reads.forEach(
-				(key, index) -> read.put(key, this.client.liveEntry(response.getResponses(index).getResponseRange())));
+		taken.reads.forEach((key, index) -> read.put(key,
+				Expiry.liveEntry(this.scheduler.timer(), response.getResponses(index).getResponseRange())));
 		return new Result(this.client, response.getSucceeded(), response.getHeader().getRevision(), read);
+	}
+
+	private Write toWrite(List<Compare> compares, WriteEvidence evidence) {
+		List<BufferedWrite> writes = Stream.concat(this.success.writes.stream(), this.failure.writes.stream()).toList();
+		Write.Transaction txn = Write.expiring(BufferedWrite.deadlines(writes, this.scheduler.timer().now()),
+				(leases) -> request(compares, leases));
+		return isRecoverable() ? txn.atMostOnce(evidence) : txn.unrecoverable();
+	}
+
+	private TxnRequest request(List<Compare> compares, LongSupplier leases) {
+		TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(compares);
+		this.success.operations.forEach((each) -> request.addSuccess(each.apply(leases)));
+		this.failure.operations.forEach((each) -> request.addFailure(each.apply(leases)));
+		return request.build();
 	}
 
 	/** After a loss, the store only tells whether the first branch has written. */
 	private boolean isRecoverable() {
-		return this.success.writes && this.success.reads.isEmpty() && !this.failure.writes;
+		return !this.success.writes.isEmpty() && this.success.reads.isEmpty() && this.failure.writes.isEmpty();
 	}
 
 	/**
@@ -195,10 +218,10 @@ public final class KvTxn {
 		}
 		TxnRequest.Builder reads = TxnRequest.newBuilder();
 		this.compared.forEach((key) -> reads.addSuccess(Requests.getOp(key)));
-		TxnResponse response = this.client.txn(reads.build());
+		TxnResponse response = this.reader.read(reads.build());
 		for (ResponseOp each : response.getResponsesList()) {
 			RangeResponse found = each.getResponseRange();
-			KvEntry live = this.client.liveEntry(found);
+			KvEntry live = Expiry.liveEntry(this.scheduler.timer(), found);
 			if (live != null) {
 				stored.put(live.key(), live);
 			}
@@ -206,7 +229,7 @@ public final class KvTxn {
 				ByteString key = found.getKvs(0).getKey();
 				TxnRequest delete = Requests.txnIf(Requests.modifiedAt(key, found.getKvs(0).getModRevision()),
 						Requests.deleteOp(key));
-				BlockingCall.run(() -> this.client.repeat(() -> this.client.txnAsync(delete)));
+				this.writer.execute(Write.of(delete).idempotent());
 			}
 		}
 		return response.getHeader().getRevision();
@@ -215,12 +238,12 @@ public final class KvTxn {
 	/** The operations of one outcome, in their order. */
 	public final class Branch {
 
-		private final List<Function<ToLongFunction<Duration>, RequestOp>> operations = new ArrayList<>();
+		private final List<Function<LongSupplier, RequestOp>> operations = new ArrayList<>();
 
 		/** The index of the last read of each key. */
 		private final Map<ByteString, Integer> reads = new HashMap<>();
 
-		private boolean writes;
+		private final List<BufferedWrite> writes = new ArrayList<>();
 
 		private Branch() {
 		}
@@ -262,7 +285,7 @@ public final class KvTxn {
 		}
 
 		private Branch add(BufferedWrite write) {
-			this.writes = true;
+			this.writes.add(write);
 			this.operations.add(write::toOp);
 			return this;
 		}
@@ -302,7 +325,7 @@ public final class KvTxn {
 	/** The outcome of a transaction. Immutable. */
 	public static final class Result {
 
-		private final ClientContext client;
+		private final KvClient client;
 
 		private final boolean succeeded;
 
@@ -310,8 +333,7 @@ public final class KvTxn {
 
 		private final Map<ByteString, @Nullable KvEntry> read;
 
-		private Result(ClientContext client, boolean succeeded, long revision,
-				Map<ByteString, @Nullable KvEntry> read) {
+		private Result(KvClient client, boolean succeeded, long revision, Map<ByteString, @Nullable KvEntry> read) {
 			this.client = client;
 			this.succeeded = succeeded;
 			this.revision = revision;

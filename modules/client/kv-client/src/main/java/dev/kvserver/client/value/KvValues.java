@@ -13,8 +13,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvSpi;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
@@ -25,22 +28,23 @@ import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.ExpiringLeases;
+import dev.kvserver.client.internal.context.ClientScheduler;
 import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.parts.ValuesAccess;
 import dev.kvserver.client.internal.update.BufferedWrite;
 import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.internal.update.KeyUpdates;
 import dev.kvserver.client.internal.update.UnconditionalWrites;
+import dev.kvserver.client.internal.write.Expiry;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A view of all keys with a prefix, whose values have one type. A {@link KvCodec}
@@ -62,7 +66,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the type of the values
  */
-public final class KvValues<T> {
+public final class KvValues<T> extends ValuesAccess<KvValues<T>> {
 
 	private static final String UNREADABLE = "It is not encrypted with a secret of this client. Add the secret of its "
 			+ "writer to 'kv.encryption.previous-secrets' or KvClientBuilder.secrets. If that is lost, or the value "
@@ -70,7 +74,19 @@ public final class KvValues<T> {
 
 	private static final Logger logger = LoggerFactory.getLogger(KvValues.class);
 
-	private final ClientContext client;
+	private final KvClient client;
+
+	private final StoreReader reader;
+
+	private final Watcher watcher;
+
+	private final KeyUpdates updates;
+
+	private final ClientScheduler scheduler;
+
+	private final ValueEncryption encryption;
+
+	private final UnconditionalWrites unconditional;
 
 	private final ByteString prefix;
 
@@ -81,10 +97,17 @@ public final class KvValues<T> {
 	/** The prefix of keys that describe the values, and are deleted with them. */
 	private final @Nullable String companions;
 
-	private KvValues(ClientContext client, ByteString prefix, KvCodec<T> codec, boolean encrypted,
+	private KvValues(KvClient client, ByteString prefix, KvCodec<T> codec, boolean encrypted,
 			@Nullable String companions) {
 		this.companions = companions;
 		this.client = client;
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader();
+		this.watcher = parts.watcher();
+		this.updates = parts.updates();
+		this.scheduler = parts.scheduler();
+		this.encryption = parts.encryption();
+		this.unconditional = new UnconditionalWrites(this.reader, parts.writer(), this.scheduler);
 		this.prefix = prefix;
 		this.codec = Objects.requireNonNull(codec, "codec");
 		this.encrypted = encrypted;
@@ -99,7 +122,7 @@ public final class KvValues<T> {
 	 * @return the view
 	 */
 	public static <T> KvValues<T> of(KvClient client, String prefix, KvCodec<T> codec) {
-		return new KvValues<>(KvClient.contextOf(client), Keys.of(prefix), codec, false, null);
+		return new KvValues<>(client, Keys.of(prefix), codec, false, null);
 	}
 
 	/**
@@ -117,13 +140,13 @@ public final class KvValues<T> {
 	 * @return the view
 	 */
 	public KvValues<T> encrypted() {
-		this.client.encryption().loadSecrets();
+		this.encryption.loadSecrets();
 		return new KvValues<>(this.client, this.prefix, this.codec, true, this.companions);
 	}
 
 	/** A view whose {@link #delete} first deletes the same key below another prefix. */
-	@KvSpi
-	public KvValues<T> alsoDeleting(String otherPrefix) {
+	@Override
+	protected KvValues<T> alsoDeleting(String otherPrefix) {
 		return new KvValues<>(this.client, this.prefix, this.codec, this.encrypted, otherPrefix);
 	}
 
@@ -144,7 +167,7 @@ public final class KvValues<T> {
 	 * @return the entry, or {@code null} if there is no value
 	 */
 	public @Nullable KvTypedEntry<T> entry(String key) {
-		KvEntry entry = this.client.liveEntry(this.client.range(Requests.range(name(key))));
+		KvEntry entry = Expiry.liveEntry(this.scheduler.timer(), this.reader.range(Requests.range(name(key))));
 		return (entry != null) ? typed(entry) : null;
 	}
 
@@ -171,7 +194,7 @@ public final class KvValues<T> {
 	}
 
 	private long put(BufferedWrite write) {
-		return UnconditionalWrites.put(this.client, write);
+		return this.unconditional.put(write);
 	}
 
 	/**
@@ -192,12 +215,12 @@ public final class KvValues<T> {
 	 * @return whether it was set
 	 */
 	public boolean putIfAbsent(String key, T value, Duration timeToLive) {
-		ExpiringLeases.check(timeToLive);
+		Expiry.check(timeToLive);
 		return ifAbsent(key, (stm) -> stm.put(this, key, value, timeToLive));
 	}
 
 	private boolean ifAbsent(String key, Consumer<KvStm> put) {
-		return KvStm.run(this.client, KvStm.DEFAULT_TIMEOUT, (stm) -> {
+		return KvStm.atomically(this.client, KvStm.DEFAULT_TIMEOUT, (stm) -> {
 			boolean absent = !stm.exists(this, key);
 			if (absent) {
 				put.accept(stm);
@@ -242,7 +265,7 @@ public final class KvValues<T> {
 	 * @return the new value, or {@code null} if there is none
 	 */
 	public @Nullable T update(String key, Duration timeToLive, UnaryOperator<@Nullable T> function) {
-		return updateInOrder(key, ExpiringLeases.check(timeToLive), function);
+		return updateInOrder(key, Expiry.check(timeToLive), function);
 	}
 
 	/**
@@ -283,21 +306,21 @@ public final class KvValues<T> {
 	 */
 	public CompletableFuture<@Nullable T> updateAsync(String key, Duration timeToLive,
 			UnaryOperator<@Nullable T> function) {
-		return updateCombined(key, ExpiringLeases.check(timeToLive), function);
+		return updateCombined(key, Expiry.check(timeToLive), function);
 	}
 
 	private @Nullable T updateInOrder(String key, @Nullable Duration timeToLive, UnaryOperator<@Nullable T> function) {
 		ByteString name = name(key);
-		return KeyUpdates.of(this.client)
-			.<@Nullable T>run(name, KvStm.DEFAULT_TIMEOUT, (stored) -> apply(function, name, stored, timeToLive));
+		return this.updates.<@Nullable T>run(name, KvStm.DEFAULT_TIMEOUT,
+				(stored) -> apply(function, name, stored, timeToLive));
 	}
 
 	private CompletableFuture<@Nullable T> updateCombined(String key, @Nullable Duration timeToLive,
 			UnaryOperator<@Nullable T> function) {
 		ByteString name = name(key);
-		Supplier<CompletableFuture<@Nullable T>> update = () -> KeyUpdates.of(this.client)
-			.<@Nullable T>submit(name, KvStm.DEFAULT_TIMEOUT, (stored) -> apply(function, name, stored, timeToLive));
-		return this.encrypted ? this.client.encryption().<@Nullable T>afterGate(update) : update.get();
+		Supplier<CompletableFuture<@Nullable T>> update = () -> this.updates.<@Nullable T>submit(name,
+				KvStm.DEFAULT_TIMEOUT, (stored) -> apply(function, name, stored, timeToLive));
+		return this.encrypted ? this.encryption.<@Nullable T>afterGate(update) : update.get();
 	}
 
 	private Change<@Nullable T> apply(UnaryOperator<@Nullable T> function, ByteString name, @Nullable KvEntry stored,
@@ -331,9 +354,9 @@ public final class KvValues<T> {
 	 */
 	public boolean delete(String key) {
 		if (this.companions != null) {
-			UnconditionalWrites.delete(this.client, Keys.of(this.companions + key));
+			this.unconditional.delete(Keys.of(this.companions + key));
 		}
-		return UnconditionalWrites.delete(this.client, name(key));
+		return this.unconditional.delete(name(key));
 	}
 
 	/**
@@ -376,7 +399,7 @@ public final class KvValues<T> {
 	}
 
 	private Stream<KvEntry> from(ByteString start, long partKeys) {
-		PagedRead read = new PagedRead(this.client, Requests.prefix(this.prefix).setKey(start).build());
+		PagedRead read = new PagedRead(this.reader, Requests.prefix(this.prefix).setKey(start).build());
 		Supplier<List<KvEntry>> next = () -> read.hasMore()
 				? BlockingCall.run(() -> read.next(partKeys, HeapLimit.PART_BYTES)) : List.of();
 		return Stream.iterate(next.get(), (part) -> !part.isEmpty(), (part) -> next.get())
@@ -410,10 +433,9 @@ public final class KvValues<T> {
 
 	private KvWatch watch(KvWatchRequest request, Consumer<KvTypedEntry<T>> listener) {
 		KvWatchListener changes = new Changes<>(this, listener, request.withInitialValues());
-		KvWatch watch = this.client.watch(request,
-				this.encrypted ? this.client.encryption().decrypting(changes) : changes);
+		KvWatch watch = this.watcher.watch(request, this.encrypted ? this.encryption.decrypting(changes) : changes);
 		try {
-			Futures.await(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(watch.started()));
+			Futures.await(new RequestTimeout(this.scheduler.requestTimeout(), false).withTimeout(watch.started()));
 			return watch;
 		}
 		catch (RuntimeException ex) {
@@ -423,8 +445,8 @@ public final class KvValues<T> {
 	}
 
 	/** Returns the whole key for a transaction of a client. */
-	ByteString name(ClientContext user, String key) {
-		if (user != this.client) {
+	ByteString name(KvClient user, String key) {
+		if (!ClientParts.of(user).equals(ClientParts.of(this.client))) {
 			throw new IllegalArgumentException(this + " belongs to another client");
 		}
 		return name(key);
@@ -443,12 +465,12 @@ public final class KvValues<T> {
 	}
 
 	ByteString encrypt(ByteString name, ByteString encoded) {
-		return this.encrypted ? this.client.encryption().awaitGate().encrypt(name, encoded) : encoded;
+		return this.encrypted ? this.encryption.awaitGate().encrypt(name, encoded) : encoded;
 	}
 
 	/** Decrypts an entry. What cannot be read is not absent, or it would be replaced. */
 	KvEntry decrypt(KvEntry stored) {
-		KvEntry entry = this.encrypted ? this.client.encryption().awaitGate().decrypt(stored) : stored;
+		KvEntry entry = this.encrypted ? this.encryption.awaitGate().decrypt(stored) : stored;
 		if (entry == null) {
 			throw new KvDecodeException(stored, new IllegalArgumentException(UNREADABLE));
 		}
@@ -457,7 +479,7 @@ public final class KvValues<T> {
 
 	/** Whether writing an encoded value would change nothing. */
 	private boolean isUnchanged(KvEntry stored, ByteString encoded) {
-		return this.encrypted ? this.client.encryption().isCurrent(stored, encoded) : encoded.equals(stored.value());
+		return this.encrypted ? this.encryption.isCurrent(stored, encoded) : encoded.equals(stored.value());
 	}
 
 	/** Translates a condition on an encoded value into one on what the server has. */
@@ -488,7 +510,7 @@ public final class KvValues<T> {
 	}
 
 	private boolean isLive(KvEntry entry) {
-		return !this.client.expiring().isExpired(entry);
+		return !Expiry.isExpired(this.scheduler.timer(), entry);
 	}
 
 	@Override
@@ -496,8 +518,19 @@ public final class KvValues<T> {
 		return "KvValues[" + this.prefix.toStringUtf8() + "]";
 	}
 
-	private record Changes<T>(KvValues<T> values, Consumer<KvTypedEntry<T>> listener,
-			boolean readsAgain) implements KvWatchListener {
+	private static final class Changes<T> implements KvWatchListener {
+
+		private final KvValues<T> values;
+
+		private final Consumer<KvTypedEntry<T>> listener;
+
+		private final boolean readsAgain;
+
+		Changes(KvValues<T> values, Consumer<KvTypedEntry<T>> listener, boolean readsAgain) {
+			this.values = values;
+			this.listener = listener;
+			this.readsAgain = readsAgain;
+		}
 
 		@Override
 		public void onEvents(List<KvEvent> events) {

@@ -9,6 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
@@ -21,14 +24,14 @@ import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.client.TwoInstances.get;
 import static java.util.Objects.requireNonNull;
@@ -203,8 +206,10 @@ class KvCounterTests {
 		compete(counters.get(0), counters.get(1));
 		this.client.put("counters/a/cell-07", "damaged");
 		this.far.set(100);
-		assertThat(Futures.await(Cells.read(KvClient.contextOf(this.client), stored().key(), stored().modRevision()))
-			.sum()).isEqualTo(100);
+		assertThat(
+				Futures.await(Cells.read(ClientParts.of(this.client).reader(), stored().key(), stored().modRevision()))
+					.sum())
+			.isEqualTo(100);
 		assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(101L, 102L);
 		compete(counters.get(0), counters.get(1));
 		assertThat(new KvCounters(before(counters.get(1)::incrementAndGet, new VirtualTimer())).counter("a").delete())
@@ -345,7 +350,8 @@ class KvCounterTests {
 	}
 
 	private void beginHour(KvTimer timer) {
-		KvClient instance = this.instances.client(this.instances.store, (builder) -> builder.timer(timer));
+		KvClient instance = this.instances.client(this.instances.store,
+				(builder) -> ClientInternals.withTimer(builder, timer));
 		assertThat(KvValues.of(instance, "counters/", KvCodec.text()).putIfAbsent("a", "0", Duration.ofHours(1)))
 			.isTrue();
 	}
@@ -378,7 +384,8 @@ class KvCounterTests {
 
 	/** The counter of a further instance. */
 	private KvCounter counter(KvTimer timer) {
-		return new KvCounters(this.instances.client(this.instances.store, (builder) -> builder.timer(timer)))
+		return new KvCounters(
+				this.instances.client(this.instances.store, (builder) -> ClientInternals.withTimer(builder, timer)))
 			.counter("a");
 	}
 
@@ -411,7 +418,7 @@ class KvCounterTests {
 					.thenCompose((nothing) -> super.txn(request));
 			}
 
-		}, (builder) -> builder.timer(timer));
+		}, (builder) -> ClientInternals.withTimer(builder, timer));
 	}
 
 	@Test

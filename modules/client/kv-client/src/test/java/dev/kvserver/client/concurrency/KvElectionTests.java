@@ -9,21 +9,23 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.client.EventLog;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -43,7 +45,7 @@ class KvElectionTests {
 
 	private final UnreliableStore line = new UnreliableStore(this.server.server().store());
 
-	private final KvClient near = KvClient.builder(this.line).timer(this.timer).build();
+	private final KvClient near = ClientInternals.withTimer(KvClient.builder(this.line), this.timer).build();
 
 	private final KvClient far = this.server.client();
 
@@ -185,7 +187,7 @@ class KvElectionTests {
 		String endpoint = before.endpoint();
 		int port = before.server().port();
 		GrpcKvStore store = before.grpc().build();
-		KvClient client = KvClient.builder(store).timer(this.timer).onClose(store::close).build();
+		KvClient client = ClientInternals.withTimer(KvClient.builder(store), this.timer).onClose(store::close).build();
 		client.put("a", "1");
 		client.put("a", "2");
 		KvElection election = KvElection.join(client, "", "e", "blue", Duration.ofSeconds(10), Duration.ofSeconds(20),

@@ -12,21 +12,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 
+import io.grpc.Context;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.EventLog;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import io.grpc.Context;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -220,13 +222,13 @@ class KvLocksTests {
 
 	@Test
 	void closedLocksAreReleasedAndForgottenByTheClient() throws Exception {
-		int before = KvClient.contextOf(this.near).closeActions().size();
+		int before = ClientParts.of(this.near).lifecycle().closeActions().size();
 		KvLocks closed = new KvLocks(this.near, "", Duration.ofSeconds(10));
 		KvOwnership held = closed.acquire("a");
 		closed.close();
 		assertThat(held.isHeld()).isFalse();
 		assertThat(get(this.others.acquireAsync("a")).isHeld()).isTrue();
-		assertThat(KvClient.contextOf(this.near).closeActions()).hasSize(before);
+		assertThat(ClientParts.of(this.near).lifecycle().closeActions()).hasSize(before);
 	}
 
 	@Test

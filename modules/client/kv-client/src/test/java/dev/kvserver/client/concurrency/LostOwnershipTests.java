@@ -8,15 +8,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.EventLog;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -34,9 +36,12 @@ class LostOwnershipTests {
 
 	private final UnreliableStore line = new UnreliableStore(this.server.server().store());
 
-	private final KvClient client = KvClient.builder(this.line).timer(this.timer).executor(Runnable::run).build();
+	private final KvClient client = ClientInternals.withTimer(KvClient.builder(this.line), this.timer)
+		.executor(Runnable::run)
+		.build();
 
-	private final KvClient other = KvClient.builder(this.server.server().store()).timer(this.timer).build();
+	private final KvClient other = ClientInternals.withTimer(KvClient.builder(this.server.server().store()), this.timer)
+		.build();
 
 	private final List<String> notifications = new CopyOnWriteArrayList<>();
 

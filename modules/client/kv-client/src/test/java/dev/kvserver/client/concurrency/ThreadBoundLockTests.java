@@ -16,6 +16,8 @@ import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.session.ExpiringLock;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 
@@ -35,12 +37,15 @@ class ThreadBoundLockTests {
 	/** The server grants no lease until this is complete. */
 	private final CompletableFuture<Void> thawed = new CompletableFuture<>();
 
-	private final KvClient client = KvClient.builder(new ForwardingStore(this.server.server().store()) {
-		@Override
-		public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-			return ThreadBoundLockTests.this.thawed.thenCompose((nothing) -> super.leaseGrant(request));
-		}
-	}).timer(this.timer).requestTimeout(Duration.ofHours(1)).build();
+	private final KvClient client = ClientInternals
+		.withTimer(KvClient.builder(new ForwardingStore(this.server.server().store()) {
+			@Override
+			public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
+				return ThreadBoundLockTests.this.thawed.thenCompose((nothing) -> super.leaseGrant(request));
+			}
+		}), this.timer)
+		.requestTimeout(Duration.ofHours(1))
+		.build();
 
 	private final KvLocks locks = new KvLocks(this.client, "", Duration.ofHours(1));
 
@@ -96,12 +101,12 @@ class ThreadBoundLockTests {
 	void lastExpiryApplies() {
 		this.thawed.complete(null);
 		this.lock.lock();
-		assertThat(this.locks.expireAfter("a", Duration.ofSeconds(1))).isTrue();
-		assertThat(this.locks.expireAfter("a", null)).isTrue();
+		assertThat(((ExpiringLock) this.locks.lock("a")).expireAfter(Duration.ofSeconds(1))).isTrue();
+		assertThat(((ExpiringLock) this.locks.lock("a")).expireAfter(null)).isTrue();
 		this.timer.advance(Duration.ofSeconds(2));
-		assertThat(this.locks.expireAfter("a", Duration.ofSeconds(1))).isTrue();
+		assertThat(((ExpiringLock) this.locks.lock("a")).expireAfter(Duration.ofSeconds(1))).isTrue();
 		this.timer.advance(Duration.ofSeconds(1));
-		assertThat(this.locks.expireAfter("a", null)).isFalse();
+		assertThat(((ExpiringLock) this.locks.lock("a")).expireAfter(null)).isFalse();
 		assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(this.lock::unlock);
 	}
 

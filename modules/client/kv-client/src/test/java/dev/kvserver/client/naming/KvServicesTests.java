@@ -9,6 +9,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.EventLog;
@@ -16,16 +22,12 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.testing.Waiting;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -47,7 +49,9 @@ class KvServicesTests {
 
 	private final KvStore direct = this.server.server().store();
 
-	private final KvClient client = KvClient.builder(this.direct).timer(this.timer).executor(Runnable::run).build();
+	private final KvClient client = ClientInternals.withTimer(KvClient.builder(this.direct), this.timer)
+		.executor(Runnable::run)
+		.build();
 
 	private final KvServices services = new KvServices(this.client);
 

@@ -15,7 +15,13 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.format.Build;
@@ -25,20 +31,16 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTxn;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.client.TwoInstances.LONG;
 import static dev.kvserver.client.TwoInstances.get;
@@ -87,7 +89,7 @@ class KvQueueTests {
 
 	private KvQueues timedQueues() {
 		KvClient timed = this.instances.client(this.instances.store,
-				(builder) -> builder.timer(this.timer).requestTimeout(Duration.ofDays(1)));
+				(builder) -> ClientInternals.withTimer(builder, this.timer).requestTimeout(Duration.ofDays(1)));
 		return new KvQueues(timed, "", Duration.ofDays(1));
 	}
 
@@ -478,8 +480,9 @@ class KvQueueTests {
 		KvQueue<Integer> queue = queue(this.instances.client(new ForwardingStore(this.instances.store) {
 
 			@Override
-			public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-				return new CompletableFuture<>();
+			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				boolean releases = request.getSuccessList().stream().anyMatch(RequestOp::hasRequestDeleteRange);
+				return releases ? new CompletableFuture<>() : super.txn(request);
 			}
 
 		}, (builder) -> builder.requestTimeout(Duration.ofDays(1))));

@@ -5,16 +5,18 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.PutResponse;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
 import static dev.kvserver.client.TwoInstances.LONG;
 import static dev.kvserver.testing.Waiting.await;
@@ -31,7 +33,7 @@ class QueueFailureTests {
 	private final VirtualTimer timer = new VirtualTimer();
 
 	private final KvClient client = this.instances.client(this.instances.store,
-			(builder) -> builder.timer(this.timer).requestTimeout(Duration.ofDays(1)));
+			(builder) -> ClientInternals.withTimer(builder, this.timer).requestTimeout(Duration.ofDays(1)));
 
 	private final KvQueues queues = new KvQueues(this.client, "", Duration.ofDays(1), "one");
 
@@ -99,8 +101,12 @@ class QueueFailureTests {
 		String id = this.queue.add("x");
 		KvClient failing = this.instances.client(new ForwardingStore(this.instances.store) {
 			@Override
-			public CompletableFuture<PutResponse> put(PutRequest request) {
-				return CompletableFuture.failedFuture(new IllegalStateException("refused"));
+			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				boolean moves = request.getSuccessList()
+					.stream()
+					.anyMatch((op) -> op.getRequestPut().getKey().toStringUtf8().contains("/failed/"));
+				return moves ? CompletableFuture.failedFuture(new IllegalStateException("refused"))
+						: super.txn(request);
 			}
 		});
 		KvClaim<String> claim = next(new KvQueues(failing, "", LONG).queue("a", KvCodec.text(), 1));
@@ -135,7 +141,8 @@ class QueueFailureTests {
 		assertThat(next(this.queue).attempt()).isOne();
 		assertThat(this.queue.statistics().age()).isGreaterThanOrEqualTo(Duration.ofMinutes(1));
 		this.client.close();
-		KvClient later = this.instances.client(this.instances.store, (builder) -> builder.timer(this.timer));
+		KvClient later = this.instances.client(this.instances.store,
+				(builder) -> ClientInternals.withTimer(builder, this.timer));
 		assertThat(next(new KvQueues(later, "", LONG).queue("a", KvCodec.text(), 1)).attempt()).isOne();
 	}
 

@@ -13,18 +13,20 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.DeadlineLeases;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.TestServer;
-import dev.kvserver.client.VirtualTimer;
-import dev.kvserver.client.internal.context.ExpiringLeases;
-import dev.kvserver.client.internal.context.PagedRead;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.TestServer;
+import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.write.Expiry;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,10 +50,10 @@ class KvValuesTests {
 
 	private final VirtualTimer timer = new VirtualTimer();
 
-	private final KvClient client = KvClient.builder(this.server.server().store())
+	private final KvClient client = ClientInternals
+		.withTimer(KvClient.builder(this.server.server().store()), this.timer)
 		.namespace("app/")
 		.requestTimeout(Duration.ofMinutes(1))
-		.timer(this.timer)
 		.build();
 
 	private final KvValues<Integer> numbers = KvValues.of(this.client, "n/", NUMBERS);
@@ -150,10 +152,10 @@ class KvValuesTests {
 
 	@Test
 	void valuesWithTheSameDeadlineShareLeasesOfLimitedSize() {
-		IntStream.rangeClosed(0, ExpiringLeases.KEYS_MAX).forEach((i) -> this.numbers.put("k" + i, i, HOUR));
+		IntStream.rangeClosed(0, Expiry.KEYS_PER_LEASE_MAX).forEach((i) -> this.numbers.put("k" + i, i, HOUR));
 		assertThat(this.numbers.list()
 			.collect(Collectors.groupingBy((each) -> each.entry().lease(), Collectors.counting()))
-			.values()).containsExactlyInAnyOrder(1L, (long) ExpiringLeases.KEYS_MAX);
+			.values()).containsExactlyInAnyOrder(1L, (long) Expiry.KEYS_PER_LEASE_MAX);
 	}
 
 	@Test

@@ -9,11 +9,15 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.Evictor;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -33,13 +37,15 @@ final class CacheEvictor implements Evictor {
 
 	private static final int PAGE_KEYS = 1_000;
 
-	/** An entry takes two operations, and etcd accepts 128 in a transaction. */
+	/** An entry takes two operations, so a batch fits the default {@code max-txn-ops}. */
 	private static final int BATCH_ENTRIES_MAX = 64;
 
 	/** Only a read tells the size of a value, which can have megabytes. */
 	private static final int READ_KEYS_MAX = 4;
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
 
 	private final ByteString misses;
 
@@ -47,8 +53,9 @@ final class CacheEvictor implements Evictor {
 
 	private volatile ByteString nextPage;
 
-	CacheEvictor(ClientContext client, String prefix) {
-		this.client = client.background();
+	CacheEvictor(StoreReader reader, StoreWriter writer, String prefix) {
+		this.reader = reader.background();
+		this.writer = writer.background();
 		this.misses = Keys.of(prefix + "misses/");
 		this.values = Keys.of(prefix + "values/");
 		this.nextPage = this.misses;
@@ -61,7 +68,7 @@ final class CacheEvictor implements Evictor {
 			.setKeysOnly(true)
 			.setLimit(PAGE_KEYS)
 			.build();
-		return send(Stream.of(Requests.op(page))).thenCompose((responses) -> {
+		return read(Stream.of(Requests.op(page))).thenCompose((responses) -> {
 			RangeResponse found = responses.get(0).getResponseRange();
 			this.nextPage = found.getMore() ? Keys.after(found.getKvs(found.getKvsCount() - 1).getKey()) : this.misses;
 			return enoughOf(oldestOf(found), 0, shortage.excessBytes(), shortage);
@@ -94,7 +101,7 @@ final class CacheEvictor implements Evictor {
 		if (bytes <= 0 || from == names.size()) {
 			return CompletableFuture.completedFuture(names.subList(0, from));
 		}
-		return send(names.stream().skip(from).limit(READ_KEYS_MAX).map(this.values::concat).map(Requests::getOp))
+		return read(names.stream().skip(from).limit(READ_KEYS_MAX).map(this.values::concat).map(Requests::getOp))
 			.thenCompose((responses) -> {
 				long left = bytes;
 				int taken = 0;
@@ -105,19 +112,32 @@ final class CacheEvictor implements Evictor {
 			});
 	}
 
+	/** Deletes fewer entries if the server does not accept so many operations. */
 	private CompletableFuture<Long> delete(List<ByteString> names) {
 		Stream<ByteString> keys = names.stream()
 			.flatMap((name) -> Stream.of(this.values.concat(name), this.misses.concat(name)));
-		return send(keys.map(Requests::deleteOp)).thenApply((responses) -> IntStream.range(0, responses.size())
+		Write write = Write.of(toTxn(keys.map(Requests::deleteOp))).idempotent();
+		CompletableFuture<Long> deleted = this.writer.submit(write)
+			.thenApply((response) -> countEntries(response.getResponsesList()));
+		return (names.size() > 1)
+				? Futures.recover(deleted, EtcdError.TOO_MANY_OPS, () -> delete(names.subList(0, names.size() / 2)))
+				: deleted;
+	}
+
+	private static long countEntries(List<ResponseOp> responses) {
+		return IntStream.range(0, responses.size())
 			.filter((index) -> responses.get(index).getResponseDeleteRange().getDeleted() > 0)
 			.map((index) -> index / 2)
 			.distinct()
-			.count());
+			.count();
 	}
 
-	private CompletableFuture<List<ResponseOp>> send(Stream<RequestOp> operations) {
-		return this.client.txnAsync(TxnRequest.newBuilder().addAllSuccess(operations.toList()).build())
-			.thenApply(TxnResponse::getResponsesList);
+	private CompletableFuture<List<ResponseOp>> read(Stream<RequestOp> operations) {
+		return this.reader.readAsync(toTxn(operations)).thenApply(TxnResponse::getResponsesList);
+	}
+
+	private static TxnRequest toTxn(Stream<RequestOp> operations) {
+		return TxnRequest.newBuilder().addAllSuccess(operations.toList()).build();
 	}
 
 }

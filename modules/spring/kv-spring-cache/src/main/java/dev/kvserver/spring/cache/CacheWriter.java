@@ -10,21 +10,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvException;
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.client.internal.budget.OverBudgetException;
-import dev.kvserver.client.internal.call.Backoff;
-import dev.kvserver.client.internal.call.Failovers;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import io.grpc.Status;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.core.NestedExceptionUtils;
@@ -47,7 +49,9 @@ final class CacheWriter {
 
 	private final String cache;
 
-	private final ClientContext client;
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
 
 	/** Guarded by this. */
 	private final Backoff backoff;
@@ -72,10 +76,12 @@ final class CacheWriter {
 	/** Whether an eviction of a lost id is scheduled or under way. Guarded by this. */
 	private boolean repeating;
 
-	CacheWriter(String cache, ClientContext client, ChangeFeed feed, NearCache copy, @Nullable SharedValues shared) {
+	CacheWriter(String cache, StoreWriter writer, ClientScheduler scheduler, ChangeFeed feed, NearCache copy,
+			@Nullable SharedValues shared) {
 		this.cache = cache;
-		this.client = client;
-		this.backoff = client.newBackoff();
+		this.writer = writer;
+		this.scheduler = scheduler;
+		this.backoff = scheduler.newBackoff();
 		this.feed = feed;
 		this.copy = copy;
 		this.shared = shared;
@@ -91,7 +97,7 @@ final class CacheWriter {
 	CompletableFuture<Boolean> evict(EntryId id, boolean waits, boolean answers) {
 		Pending pending = begin(id, null, waits);
 		boolean present = this.copy.block(id);
-		return sendEviction(id, this.client, answers && isShared(id)).whenComplete((deleted, failure) -> {
+		return sendEviction(id, this.writer, answers && isShared(id)).whenComplete((deleted, failure) -> {
 			this.deferred.remove(id, pending);
 			end(id, failure);
 			pending.done().complete(null);
@@ -112,7 +118,7 @@ final class CacheWriter {
 		CacheChange change = new CacheChange(false, this.cache, id);
 		CacheMiss miss = new CacheMiss(key, id, this.feed.epoch(), 0, 0, 0);
 		CompletableFuture<?> earlier = settled(id).thenCompose(
-				(settled) -> CompletableFuture.allOf(evictLost(id, this.client), evictLost(EntryId.ALL, this.client)));
+				(settled) -> CompletableFuture.allOf(evictLost(id, this.writer), evictLost(EntryId.ALL, this.writer)));
 		return earlier.thenCompose((stored) -> store.read(miss)).<@Nullable ValueWrapper>thenCompose((found) -> {
 			if (found.value() != null) {
 				return CompletableFuture.<@Nullable ValueWrapper>completedFuture(found.value());
@@ -133,7 +139,7 @@ final class CacheWriter {
 	}
 
 	/** An eviction that does not ask whether there was a value can simply be repeated. */
-	private CompletableFuture<Boolean> sendEviction(EntryId id, ClientContext sender, boolean asks) {
+	private CompletableFuture<Boolean> sendEviction(EntryId id, StoreWriter sender, boolean asks) {
 		CacheChange change = new CacheChange(true, this.cache, id);
 		FeedEpoch epoch = this.feed.epoch();
 		TxnRequest deletions = deletions(id).build();
@@ -141,7 +147,7 @@ final class CacheWriter {
 		TxnRequest request = deletions.toBuilder().addSuccess(announcement).build();
 		return CompletableFuture.completedFuture(request)
 			.thenComposeAsync((txn) -> asks ? requireNonNull(this.shared).evictIfPresent(id, announcement)
-					: sender.repeat(() -> sender.txnAsync(txn)), NonBlockingThreads::runOutside)
+					: sender.submit(Write.of(txn).idempotent()), NonBlockingThreads::runOutside)
 			.thenApply((response) -> {
 				acknowledged(change, epoch, response);
 				return asks && response.getSucceeded();
@@ -151,7 +157,7 @@ final class CacheWriter {
 				// space.
 				CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(failure);
 				return (this.shared != null && Futures.failedWith(failure, EtcdError.NO_SPACE))
-						? sender.txnAsync(deletions).thenCompose((deleted) -> failed) : failed;
+						? sender.submit(Write.of(deletions).idempotent()).thenCompose((deleted) -> failed) : failed;
 			});
 	}
 
@@ -200,7 +206,7 @@ final class CacheWriter {
 		return this.shared.put(miss, bytes, this.feed.announce(change))
 			.<@Nullable Written>thenApply((response) -> written(change, miss, response, null))
 			.exceptionallyCompose((failure) -> {
-				if (Failovers.isLoss(failure)) {
+				if (CallFailures.isLoss(failure)) {
 					// A second put could overwrite a newer value, but an eviction is
 					// safe.
 					return sendLocalPut(change, miss, null).<@Nullable Written>thenApply((evicted) -> null);
@@ -220,7 +226,7 @@ final class CacheWriter {
 	private CompletableFuture<@Nullable Written> sendLocalPut(CacheChange change, CacheMiss miss,
 			@Nullable KvException refusal) {
 		TxnRequest request = deletions(miss.id()).addSuccess(this.feed.announce(change)).build();
-		return this.client.repeat(() -> this.client.txnAsync(request))
+		return this.writer.submit(Write.of(request).idempotent())
 			.thenApply((response) -> written(change, miss, response, refusal));
 	}
 
@@ -245,7 +251,7 @@ final class CacheWriter {
 	/** Returns the value of a recent put that is under way, and that nobody waits for. */
 	@Nullable ValueWrapper pendingValue(EntryId id) {
 		Pending pending = this.deferred.get(id);
-		return (pending != null && this.feed.isRecent(pending.nanos(), this.client.timer().nanoTime()))
+		return (pending != null && this.feed.isRecent(pending.nanos(), this.scheduler.timer().nanoTime()))
 				? pending.value() : null;
 	}
 
@@ -260,7 +266,7 @@ final class CacheWriter {
 	}
 
 	private Pending begin(EntryId id, @Nullable ValueWrapper value, boolean waits) {
-		Pending pending = new Pending(new CompletableFuture<>(), value, this.client.timer().nanoTime());
+		Pending pending = new Pending(new CompletableFuture<>(), value, this.scheduler.timer().nanoTime());
 		if (id.equals(EntryId.ALL)) {
 			this.deferred.clear();
 		}
@@ -300,7 +306,7 @@ final class CacheWriter {
 			return false;
 		}
 		this.repeating = true;
-		this.client.timer().schedule(this::repeat, nextDelay(failed));
+		this.scheduler.timer().schedule(this::repeat, nextDelay(failed));
 		return true;
 	}
 
@@ -328,12 +334,12 @@ final class CacheWriter {
 		if (id == null) {
 			return;
 		}
-		var unused = evictLost(id, this.client.background())
-			.whenComplete((deleted, failure) -> this.client.timer().schedule(this::repeat, nextDelay(failure != null)));
+		var unused = evictLost(id, this.writer.background()).whenComplete(
+				(deleted, failure) -> this.scheduler.timer().schedule(this::repeat, nextDelay(failure != null)));
 	}
 
 	/** Evicts an ID if it is lost, or joins such an eviction that is under way. */
-	private CompletableFuture<?> evictLost(EntryId id, ClientContext sender) {
+	private CompletableFuture<?> evictLost(EntryId id, StoreWriter sender) {
 		CompletableFuture<Boolean> done = new CompletableFuture<>();
 		synchronized (this) {
 			if (!this.lost.remove(id)) {

@@ -12,6 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.internal.DaemonThreads;
@@ -19,19 +23,17 @@ import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientLifecycle;
+import dev.kvserver.client.internal.context.ClientScheduler;
 import dev.kvserver.client.internal.context.Recoverable;
 import dev.kvserver.client.internal.context.Recoverable.Progress;
+import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.core.NestedExceptionUtils;
 
 /**
@@ -59,7 +61,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 	/** A check is repeated if its result is too old, or its epoch has ended. */
 	private static final int CHECKS_PER_LOOKUP_MAX = 3;
 
-	private final KvStore store;
+	private final StoreReader reader;
 
 	private final KvTimer timer;
 
@@ -100,15 +102,16 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 
 	private boolean closed;
 
-	ChangeFeed(ClientContext client, String prefix, Duration maxStaleness) {
-		this.store = client.background().store();
-		this.timer = client.timer();
+	ChangeFeed(StoreReader reader, ClientScheduler scheduler, ClientLifecycle lifecycle, String prefix,
+			Duration maxStaleness) {
+		this.reader = reader.background();
+		this.timer = scheduler.timer();
 		this.key = Keys.of(prefix + "changes");
 		this.values = Keys.of(prefix + "values/");
 		this.stalenessNanos = TimeUnit.NANOSECONDS.convert(maxStaleness);
 		this.intervalNanos = this.stalenessNanos / 2;
-		this.timeoutNanos = Math.min(this.stalenessNanos, TimeUnit.NANOSECONDS.convert(client.requestTimeout()));
-		this.recoverables = client.recoverables();
+		this.timeoutNanos = Math.min(this.stalenessNanos, TimeUnit.NANOSECONDS.convert(scheduler.requestTimeout()));
+		this.recoverables = lifecycle.recoverables();
 		this.recoverables.add(this);
 	}
 
@@ -193,7 +196,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 		}, this.threads);
 		this.checking = running;
 		var unused = CompletableFuture.completedFuture(Requests.range(this.key))
-			.thenComposeAsync(this.store::range, this.threads)
+			.thenComposeAsync(this.reader::rangeAsync, this.threads)
 			.thenAcceptAsync((response) -> compare(check, response), this.threads)
 			.exceptionally((failure) -> {
 				check.outcome.completeExceptionally(failure);
@@ -231,7 +234,7 @@ final class ChangeFeed implements AutoCloseable, Recoverable {
 			.setRangeEnd(Keys.prefixEnd(this.values))
 			.setStartRevision(revision + 1)
 			.setFragment(true);
-		begun.watch = this.store.watch(request.setUnusedValues(UnusedValues.AFTER_FIRST_KEY).build(), begun);
+		begun.watch = this.reader.stream(request.setUnusedValues(UnusedValues.AFTER_FIRST_KEY).build(), begun);
 	}
 
 	private synchronized void checked(Check check, @Nullable Throwable failure) {

@@ -11,18 +11,22 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
 import dev.kvserver.client.internal.context.FeatureRegistry;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvLocalState;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -55,7 +59,17 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	/** Times in nanoseconds and leases must not overflow. */
 	static final Duration DURATION_MAX = Duration.ofDays(36_500);
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
+
+	private final ValueEncryption encryption;
+
+	private final Budgets budgets;
+
+	private final FeatureRegistry features;
 
 	private final KvCacheProperties properties;
 
@@ -81,16 +95,22 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	 */
 	public KvCacheManager(KvClient client, KvCacheProperties properties) {
 		check(properties);
-		this.client = KvClient.contextOf(client);
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader();
+		this.writer = parts.writer();
+		this.scheduler = parts.scheduler();
+		this.encryption = parts.encryption();
+		this.budgets = parts.budgets();
+		this.features = parts.features();
 		this.properties = properties;
 		if (sharesValues()) {
-			Budgets.of(this.client)
-				.get(BudgetKind.CACHES, properties.getPrefix())
-				.setEvictor(new CacheEvictor(this.client, properties.getPrefix()));
-			this.client.encryption().requireSecret();
+			this.budgets.get(BudgetKind.CACHES, properties.getPrefix())
+				.setEvictor(new CacheEvictor(this.reader, this.writer, properties.getPrefix()));
+			this.encryption.requireSecret();
 		}
-		this.client.features().add(FeatureRegistry.Kind.CACHES, properties.getPrefix());
-		this.feed = new ChangeFeed(this.client, properties.getPrefix(), properties.getMaxStaleness());
+		this.features.add(FeatureRegistry.Kind.CACHES, properties.getPrefix());
+		this.feed = new ChangeFeed(this.reader, this.scheduler, parts.lifecycle(), properties.getPrefix(),
+				properties.getMaxStaleness());
 		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME);
 		CacheFormat format = CacheFormat.serializing("", true);
 		this.formats = (name) -> format;
@@ -171,14 +191,14 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		CacheFormat format = this.formats.apply(name);
 		KvCodec<Object> codec = this.codecs.getOrDefault(name, requireNonNull(format.codec()));
 		String storedName = URLEncoder.encode(format.namePrefix() + name, UTF_8);
-		SharedValues shared = shares
-				? new SharedValues(this.client, this.properties.getPrefix(), storedName, timeToLive, codec) : null;
-		KvTimer timer = this.client.timer();
+		SharedValues shared = shares ? new SharedValues(this.reader, this.writer, this.scheduler, this.encryption,
+				this.budgets, this.properties.getPrefix(), storedName, timeToLive, codec) : null;
+		KvTimer timer = this.scheduler.timer();
 		NearCache copy = new NearCache(this.feed, timer, maxEntries, timeToLive);
-		CacheWriter writer = new CacheWriter(storedName, this.client, this.feed, copy, shared);
+		CacheWriter writer = new CacheWriter(storedName, this.writer, this.scheduler, this.feed, copy, shared);
 		CacheLoads loads = new CacheLoads(storedName, timer, this.feed, copy, writer, shared, this.locks);
 		this.feed.register(storedName, copy);
-		this.client.features().add(FeatureRegistry.Kind.CACHES, this.properties.getPrefix(), storedName);
+		this.features.add(FeatureRegistry.Kind.CACHES, this.properties.getPrefix(), storedName);
 		this.writers.add(writer);
 		return new CoherentCache(name,
 				new CoherentCache.Parts(format.withCodec(copies ? codec : null), copy, loads, writer, timer,

@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 
 import com.google.protobuf.ByteString;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -20,9 +23,14 @@ import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.Throttle;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.key.KeyFormats;
+import dev.kvserver.client.internal.write.Expiry;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -31,10 +39,6 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 
@@ -63,7 +67,13 @@ final class SharedValues {
 	/** The level and the id of the lease. */
 	private static final int HEADER_BYTES = 1 + Long.BYTES;
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
+
+	private final ValueEncryption encryption;
 
 	private final Budget budget;
 
@@ -79,9 +89,13 @@ final class SharedValues {
 
 	private final Throttle formatWarnings = new Throttle(Duration.ofMinutes(1));
 
-	SharedValues(ClientContext client, String prefix, String cache, Duration timeToLive, KvCodec<Object> codec) {
-		this.client = client;
-		this.budget = Budgets.of(client).get(BudgetKind.CACHES, prefix);
+	SharedValues(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ValueEncryption encryption,
+			Budgets budgets, String prefix, String cache, Duration timeToLive, KvCodec<Object> codec) {
+		this.reader = reader;
+		this.writer = writer;
+		this.scheduler = scheduler;
+		this.encryption = encryption;
+		this.budget = budgets.get(BudgetKind.CACHES, prefix);
 		this.values = prefix + "values/" + cache + "/";
 		this.misses = prefix + "misses/" + cache + "/";
 		this.timeToLive = timeToLive;
@@ -113,19 +127,19 @@ final class SharedValues {
 	}
 
 	CompletableFuture<LookupResult> read(CacheMiss miss) {
-		return this.client.txnAsync(TxnRequest.newBuilder().addSuccess(Requests.getOp(valueKey(miss))).build())
+		return this.reader.readAsync(TxnRequest.newBuilder().addSuccess(Requests.getOp(valueKey(miss))).build())
 			.thenApply((response) -> found(miss, response, 0));
 	}
 
 	/** Reads a value, and creates a marker unless there is one. */
 	CompletableFuture<LookupResult> mark(CacheMiss miss) {
-		return write(markerKey(miss).size(), MARKER_TIME, this.client::txnAsync,
+		Write.Transaction txn = expiring(MARKER_TIME,
 				(lease) -> TxnRequest.newBuilder()
 					.addSuccess(Requests.getOp(valueKey(miss)))
 					.addSuccess(Requests.putOp(markerKey(miss), ByteString.EMPTY, lease))
-					.addSuccess(Requests.getOp(markerKey(miss))))
-			.thenApply((response) -> found(miss, response,
-					response.getResponses(2).getResponseRange().getKvs(0).getCreateRevision()));
+					.addSuccess(Requests.getOp(markerKey(miss))));
+		return submit(txn.idempotent(), markerKey(miss).size()).thenApply((response) -> found(miss, response,
+				response.getResponses(2).getResponseRange().getKvs(0).getCreateRevision()));
 	}
 
 	private LookupResult found(CacheMiss before, TxnResponse response, long marker) {
@@ -154,14 +168,14 @@ final class SharedValues {
 
 	/** The server may still have a value whose deadline has passed. */
 	private LookupResult decode(CacheMiss miss, KeyValue stored) {
-		ByteString plaintext = this.client.encryption().decrypt(stored.getKey(), stored.getValue());
+		ByteString plaintext = this.encryption.decrypt(stored.getKey(), stored.getValue());
 		if (plaintext == null) {
 			return LookupResult.nothing(miss);
 		}
 		ByteBuffer header = plaintext.asReadOnlyByteBuffer();
 		KeyFormats.require(LEVEL, Byte.toUnsignedInt(header.get()), "The cached value", stored.getKey());
 		Instant deadline = DeadlineLeases.deadline(header.getLong());
-		Duration remaining = (deadline != null) ? Duration.between(this.client.timer().now(), deadline)
+		Duration remaining = (deadline != null) ? Duration.between(this.scheduler.timer().now(), deadline)
 				: this.timeToLive;
 		if (remaining.compareTo(Duration.ZERO) <= 0) {
 			return LookupResult.nothing(miss);
@@ -184,11 +198,12 @@ final class SharedValues {
 
 	/** Stores a loaded value, unless its key was evicted or set since the miss. */
 	CompletableFuture<TxnResponse> fill(CacheMiss miss, ByteString value) {
-		return write(valueKey(miss).size() + value.size(), this.timeToLive, this.client::txnAsync,
+		Write.Transaction txn = expiring(this.timeToLive,
 				(lease) -> TxnRequest.newBuilder()
 					.addCompare(Requests.createdAt(markerKey(miss), miss.marker()))
 					.addCompare(Requests.notModifiedAfter(valueKey(miss), miss.revision()))
 					.addSuccess(putOp(miss, value, lease)));
+		return submit(txn.idempotent(), valueKey(miss).size() + value.size());
 	}
 
 	/**
@@ -196,34 +211,34 @@ final class SharedValues {
 	 * may be old as well as new. The key is deleted then.
 	 */
 	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, RequestOp announcement) {
-		return write(valueKey(miss).size() + value.size(), this.timeToLive,
-				(txn) -> this.client.txnOnceAsync(txn, WriteEvidence.NONE),
-				(lease) -> TxnRequest.newBuilder()
-					.addAllCompare((miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker()))
-							: List.of())
-					.addSuccess(putOp(miss, value, lease))
-					.addSuccess(announcement)
-					.addFailure(deleteOp(this.values, miss.id()))
-					// A load that is running may have read the old value.
-					.addFailure(deleteOp(this.misses, miss.id()))
-					.addFailure(announcement));
+		Write.Transaction txn = expiring(this.timeToLive, (lease) -> TxnRequest.newBuilder()
+			.addAllCompare(
+					(miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker())) : List.of())
+			.addSuccess(putOp(miss, value, lease))
+			.addSuccess(announcement)
+			.addFailure(deleteOp(this.values, miss.id()))
+			// A load that is running may have read the old value.
+			.addFailure(deleteOp(this.misses, miss.id()))
+			.addFailure(announcement));
+		return submit(txn.atMostOnce(WriteEvidence.NONE), valueKey(miss).size() + value.size());
 	}
 
-	private CompletableFuture<TxnResponse> write(int bytes, Duration time,
-			Function<TxnRequest, CompletableFuture<TxnResponse>> send, LongFunction<TxnRequest.Builder> txn) {
-		Instant deadline = this.client.timer().now().plus(time);
-		return this.budget.write(WriteCost.ofNewKey(bytes), () -> this.client.expiring()
-			.writeAsync(deadline, bytes, (lease) -> send.apply(txn.apply(lease.id()).build())));
+	private Write.Transaction expiring(Duration time, LongFunction<TxnRequest.Builder> txn) {
+		return Write.expiring(this.scheduler.timer().now().plus(time), (lease) -> txn.apply(lease).build());
+	}
+
+	private CompletableFuture<TxnResponse> submit(Write write, int bytes) {
+		return this.writer.submit(write.within(this.budget, WriteCost.ofNewKey(bytes)));
 	}
 
 	/** Sets a value, unless one was stored since a read has found none. */
 	CompletableFuture<TxnResponse> putIfStillAbsent(CacheMiss miss, ByteString value, RequestOp announcement) {
-		return write(valueKey(miss).size() + value.size(), this.timeToLive,
-				(txn) -> this.client.txnOnceAsync(txn, new WriteEvidence(miss.revision(), true)),
+		Write.Transaction txn = expiring(this.timeToLive,
 				(lease) -> TxnRequest.newBuilder()
 					.addCompare(Requests.notModifiedAfter(valueKey(miss), miss.revision()))
 					.addSuccess(putOp(miss, value, lease))
 					.addSuccess(announcement));
+		return submit(txn.atMostOnce(new WriteEvidence(miss.revision(), true)), valueKey(miss).size() + value.size());
 	}
 
 	/**
@@ -233,24 +248,24 @@ final class SharedValues {
 	CompletableFuture<TxnResponse> evictIfPresent(EntryId id, RequestOp announcement) {
 		RequestOp deletion = deleteOp(this.values, id);
 		DeleteRangeRequest keys = deletion.getRequestDeleteRange();
-		// The ids of leases are ordered by their deadlines. A comparison has to hold for
-		// each key of a range, so it cannot leave out the expired ones there.
-		Compare.Builder present = (id.equals(EntryId.ALL) ? Requests.createdAt(keys.getKey(), 0)
-				: Requests.hasLease(keys.getKey(),
-						DeadlineLeases.id(this.client.timer().now(), DeadlineLeases.NUMBERS - 1)))
+		// A comparison has to hold for each key of a range, so it cannot leave out the
+		// expired ones there.
+		Compare present = id.equals(EntryId.ALL) ? Requests.createdAt(keys.getKey(), 0)
 			.toBuilder()
 			.setRangeEnd(keys.getRangeEnd())
-			.setResult(Compare.CompareResult.GREATER);
+			.setResult(Compare.CompareResult.GREATER)
+			.build() : Expiry.notExpired(this.scheduler.timer(), keys.getKey());
 		// An attempt that was given up fails, too, and must leave a live value alone.
 		TxnRequest deleteExpired = TxnRequest.newBuilder().addCompare(present).addFailure(deletion).build();
-		return this.client.txnOnceAsync(TxnRequest.newBuilder()
+		TxnRequest txn = TxnRequest.newBuilder()
 			.addCompare(present)
 			.addAllSuccess(evict(id))
 			.addSuccess(announcement)
 			.addFailure(Requests.op(deleteExpired))
 			.addFailure(deleteOp(this.misses, id))
 			.addFailure(announcement)
-			.build(), WriteEvidence.NONE);
+			.build();
+		return this.writer.submit(Write.of(txn).atMostOnce(WriteEvidence.NONE));
 	}
 
 	/** The operations that evict an entry, or all. */
@@ -266,7 +281,7 @@ final class SharedValues {
 		ByteString key = valueKey(miss);
 		ByteString plaintext = ByteString.copyFrom(ByteBuffer.allocate(HEADER_BYTES).put(LEVEL).putLong(lease).flip())
 			.concat(value);
-		return Requests.putOp(key, this.client.encryption().encrypt(key, plaintext), lease);
+		return Requests.putOp(key, this.encryption.encrypt(key, plaintext), lease);
 	}
 
 	private ByteString valueKey(CacheMiss miss) {

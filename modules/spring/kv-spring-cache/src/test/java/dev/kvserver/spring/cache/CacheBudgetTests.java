@@ -5,10 +5,13 @@ import java.util.Collections;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvClient;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.HeapLimit;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
@@ -16,10 +19,6 @@ import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.cache.Instances.Instance;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -77,7 +76,7 @@ class CacheBudgetTests {
 		Instance one = start();
 		one.cache().put("a", "old");
 		one.client().put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 100 * 92]));
-		Budget budget = Budgets.of(KvClient.contextOf(one.client())).all().get(0);
+		Budget budget = ClientParts.of(one.client()).budgets().all().get(0);
 		await("a measurement").until(() -> {
 			one.cache().put("filler", VALUE.substring(10_000));
 			return !budget.hasRoom();
@@ -94,7 +93,9 @@ class CacheBudgetTests {
 	void largeValuesCountAsSeveralLocalEntries() {
 		long bytesMax = HeapLimit.BYTES / 4;
 		Instance one = start();
-		ChangeFeed feed = new ChangeFeed(KvClient.contextOf(one.client()), "other/", Instances.STALENESS);
+		ChangeFeed feed = new ChangeFeed(ClientParts.of(one.client()).reader(),
+				ClientParts.of(one.client()).scheduler(), ClientParts.of(one.client()).lifecycle(), "other/",
+				Instances.STALENESS);
 		FeedEpoch epoch = feed.confirm().join();
 		NearCache copy = new NearCache(feed, one.timer(), 10_000, Instances.TIME_TO_LIVE);
 		// The parts of a concatenation take no further memory.

@@ -12,13 +12,15 @@ import java.util.Optional;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.FormatFixtures;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.SimpleKey;
 
@@ -43,8 +45,7 @@ class CacheFixtureTests {
 		properties.setMaxStaleness(Instances.STALENESS);
 		properties.setTimeToLive(Instances.TIME_TO_LIVE);
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
-				KvClient client = KvClient.builder(server.store())
-					.timer(timer)
+				KvClient client = ClientInternals.withTimer(KvClient.builder(server.store()), timer)
 					.requestTimeout(Duration.ofMinutes(1))
 					.secrets(() -> List.of(FormatFixtures.SECRET))
 					.build()) {
@@ -69,7 +70,7 @@ class CacheFixtureTests {
 
 	private static String describe(KvEntry entry, KvClient client) {
 		ByteString value = entry.keyText().startsWith("caches/values/")
-				? requireNonNull(KvClient.contextOf(client).encryption().decrypt(entry)).value() : entry.value();
+				? requireNonNull(ClientParts.of(client).encryption().decrypt(entry)).value() : entry.value();
 		HexFormat hex = HexFormat.of();
 		return entry.keyText() + " "
 				+ hex.formatHex(value.toByteArray()).replace(hex.toHexDigits(entry.lease()), "<lease>");

@@ -16,13 +16,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.cache.CoherentCache.Caller;
-
 import org.springframework.cache.Cache;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -82,9 +82,8 @@ final class Instances implements AutoCloseable {
 	Instance start(KvStore store, Duration timeout, Runnable onClose) {
 		FaultyConnection connection = new FaultyConnection(store);
 		SkippingTimer timer = new SkippingTimer();
-		KvClient client = KvClient.builder(connection)
+		KvClient client = ClientInternals.withTimer(KvClient.builder(connection), timer)
 			.requestTimeout(timeout)
-			.timer(timer)
 			.secrets(() -> List.of(GeneratedSecrets.ofProcess()))
 			.onClose(onClose)
 			.build();

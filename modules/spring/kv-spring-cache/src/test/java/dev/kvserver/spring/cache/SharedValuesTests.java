@@ -14,11 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
@@ -30,10 +34,6 @@ import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
 import dev.kvserver.testing.KeyLayoutPage;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
@@ -223,8 +223,7 @@ class SharedValuesTests {
 		texts.forEach((text) -> this.one.cache().put(text, text));
 		assertThat(texts).allMatch((text) -> text.equals(this.other.cache().get(text, String.class)));
 		assertThat(this.one.client().get(this.prefix + "values/books/\"text\""))
-			.extracting(
-					(entry) -> KvClient.contextOf(this.one.client()).encryption().decrypt(entry.key(), entry.value()))
+			.extracting((entry) -> ClientParts.of(this.one.client()).encryption().decrypt(entry.key(), entry.value()))
 			.extracting((plaintext) -> requireNonNull(plaintext).substring(1 + Long.BYTES))
 			.isEqualTo(ByteString.copyFromUtf8("text"));
 		assertThatIllegalStateException().isThrownBy(() -> this.one.manager().setCodec("books", KvCodec.text()));
@@ -284,7 +283,7 @@ class SharedValuesTests {
 	@Test
 	void valueOfALaterFormatIsAMissThatOnlyAChangeRemoves() {
 		String key = this.prefix + "values/books/Integer:0";
-		ByteString later = KvClient.contextOf(this.one.client())
+		ByteString later = ClientParts.of(this.one.client())
 			.encryption()
 			.encrypt(Keys.of(key), ByteString.copyFrom(new byte[] { 99 }));
 		this.one.client().put(key, later);

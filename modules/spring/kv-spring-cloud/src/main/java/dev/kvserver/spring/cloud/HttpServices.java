@@ -11,8 +11,10 @@ import java.util.function.Consumer;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServiceListener;
 import dev.kvserver.client.naming.KvServices;
@@ -33,7 +35,9 @@ final class HttpServices {
 	/** How long a service is watched after it was requested. */
 	private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final Watcher watcher;
 
 	private final KvServices services;
 
@@ -55,7 +59,9 @@ final class HttpServices {
 	 * with an empty name if those of any service may have
 	 */
 	HttpServices(KvClient client, KvServices services, String prefix, Consumer<String> onChange) {
-		this.client = KvClient.contextOf(client).background();
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader().background();
+		this.watcher = parts.watcher().background();
 		this.services = services;
 		this.prefix = prefix;
 		this.onChange = onChange;
@@ -96,9 +102,9 @@ final class HttpServices {
 	 */
 	CompletableFuture<List<String>> names() {
 		if (this.namesWatched.compareAndSet(false, true)) {
-			this.client.watch(KvWatchRequest.prefix(this.prefix), UnusedValues.ALL, new NameListener());
+			this.watcher.watch(KvWatchRequest.prefix(this.prefix), UnusedValues.ALL, new NameListener());
 		}
-		return PagedRead.all(this.client, Requests.prefix(Keys.of(this.prefix)).setKeysOnly(true).build())
+		return PagedRead.all(this.reader, Requests.prefix(Keys.of(this.prefix)).setKeysOnly(true).build())
 			.thenApply((entries) -> entries.stream().map((entry) -> name(entry.keyText())).distinct().toList());
 	}
 

@@ -18,7 +18,11 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -59,7 +63,13 @@ final class SessionCleanup {
 	private static final SessionAccess UNREADABLE = new SessionAccess(Instant.EPOCH, Duration.ZERO,
 			EvictionPriority.NEW, Set.of(), 0, 0);
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
+
+	private final ValueEncryption encryption;
 
 	private final SessionKeys keys;
 
@@ -69,8 +79,12 @@ final class SessionCleanup {
 	private volatile ByteString cursor = Keys
 		.of(SessionKeys.hash(Long.toString(ThreadLocalRandom.current().nextLong())));
 
-	SessionCleanup(ClientContext client, SessionKeys keys) {
-		this.client = client.background();
+	SessionCleanup(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ValueEncryption encryption,
+			SessionKeys keys) {
+		this.reader = reader.background();
+		this.writer = writer.background();
+		this.scheduler = scheduler;
+		this.encryption = encryption;
 		this.keys = keys;
 	}
 
@@ -160,7 +174,7 @@ final class SessionCleanup {
 	}
 
 	private List<Candidate> ended(List<Candidate> page) {
-		Instant now = this.client.timer().now();
+		Instant now = this.scheduler.timer().now();
 		return page.stream().filter((each) -> each.access().hasEnded(now)).toList();
 	}
 
@@ -210,13 +224,13 @@ final class SessionCleanup {
 	}
 
 	private CompletableFuture<List<KeyValue>> read(RangeRequest.Builder range) {
-		return this.client.withTimeout(this.client.store().range(range.build())).thenApply(RangeResponse::getKvsList);
+		return this.reader.rangeAsync(range.build()).thenApply(RangeResponse::getKvsList);
 	}
 
 	private Candidate candidate(KeyValue entry) {
 		SessionAccess access;
 		try {
-			ByteString plaintext = this.client.encryption().decrypt(entry.getKey(), entry.getValue());
+			ByteString plaintext = this.encryption.decrypt(entry.getKey(), entry.getValue());
 			access = (plaintext != null) ? SessionAccess.decode(entry.getKey(), plaintext) : null;
 		}
 		catch (UnsupportedFormatException ex) {
@@ -241,7 +255,7 @@ final class SessionCleanup {
 		for (List<Candidate> batch : Lists.partition(sessions, SESSIONS_PER_TXN)) {
 			TxnRequest.Builder txn = TxnRequest.newBuilder();
 			batch.forEach((session) -> txn.addSuccess(deleteIfUnchanged(session)));
-			deleted = deleted.thenCompose((before) -> this.client.txnAsync(txn.build())
+			deleted = deleted.thenCompose((before) -> this.writer.submit(Write.of(txn.build()).idempotent())
 				.thenApply((response) -> before + response.getResponsesList()
 					.stream()
 					.filter((each) -> each.getResponseTxn().getSucceeded())

@@ -36,7 +36,7 @@ final class SessionCounts {
 	/** Counts from now on, and reports the first revision of each call of the watch. */
 	KvWatch watch(LongConsumer onDeletions) {
 		KvWatchRequest deletions = KvWatchRequest.prefix(this.store.keys().prefix()).onlyDeletes();
-		return this.store.client().background().watch(deletions, new Deletions(onDeletions));
+		return this.store.watcher().background().watch(deletions, new Deletions(onDeletions));
 	}
 
 	LongAdder created() {

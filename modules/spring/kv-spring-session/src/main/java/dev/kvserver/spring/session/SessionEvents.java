@@ -8,6 +8,10 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -18,10 +22,6 @@ import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.Session;
 import org.springframework.session.events.AbstractSessionEvent;
@@ -60,7 +60,7 @@ final class SessionEvents implements RevisionPartListener {
 	/** Publishes the events from a revision on, or with 0 from now on. */
 	KvWatch watch(long revision) {
 		KvWatchRequest deletions = KvWatchRequest.prefix(this.store.keys().prefix()).onlyDeletes().previousValues();
-		return this.store.client().background().watch(deletions.fromRevision(revision), this);
+		return this.store.watcher().background().watch(deletions.fromRevision(revision), this);
 	}
 
 	@Override
@@ -89,8 +89,7 @@ final class SessionEvents implements RevisionPartListener {
 
 	/** If the times are lost, the event still has the id and the attributes. */
 	private SessionAccess accessBefore(long revision, String key, @Nullable KvEvent deletion) {
-		KvEntry entry = this.store.client()
-			.encryption()
+		KvEntry entry = this.store.encryption()
 			.decrypt((deletion != null) ? deletion.previous() : read(key, revision - 1));
 		SessionAccess access = (entry != null) ? SessionAccess.decode(entry.key(), entry.value()) : null;
 		return (access != null) ? access : new SessionAccess(this.store.now(), this.store.settings().timeout(),
@@ -99,7 +98,7 @@ final class SessionEvents implements RevisionPartListener {
 
 	private @Nullable KvEntry read(String key, long revision) {
 		try {
-			RangeResponse found = this.store.client()
+			RangeResponse found = this.store.reader()
 				.background()
 				.range(Requests.range(Keys.of(key)).toBuilder().setRevision(revision).build());
 			return (found.getKvsCount() > 0) ? KvEntry.of(found.getKvs(0)) : null;

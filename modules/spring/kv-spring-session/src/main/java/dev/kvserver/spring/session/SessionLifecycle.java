@@ -2,11 +2,12 @@ package dev.kvserver.spring.session;
 
 import java.time.Duration;
 
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.client.watch.KvWatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.watch.KvWatch;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
@@ -86,7 +87,7 @@ final class SessionLifecycle implements SmartLifecycle {
 	@SuppressWarnings("ReferenceEquality") // the watch identifies a run
 	private synchronized void schedule(KvWatch run) {
 		if (this.watch == run) {
-			this.cancelSweep = this.store.client().timer().schedule(() -> sweep(run), sweepPause());
+			this.cancelSweep = this.store.scheduler().timer().schedule(() -> sweep(run), sweepPause());
 		}
 	}
 

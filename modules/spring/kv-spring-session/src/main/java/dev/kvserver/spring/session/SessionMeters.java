@@ -11,13 +11,13 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.util.function.SingletonSupplier;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.internal.support.GaugeSample;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The meters of sessions. Each instance reports those of the whole application, but only
@@ -65,7 +65,7 @@ final class SessionMeters implements MeterBinder, AutoCloseable {
 			.setCountOnly(true)
 			.setSerializable(true)
 			.build();
-		return this.store.client().background().range(request).getCount();
+		return this.store.reader().background().range(request).getCount();
 	}
 
 	@Override

@@ -8,18 +8,17 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.BlockingCall;
-import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
@@ -27,21 +26,25 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.Throttle;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
 import dev.kvserver.client.internal.context.FeatureRegistry;
+import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.update.Conflicts;
+import dev.kvserver.client.internal.update.KeyQueues;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.spring.session.SessionRecord.Assigned;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes sessions for both repositories. Thread-safe; no method blocks.
@@ -57,12 +60,17 @@ final class SessionStore {
 
 	private static final int PARALLEL_READS_MAX = 16;
 
-	/**
-	 * The previous write ends on the thread of another request, with its trace and user.
-	 */
-	private static final Executor QUEUED_WRITES = DaemonThreads.cachedPool("kv-session-write");
+	private final StoreReader reader;
 
-	private final ClientContext client;
+	private final StoreWriter writer;
+
+	private final Watcher watcher;
+
+	private final KeyQueues keyQueues;
+
+	private final ClientScheduler scheduler;
+
+	private final ValueEncryption encryption;
 
 	private final SessionKeys keys;
 
@@ -74,32 +82,47 @@ final class SessionStore {
 
 	private final TemporaryKeys temporaryKeys;
 
-	/**
-	 * Completes when the last write of a session has ended. The writes of an instance
-	 * take turns, since all but one of them would otherwise conflict in each round. The
-	 * result is the time at which that queue has moved last.
-	 */
-	private final Map<String, CompletableFuture<Long>> writes = new ConcurrentHashMap<>();
-
 	/** These problems can occur in every request. */
 	private final Throttle attributeWarnings = new Throttle(Duration.ofSeconds(10));
 
 	private final Throttle spaceWarnings = new Throttle(Duration.ofSeconds(10));
 
 	SessionStore(KvClient client, SessionSettings settings) {
-		this.client = KvClient.contextOf(client);
-		this.client.encryption().requireSecret();
-		this.client.features().add(FeatureRegistry.Kind.SESSIONS, settings.prefix());
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader();
+		this.writer = parts.writer();
+		this.watcher = parts.watcher();
+		this.keyQueues = parts.keyQueues();
+		this.scheduler = parts.scheduler();
+		this.encryption = parts.encryption();
+		this.encryption.requireSecret();
+		parts.features().add(FeatureRegistry.Kind.SESSIONS, settings.prefix());
 		this.keys = new SessionKeys(settings.prefix());
-		this.cleanup = new SessionCleanup(this.client, this.keys);
-		this.budget = Budgets.of(this.client).get(BudgetKind.SESSIONS, settings.prefix());
+		this.cleanup = new SessionCleanup(this.reader, this.writer, this.scheduler, this.encryption, this.keys);
+		this.budget = parts.budgets().get(BudgetKind.SESSIONS, settings.prefix());
 		this.budget.setEvictor(this.cleanup::evict);
 		this.settings = settings;
-		this.temporaryKeys = new TemporaryKeys(this.client);
+		this.temporaryKeys = new TemporaryKeys(this.writer);
 	}
 
-	ClientContext client() {
-		return this.client;
+	StoreReader reader() {
+		return this.reader;
+	}
+
+	StoreWriter writer() {
+		return this.writer;
+	}
+
+	Watcher watcher() {
+		return this.watcher;
+	}
+
+	ClientScheduler scheduler() {
+		return this.scheduler;
+	}
+
+	ValueEncryption encryption() {
+		return this.encryption;
 	}
 
 	SessionKeys keys() {
@@ -123,7 +146,7 @@ final class SessionStore {
 	}
 
 	Instant now() {
-		return this.client.timer().now();
+		return this.scheduler.timer().now();
 	}
 
 	/** The reads whose responses {@link #decode(TxnResponse)} expects. */
@@ -147,7 +170,7 @@ final class SessionStore {
 	 * request replaces or deletes such a session.
 	 */
 	@Nullable StoredSession decode(TxnResponse response) {
-		KvEntry small = this.client.encryption().decrypt(entry(response, 0));
+		KvEntry small = this.encryption.decrypt(entry(response, 0));
 		KvEntry data = entry(response, 1);
 		if (small == null || data == null) {
 			return null;
@@ -162,14 +185,14 @@ final class SessionStore {
 
 	/** Returns {@code null} if the data is not authentic. */
 	@Nullable StoredSession decode(KvEntry data, SessionAccess access, long accessRevision) {
-		ByteString plaintext = this.client.encryption().decrypt(data.key(), data.value());
+		ByteString plaintext = this.encryption.decrypt(data.key(), data.value());
 		if (plaintext == null) {
 			return null;
 		}
 		SessionRecord content = SessionRecord.decode(data.key(), plaintext, access);
 		StoredSession.Data state = new StoredSession.Data(data.createRevision(), data.modRevision(), data.lease(),
 				data.value().size(), SessionAccess.digest(data.value()),
-				!this.client.encryption().hasPreviousSecrets() || this.client.encryption().isCurrent(data, plaintext));
+				!this.encryption.hasPreviousSecrets() || this.encryption.isCurrent(data, plaintext));
 		return (content != null) ? new StoredSession(content, accessRevision, state) : null;
 	}
 
@@ -193,7 +216,7 @@ final class SessionStore {
 	}
 
 	private CompletableFuture<@Nullable StoredSession> read(String idHash) {
-		return this.client.txnAsync(TxnRequest.newBuilder().addAllSuccess(reads(idHash)).build())
+		return this.reader.readAsync(TxnRequest.newBuilder().addAllSuccess(reads(idHash)).build())
 			.thenCompose((response) -> unlessEnded(decode(response)));
 	}
 
@@ -208,22 +231,23 @@ final class SessionStore {
 
 	CompletableFuture<List<StoredSession>> findByIndex(String name, String value) {
 		String hash = SessionKeys.indexHash(name, value);
-		return this.client.getAllAsync(this.keys.indexPrefix(hash)).thenCompose((index) -> {
-			Queue<StoredSession> found = new ConcurrentLinkedQueue<>();
-			AtomicLong bytes = new AtomicLong();
-			Consumer<StoredSession> add = (stored) -> {
-				long size = stored.content().attributes().values().stream().mapToLong(ByteString::size).sum();
-				HeapLimit.check(bytes.addAndGet(size), "The sessions of one index value",
-						"Limit the number of sessions of a user");
-				found.add(stored);
-			};
-			CompletableFuture<?> reads = CompletableFuture.completedFuture(null);
-			for (int start = 0; start < index.size(); start += PARALLEL_READS_MAX) {
-				List<KvEntry> part = index.subList(start, Math.min(index.size(), start + PARALLEL_READS_MAX));
-				reads = reads.thenCompose((previous) -> readAll(hash, part, add));
-			}
-			return reads.thenApply((last) -> List.copyOf(found));
-		});
+		return PagedRead.all(this.reader, Requests.prefix(Keys.of(this.keys.indexPrefix(hash))).build())
+			.thenCompose((index) -> {
+				Queue<StoredSession> found = new ConcurrentLinkedQueue<>();
+				AtomicLong bytes = new AtomicLong();
+				Consumer<StoredSession> add = (stored) -> {
+					long size = stored.content().attributes().values().stream().mapToLong(ByteString::size).sum();
+					HeapLimit.check(bytes.addAndGet(size), "The sessions of one index value",
+							"Limit the number of sessions of a user");
+					found.add(stored);
+				};
+				CompletableFuture<?> reads = CompletableFuture.completedFuture(null);
+				for (int start = 0; start < index.size(); start += PARALLEL_READS_MAX) {
+					List<KvEntry> part = index.subList(start, Math.min(index.size(), start + PARALLEL_READS_MAX));
+					reads = reads.thenCompose((previous) -> readAll(hash, part, add));
+				}
+				return reads.thenApply((last) -> List.copyOf(found));
+			});
 	}
 
 	private CompletableFuture<Void> readAll(String hash, List<KvEntry> index, Consumer<StoredSession> found) {
@@ -240,12 +264,12 @@ final class SessionStore {
 
 	/** Stores a new session. The result is its first version. */
 	CompletableFuture<@Nullable StoredSession> create(SessionRecord session) {
-		return create(indexed(session), deadlineNanos(this.client.timer().nanoTime()));
+		return create(indexed(session), newConflicts());
 	}
 
-	private CompletableFuture<@Nullable StoredSession> create(SessionRecord session, long deadlineNanos) {
-		checkDeadline(deadlineNanos);
-		return new SessionWrite(this, null, session).commit((absent) -> create(session, deadlineNanos));
+	private CompletableFuture<@Nullable StoredSession> create(SessionRecord session, Conflicts conflicts) {
+		return new SessionWrite(this, null, session)
+			.commit(limited(conflicts, session.id(), (absent) -> create(session, conflicts)));
 	}
 
 	/**
@@ -258,17 +282,17 @@ final class SessionStore {
 	 */
 	CompletableFuture<@Nullable StoredSession> update(StoredSession known, SessionRecord before, SessionRecord after,
 			Assigned assigned) {
-		return inTurn(before.id(), (deadlineNanos) -> apply(
-				new Change(known.data().createRevision(), before, after, assigned, deadlineNanos), known));
+		return inTurn(before.id(),
+				(conflicts) -> apply(new Change(known.data().createRevision(), before, after, assigned, conflicts),
+						known));
 	}
 
 	private CompletableFuture<@Nullable StoredSession> apply(Change change, @Nullable StoredSession current) {
 		if (current == null || current.data().createRevision() != change.createRevision()) {
 			return CompletableFuture.completedFuture(null);
 		}
-		Retry retry = (newer) -> apply(change, newer);
+		Retry retry = limited(change.conflicts(), change.before().id(), (newer) -> apply(change, newer));
 		SessionRecord content = current.content();
-		checkDeadline(change.deadlineNanos());
 		SessionRecord merged = content.merge(change.before(), change.after(), change.assigned());
 		boolean accessedTooLate = content.hasEnded(now()) && content.hasEnded(merged.accessed());
 		if (accessedTooLate || merged.hasEnded(now())) {
@@ -281,7 +305,7 @@ final class SessionStore {
 		return new SessionWrite(this, current,
 				merged.attributes().equals(content.attributes()) ? merged : indexed(merged))
 			.commit(retry)
-			.exceptionallyCompose((failure) -> unlessFull(failure, current, merged, change.deadlineNanos()));
+			.exceptionallyCompose((failure) -> unlessFull(failure, current, merged, change.conflicts()));
 	}
 
 	/**
@@ -289,10 +313,10 @@ final class SessionStore {
 	 * so do logouts that change the session instead of deleting it.
 	 */
 	private CompletableFuture<@Nullable StoredSession> unlessFull(Throwable failure, StoredSession current,
-			SessionRecord refused, long deadlineNanos) {
+			SessionRecord refused, Conflicts conflicts) {
 		boolean full = OverBudgetException.isNoRoom(failure);
 		if (full && refused.isLogoutOf(current.content())) {
-			return delete(current, deadlineNanos);
+			return delete(current, conflicts);
 		}
 		if (full && refused.isAccessOf(current.content())) {
 			if (this.spaceWarnings.tryAcquire()) {
@@ -305,46 +329,30 @@ final class SessionStore {
 	}
 
 	CompletableFuture<?> delete(String id) {
-		return inTurn(id, (deadlineNanos) -> find(id).thenCompose((current) -> delete(current, deadlineNanos)));
+		return inTurn(id, (conflicts) -> find(id).thenCompose((current) -> delete(current, conflicts)));
 	}
 
-	private CompletableFuture<@Nullable StoredSession> delete(@Nullable StoredSession current, long deadlineNanos) {
+	private CompletableFuture<@Nullable StoredSession> delete(@Nullable StoredSession current, Conflicts conflicts) {
 		if (current == null) {
 			return CompletableFuture.completedFuture(null);
 		}
-		return remove(current, (newer) -> {
-			checkDeadline(deadlineNanos);
-			return delete(newer, deadlineNanos);
-		});
+		return remove(current, limited(conflicts, current.content().id(), (newer) -> delete(newer, conflicts)));
 	}
 
-	/** Twice the request timeout, since a write may have to wait for an earlier one. */
-	private long deadlineNanos(long beginNanos) {
-		return beginNanos + 2 * this.client.requestTimeout().toNanos();
+	private Conflicts newConflicts() {
+		return new Conflicts(this.scheduler.requestTimeout().multipliedBy(2), this.scheduler.timer()::nanoTime);
 	}
 
-	private void checkDeadline(long deadlineNanos) {
-		if (this.client.timer().nanoTime() - deadlineNanos > 0) {
-			throw new KvException(Status.Code.ABORTED,
-					"The session was not written, since other writes of it took too long", null);
-		}
+	/** Returns a retry that fails instead once the conflicts have taken too long. */
+	private Retry limited(Conflicts conflicts, String id, Retry retry) {
+		return (current) -> {
+			conflicts.addOrThrow(Keys.of(this.keys.data(id)));
+			return retry.with(current);
+		};
 	}
 
-	/** The write gets its deadline, which each success before it has postponed. */
-	private <T> CompletableFuture<T> inTurn(String id, LongFunction<CompletableFuture<T>> write) {
-		long arrivalNanos = this.client.timer().nanoTime();
-		CompletableFuture<Long> ended = new CompletableFuture<>();
-		CompletableFuture<Long> previous = this.writes.put(id, ended);
-		CompletableFuture<Long> moved = (previous != null)
-				? previous.thenApply((nanos) -> (nanos - arrivalNanos > 0) ? nanos : arrivalNanos)
-				: CompletableFuture.completedFuture(arrivalNanos);
-		Function<Long, CompletableFuture<T>> start = (nanos) -> write.apply(deadlineNanos(nanos));
-		CompletableFuture<T> written = (previous != null) ? moved.thenComposeAsync(start, QUEUED_WRITES)
-				: moved.thenCompose(start);
-		return written.whenComplete((result, failure) -> {
-			this.writes.remove(id, ended);
-			ended.complete((failure == null) ? this.client.timer().nanoTime() : moved.join());
-		});
+	private <T> CompletableFuture<T> inTurn(String id, Function<Conflicts, CompletableFuture<T>> write) {
+		return this.keyQueues.submit(Keys.of(this.keys.data(id)), () -> write.apply(newConflicts()));
 	}
 
 	private SessionRecord indexed(SessionRecord session) {
@@ -379,7 +387,7 @@ final class SessionStore {
 		}
 		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
 		// If a lost attempt has deleted the session, the next one finds no data.
-		return this.client.repeat(() -> this.client.txnAsync(txn.build())).thenCompose((response) -> {
+		return this.writer.submit(Write.of(txn.build()).idempotent()).thenCompose((response) -> {
 			if (!response.getSucceeded() && entry(response, 1) != null) {
 				return retry.with(decode(response));
 			}
@@ -397,7 +405,7 @@ final class SessionStore {
 	}
 
 	private record Change(long createRevision, SessionRecord before, SessionRecord after, Assigned assigned,
-			long deadlineNanos) {
+			Conflicts conflicts) {
 	}
 
 	/** Returns the result of the read at a position, or {@code null}. */

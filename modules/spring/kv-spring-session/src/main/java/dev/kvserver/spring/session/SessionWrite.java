@@ -12,8 +12,8 @@ import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.budget.WriteCost;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -43,8 +43,6 @@ final class SessionWrite {
 
 	private final SessionStore store;
 
-	private final ClientContext client;
-
 	private final SessionKeys keys;
 
 	private final @Nullable StoredSession current;
@@ -63,7 +61,6 @@ final class SessionWrite {
 
 	SessionWrite(SessionStore store, @Nullable StoredSession current, SessionRecord next) {
 		this.store = store;
-		this.client = store.client();
 		this.keys = store.keys();
 		this.current = current;
 		this.next = next;
@@ -86,12 +83,12 @@ final class SessionWrite {
 	}
 
 	private ByteString encrypt(String key, ByteString plaintext) {
-		return this.client.encryption().encrypt(Keys.of(key), plaintext);
+		return this.store.encryption().encrypt(Keys.of(key), plaintext);
 	}
 
 	CompletableFuture<@Nullable StoredSession> commit(SessionStore.Retry retry) {
-		return this.store.budget()
-			.write(cost(), this::sendWithLease)
+		return this.store.writer()
+			.submit(toWrite().within(this.store.budget(), cost()))
 			.thenCompose((response) -> response.getSucceeded() ? written(response.getHeader().getRevision())
 					: refused(response, retry));
 	}
@@ -109,38 +106,44 @@ final class SessionWrite {
 				(long) small + this.data.size(), (long) small + this.current.data().bytes());
 	}
 
-	private CompletableFuture<TxnResponse> sendWithLease() {
+	private Write toWrite() {
+		if (this.data == null) {
+			// If a lost attempt has stored the access, the next one finds nothing to do.
+			return transaction().idempotent();
+		}
+		// Each encryption differs, and nobody else knows a new id yet.
+		return transaction().atMostOnce((this.current != null && !hasNewId())
+				? new WriteEvidence(this.current.accessRevision(), true) : WriteEvidence.PRESENT);
+	}
+
+	private Write.Transaction transaction() {
 		if (this.current != null && keepsLease(this.current, this.next)) {
-			return send(this.current.data().lease());
+			return Write.of(request(this.current.data().lease()));
 		}
 		if (this.next.end().equals(Instant.MAX)) {
-			return send(0);
+			return Write.of(request(0));
 		}
 		long margin = Math.max(1, Math.min(this.next.timeout().toSeconds(), LEASE_MARGIN_MAX.toSeconds()));
 		long step = Math.max(1, Long.highestOneBit(margin / STEPS_PER_MARGIN));
 		Instant leaseEnd = Instant.ofEpochSecond((this.next.end().getEpochSecond() + margin) / step * step);
-		return this.client.expiring().writeAsync(leaseEnd, this.access.dataBytes(), (shared) -> send(shared.id()));
+		return Write.expiring(leaseEnd, this::request);
 	}
 
-	private CompletableFuture<TxnResponse> send(long leaseId) {
+	private TxnRequest request(long leaseId) {
 		this.lease = leaseId;
 		TxnRequest.Builder txn = (this.current != null) ? this.store.ifUnchanged(this.current)
 				: TxnRequest.newBuilder();
 		txn.addSuccess(put(this.keys.access(this.next.id()), this.accessValue));
 		if (this.data == null) {
 			// Without the reads, the request usually fits into one sector of the log.
-			txn.clearFailure();
-			// If a lost attempt has stored the access, the next one finds nothing to do.
-			return this.client.repeat(() -> this.client.txnAsync(txn.build()));
+			return txn.clearFailure().build();
 		}
 		txn.addSuccess(put(this.keys.data(this.next.id()), this.data));
 		addIndexes(txn);
-		// Each encryption differs, and nobody else knows a new id yet.
-		if (this.current != null && !hasNewId()) {
-			return this.client.txnOnceAsync(txn.build(), new WriteEvidence(this.current.accessRevision(), true));
+		if (hasNewId()) {
+			addNewId(txn);
 		}
-		addNewId(txn);
-		return this.client.txnOnceAsync(txn.build(), WriteEvidence.PRESENT);
+		return txn.build();
 	}
 
 	private RequestOp put(String key, ByteString value) {

@@ -2,14 +2,16 @@ package dev.kvserver.spring.session;
 
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 
 /**
  * Deletes the keys that are left when a session is announced, is deleted or gets a new
@@ -22,7 +24,7 @@ final class TemporaryKeys {
 	/** Well below the default of {@code max-txn-ops}. */
 	static final int KEYS_MAX = 32;
 
-	private final ClientContext client;
+	private final StoreWriter writer;
 
 	/** Not sent yet. Guarded by this. */
 	private Batch next = new Batch();
@@ -30,8 +32,8 @@ final class TemporaryKeys {
 	/** The batches without a response. Guarded by this. */
 	private int running;
 
-	TemporaryKeys(ClientContext client) {
-		this.client = client.background();
+	TemporaryKeys(StoreWriter writer) {
+		this.writer = writer.background();
 	}
 
 	/**
@@ -66,7 +68,7 @@ final class TemporaryKeys {
 	private void send(@Nullable Batch batch) {
 		if (batch != null) {
 			CompletableFuture.completedFuture(batch.txn.build())
-				.thenCompose((txn) -> Futures.detached(() -> this.client.repeat(() -> this.client.txnAsync(txn))))
+				.thenCompose((txn) -> Futures.detached(() -> this.writer.submit(Write.of(txn).idempotent())))
 				.whenComplete((response, failure) -> end(batch, failure));
 		}
 	}

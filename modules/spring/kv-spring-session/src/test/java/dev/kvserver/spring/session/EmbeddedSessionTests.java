@@ -25,6 +25,7 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
@@ -141,7 +142,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		this.sessions.save(session);
 		advance(Duration.ofDays(1000));
 		request(session);
-		assertThat(find(session).getLastAccessedTime()).isEqualTo(KvClient.contextOf(client()).timer().now());
+		assertThat(find(session).getLastAccessedTime()).isEqualTo(ClientParts.of(client()).scheduler().timer().now());
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
 		this.sessions.deleteById(session.getId());
 		assertThat(keys()).isEmpty();
@@ -278,7 +279,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		}
 		Instant end = requireNonNull(DeadlineLeases.deadline(entry(saved(Map.of(PRINCIPAL, "bob"))).lease()));
 		KvValues.of(client(), "values/", KvCodec.text())
-			.put("a", "1", Duration.between(KvClient.contextOf(client()).timer().now(), end));
+			.put("a", "1", Duration.between(ClientParts.of(client()).scheduler().timer().now(), end));
 		assertThat(ServerInternals.of(running).controls().leases()).hasSize(1);
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(100);
 	}
@@ -304,7 +305,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		held.awaitArrival();
 		held.release();
 		both.join();
-		assertThat(threads).startsWith(Thread.currentThread().getName(), "kv-session-write");
+		assertThat(threads).startsWith(Thread.currentThread().getName(), "kv-client-update");
 		assertThat(attributes(find(first))).isEqualTo(Map.of("a", 1, "b", 2));
 	}
 
@@ -317,7 +318,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		HeldCall held = this.server.kv().delay(KvMethod.TXN);
 		CompletableFuture<?> both = CompletableFuture.allOf(first.save(), second.save());
 		held.awaitArrival();
-		advance(store().client().requestTimeout().multipliedBy(3));
+		advance(store().scheduler().requestTimeout().multipliedBy(3));
 		held.release();
 		both.join();
 		assertThat(attributes(find(first))).isEqualTo(Map.of("a", 1, "b", 2));
@@ -536,7 +537,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 
 	private void giveLaterFormat(Session session) {
 		KvEntry entry = entry(session);
-		ByteString value = store().client().encryption().encrypt(entry.key(), ByteString.copyFrom(new byte[] { 99 }));
+		ByteString value = store().encryption().encrypt(entry.key(), ByteString.copyFrom(new byte[] { 99 }));
 		client().store().put(Requests.put(entry.key(), value, entry.lease())).join();
 	}
 

@@ -7,13 +7,13 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.FlushMode;
@@ -190,7 +190,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		}
 		assertThat(this.other.findById("copied")).isNull();
 		assertThat(this.other.findById("forged")).isNull();
-		assertThat(store.client().encryption().rejected()).isEqualTo(2);
+		assertThat(store.encryption().rejected()).isEqualTo(2);
 	}
 
 	@Test

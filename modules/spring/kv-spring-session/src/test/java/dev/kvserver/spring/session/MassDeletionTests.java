@@ -10,13 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.data.KvEntry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.write.Write;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -96,13 +98,13 @@ class MassDeletionTests {
 				delete(store, store.keys().dataPrefix());
 				assertPublished(events, SOME, SessionDeletedEvent.class);
 				fill(store, SOME);
-				store.client()
+				context.getBean(KvClient.class)
 					.getAllAsync(store.keys().accessPrefix())
 					.join()
 					.stream()
 					.map(KvEntry::lease)
 					.distinct()
-					.forEach((lease) -> store.client().revokeAsync(lease).join());
+					.forEach((lease) -> context.getBean(KvClient.class).revokeAsync(lease).join());
 				assertPublished(events, SOME, SessionExpiredEvent.class);
 				await("the counts")
 					.until(() -> counts.deleted().sum() == SOME && counts.expired().sum() == SESSIONS + 2 * SOME);
@@ -143,7 +145,7 @@ class MassDeletionTests {
 		}
 
 		private static void delete(SessionStore store, String prefix) {
-			store.client().deleteAsync(Requests.deletePrefix(Keys.of(prefix))).join();
+			store.writer().execute(Write.of(Requests.op(Requests.deletePrefix(Keys.of(prefix)))).idempotent());
 		}
 
 	}

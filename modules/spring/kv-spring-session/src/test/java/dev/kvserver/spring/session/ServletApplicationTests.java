@@ -22,15 +22,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvOutageException;
-import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
-import dev.kvserver.spring.boot.test.HeldCall;
-import dev.kvserver.spring.boot.test.KvMethod;
-import dev.kvserver.spring.boot.test.TestKv;
 import jakarta.annotation.PreDestroy;
 import jakarta.servlet.http.HttpSession;
 import jakarta.servlet.http.HttpSessionEvent;
@@ -42,6 +33,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvOutageException;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.HeldCall;
+import dev.kvserver.spring.boot.test.KvMethod;
+import dev.kvserver.spring.boot.test.TestKv;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -149,10 +149,10 @@ class ServletApplicationTests {
 				.POST(HttpRequest.BodyPublishers.ofString(put)))).contains("revision");
 		}
 
-		long rejected = store.client().encryption().rejected();
+		long rejected = store.encryption().rejected();
 		assertThat(send(request("/cart").header("Cookie", "SID=" + base64(ByteString.copyFromUtf8("chosen")))))
 			.contains("Please sign in");
-		assertThat(store.client().encryption().rejected()).isGreaterThan(rejected);
+		assertThat(store.encryption().rejected()).isGreaterThan(rejected);
 	}
 
 	/** Only the first read fails, so a second one would render the error page. */

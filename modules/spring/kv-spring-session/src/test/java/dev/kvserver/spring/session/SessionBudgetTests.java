@@ -10,9 +10,14 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
@@ -20,11 +25,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -58,7 +58,7 @@ class SessionBudgetTests {
 
 	@BeforeEach
 	void setLimit() {
-		Budgets.of(this.store.client()).setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 2);
+		ClientParts.of(this.client).budgets().setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 2);
 	}
 
 	@AfterEach

@@ -5,15 +5,16 @@ import java.time.Instant;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.testing.FormatFixtures;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.session.FlushMode;
 import org.springframework.session.SaveMode;
 
@@ -28,8 +29,7 @@ class SessionFixtureTests {
 	@Test
 	void session() throws Exception {
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
-				KvClient client = KvClient.builder(server.store())
-					.timer(new StoppedTimer())
+				KvClient client = ClientInternals.withTimer(KvClient.builder(server.store()), new StoppedTimer())
 					.requestTimeout(Duration.ofMinutes(1))
 					.secrets(() -> List.of(FormatFixtures.SECRET))
 					.build()) {
@@ -56,7 +56,7 @@ class SessionFixtureTests {
 		if (entry.value().isEmpty()) {
 			return entry.keyText();
 		}
-		ByteString value = requireNonNull(store.client().encryption().decrypt(entry)).value();
+		ByteString value = requireNonNull(store.encryption().decrypt(entry)).value();
 		int random = entry.keyText().startsWith(store.keys().accessPrefix()) ? Long.BYTES : 0;
 		return FormatFixtures.text(entry.key(), value.substring(0, value.size() - random));
 	}

@@ -5,26 +5,28 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.budget.Budgets;
-import dev.kvserver.client.internal.budget.OverBudgetException;
-import dev.kvserver.client.internal.budget.WriteCost;
-import dev.kvserver.client.transport.GrpcKvStore;
-import dev.kvserver.conformance.process.EtcdBinary;
-import dev.kvserver.conformance.process.EtcdProcess;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.budget.WriteCost;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.conformance.process.EtcdBinary;
+import dev.kvserver.conformance.process.EtcdProcess;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -52,14 +54,15 @@ class BudgetOnEtcdTests {
 		.onClose(this.store::close)
 		.build();
 
-	private final Budget budget = Budgets.of(KvClient.contextOf(this.client)).get(BudgetKind.SESSIONS, "sessions/");
+	private final Budget budget = ClientParts.of(this.client).budgets().get(BudgetKind.SESSIONS, "sessions/");
 
 	@BeforeEach
 	void evictTheFloodFirst() {
 		RangeRequest first = Requests.prefix(Keys.of("sessions/")).setLimit(1).build();
 		this.budget.setEvictor((shortage) -> this.store.range(first)
-			.thenCompose(
-					(found) -> KvClient.contextOf(this.client).deleteAsync(Requests.delete(found.getKvs(0).getKey()))));
+			.thenCompose((found) -> this.client.store()
+				.deleteRange(Requests.delete(found.getKvs(0).getKey()))
+				.thenApply(DeleteRangeResponse::getDeleted)));
 	}
 
 	@AfterEach
@@ -71,7 +74,7 @@ class BudgetOnEtcdTests {
 
 	@Test
 	void floodIsEvictedIfEtcdCompacts() {
-		Budgets.of(KvClient.contextOf(this.client)).setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 4);
+		ClientParts.of(this.client).budgets().setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 4);
 		IntStream.range(0, 300).forEach((key) -> write("returned-" + key, 100));
 		for (int key = 0; key < 2 * QUOTA_BYTES / LARGE; key++) {
 			long revision = write("flood-" + key, LARGE);

@@ -7,16 +7,14 @@ import com.google.protobuf.ByteString;
 
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.session.KvSession;
 import dev.kvserver.spring.session.SessionSettings;
 import dev.kvserver.spring.session.SessionStore;
-
 import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
-
-import static java.util.Objects.requireNonNull;
 
 /** Sessions with text, without a Spring context. */
 public final class PlainSessions {
@@ -61,9 +59,10 @@ public final class PlainSessions {
 
 		private long save() {
 			Futures.await(this.session.save());
-			return requireNonNull(
-					Futures.await(this.store.client().getAsync(this.store.keys().access(this.session.getId()))))
-				.version();
+			return this.store.reader()
+				.range(Requests.range(Keys.of(this.store.keys().access(this.session.getId()))))
+				.getKvs(0)
+				.getVersion();
 		}
 
 		public void delete() {

@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.Locale;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.Budgets;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.proto.inspectpb.Application;
 import dev.kvserver.proto.inspectpb.Feature;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
@@ -17,11 +21,6 @@ import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.shared.extension.KvBuiltInInterceptor;
 import dev.kvserver.spring.boot.internal.config.ConfigImport;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
@@ -99,7 +98,7 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 			if (this.beans.getSingleton(name) instanceof KvClient client) {
 				addFeatures(application, client, readable);
 				if (overview.getViewer().getRoot()) {
-					addBudgets(application, KvClient.contextOf(client));
+					addBudgets(application, client);
 				}
 			}
 		}
@@ -110,7 +109,7 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 	}
 
 	private static void addFeatures(Application.Builder application, KvClient client, List<Interval> readable) {
-		KvClient.contextOf(client).features().all().forEach((location, names) -> {
+		ClientParts.of(client).features().all().forEach((location, names) -> {
 			ByteString prefix = ByteString.copyFromUtf8(location.prefix());
 			if (readable.stream().anyMatch((range) -> range.getKey().startsWith(prefix) || contains(range, prefix))) {
 				boolean whole = readable.stream().anyMatch((range) -> containsAll(range, prefix));
@@ -122,13 +121,14 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 		});
 	}
 
-	private static void addBudgets(Application.Builder application, ClientContext client) {
-		for (Budget budget : Budgets.of(client).all()) {
+	private static void addBudgets(Application.Builder application, KvClient client) {
+		ClientParts parts = ClientParts.of(client);
+		for (Budget budget : parts.budgets().all()) {
 			Budget.Figures figures = budget.figures();
 			if (figures != null) {
 				application.addBudgetsBuilder()
 					.setKind(budget.kind().tag())
-					.setPrefix(ByteString.copyFromUtf8(client.settings().namespace() + budget.prefix()))
+					.setPrefix(ByteString.copyFromUtf8(parts.store().namespace() + budget.prefix()))
 					.setUsedBytes(figures.usedBytes())
 					.setLimitBytes(figures.limitBytes())
 					.setEvictionCount(budget.evictionCount())

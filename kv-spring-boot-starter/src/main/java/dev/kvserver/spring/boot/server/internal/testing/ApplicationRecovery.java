@@ -16,17 +16,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.Recoverable;
-import dev.kvserver.client.internal.context.Recoverable.Progress;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.access.ServerInternals;
-import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.Recoverable;
+import dev.kvserver.client.internal.context.Recoverable.Progress;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
@@ -53,7 +53,7 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 	/** One part can cause work for another one that was already checked. */
 	private static final int QUIET_ROUNDS = 2;
 
-	private final List<ClientContext> clients = new CopyOnWriteArrayList<>();
+	private final List<KvClient> clients = new CopyOnWriteArrayList<>();
 
 	private final List<Recoverable> beans = new CopyOnWriteArrayList<>();
 
@@ -76,9 +76,8 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 
 	/** Includes the work of a client, unless it is a mock. */
 	public void add(KvClient client) {
-		ClientContext context = KvClient.contextOf(client);
-		if (context.store().equals(client.store())) {
-			this.clients.add(context);
+		if (!ClientParts.isMock(client)) {
+			this.clients.add(client);
 		}
 	}
 
@@ -101,8 +100,8 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 		int quiet = 0;
 		while (quiet < QUIET_ROUNDS) {
 			if (server != null) {
-				this.clients
-					.forEach((client) -> renewals.addAll(client.renewLeases((id) -> isMissing(id, server, checked))));
+				this.clients.forEach((client) -> renewals
+					.addAll(ClientParts.of(client).leases().renew((id) -> isMissing(id, server, checked))));
 				// Only a single server can always finish its work.
 				if (!DefaultEmbeddedServer.hasOtherServers(server.options()) && parts().findAny().isPresent()) {
 					ServerInternals.of(server).controls().settle(PENDING_TIMEOUT);
@@ -134,7 +133,9 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 	}
 
 	private Stream<Recoverable> parts() {
-		return Stream.concat(this.clients.stream().flatMap(ClientContext::backgroundWork), this.beans.stream());
+		return Stream.concat(
+				this.clients.stream().flatMap((client) -> ClientParts.of(client).lifecycle().backgroundWork()),
+				this.beans.stream());
 	}
 
 	/** A part that has timed out counts as done. */

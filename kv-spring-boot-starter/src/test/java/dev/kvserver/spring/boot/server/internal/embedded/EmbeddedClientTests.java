@@ -13,10 +13,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
@@ -33,13 +41,6 @@ import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.RemoteServer;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -73,7 +74,7 @@ class EmbeddedClientTests {
 		this.contextRunner.run((context) -> {
 			KvClient client = context.getBean(KvClient.class);
 			client.put("a", "1");
-			assertThat(KvClient.contextOf(client).settings().store()).isSameAs(context.getBean(KvStore.class));
+			assertThat(ClientParts.of(client).store().target()).isSameAs(context.getBean(KvStore.class));
 			assertThat(context.getBean(KvStore.class).get("a", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("1"));
 		});
 	}
@@ -92,8 +93,8 @@ class EmbeddedClientTests {
 	@Test
 	void localhostIsTheDefaultWithoutAnEmbeddedServer() {
 		this.contextRunner.withPropertyValues("kv.server.mode=external").run((context) -> {
-			ClientContext client = KvClient.contextOf(context.getBean(KvClient.class));
-			assertThat(client.settings().store()).isInstanceOfSatisfying(GrpcKvStore.class,
+			ClientParts client = ClientParts.of(context.getBean(KvClient.class));
+			assertThat(client.store().target()).isInstanceOfSatisfying(GrpcKvStore.class,
 					(store) -> assertThat(store.channel().authority()).isEqualTo("localhost:2379"));
 		});
 	}

@@ -9,11 +9,27 @@ import java.util.concurrent.CountDownLatch;
 
 import brave.handler.MutableSpan;
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyChannelBuilder;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationPredicate;
+import io.micrometer.observation.ObservationRegistry;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvMirror;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
@@ -27,18 +43,6 @@ import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfi
 import dev.kvserver.spring.boot.listener.KvListener;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
-import io.grpc.ManagedChannel;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthGrpc;
-import io.grpc.netty.NettyChannelBuilder;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
-import io.micrometer.observation.ObservationPredicate;
-import io.micrometer.observation.ObservationRegistry;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration;
@@ -206,7 +210,7 @@ class ClientAndServerTracesTests {
 					.doesNotHaveBean(KvObservationInterceptor.class)
 					.doesNotHaveBean("kvClientObservation");
 				KvClient client = context.getBean(KvClient.class);
-				assertThat(KvClient.contextOf(client).tracer()).isNull();
+				assertThat(ClientParts.of(client).tracing().tracer()).isNull();
 				Observation.createNotStarted("caller", context.getBean(ObservationRegistry.class))
 					.observeChecked(() -> {
 						client.put("a", "1");
@@ -257,7 +261,7 @@ class ClientAndServerTracesTests {
 	static class OwnPredicate {
 
 		OwnPredicate(KvClient client) {
-			KvClient.contextOf(client).background().getAsync("early").join();
+			ClientParts.of(client).reader().background().rangeAsync(Requests.range(Keys.of("early"))).join();
 		}
 
 		@Bean

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.Throttle;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.extensionpb.SpaceLimit;
 
@@ -62,7 +63,7 @@ public final class Budget {
 	/** The pause without writes, if the feature is far from its limit. */
 	private static final Duration IDLE_PAUSE = Duration.ofMinutes(1);
 
-	private final ClientContext client;
+	private final ClientScheduler scheduler;
 
 	private final BudgetKind kind;
 
@@ -106,11 +107,11 @@ public final class Budget {
 	private Runnable cancelTimer = () -> {
 	};
 
-	Budget(ClientContext client, BudgetKind kind, String prefix, LongUnaryOperator limit) {
-		this.client = client.background();
+	Budget(StoreReader reader, ClientScheduler scheduler, BudgetKind kind, String prefix, LongUnaryOperator limit) {
+		this.scheduler = scheduler;
 		this.kind = kind;
 		this.prefix = prefix;
-		this.gauge = new SpaceGauge(this.client, prefix, limit);
+		this.gauge = new SpaceGauge(reader.background(), prefix, limit);
 		this.usage = new Usage(List.of(SpaceGauge.quota(INITIAL_CAPACITY_BYTES).build()), 0, limit);
 		this.staleNanos = System.nanoTime();
 	}
@@ -167,15 +168,15 @@ public final class Budget {
 	}
 
 	/**
-	 * Runs a transaction that writes an entry. Fails with an {@link OverBudgetException}
-	 * if there is no room.
+	 * Runs a transaction that writes an entry, for the executor of writes. Fails with an
+	 * {@link OverBudgetException} if there is no room.
 	 */
 	public CompletableFuture<TxnResponse> write(WriteCost cost, Supplier<CompletableFuture<TxnResponse>> txn) {
-		long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.client.requestTimeout());
-		return attempt(new Write(cost, txn, deadlineNanos), 0);
+		long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.scheduler.requestTimeout());
+		return attempt(new Applicant(cost, txn, deadlineNanos), 0);
 	}
 
-	private CompletableFuture<TxnResponse> attempt(Write write, int fruitlessRounds) {
+	private CompletableFuture<TxnResponse> attempt(Applicant write, int fruitlessRounds) {
 		synchronized (this) {
 			SpaceLimit full = this.measured ? this.usage.refusing(write.cost()) : null;
 			boolean evicts = full != null && evictsFor(write.cost());
@@ -215,7 +216,7 @@ public final class Budget {
 	}
 
 	/** The caller gets a copy, whose cancellation cannot skip the accounting. */
-	private CompletableFuture<TxnResponse> send(Write write) {
+	private CompletableFuture<TxnResponse> send(Applicant write) {
 		return CompletableFuture.completedFuture(write.txn())
 			.thenCompose(Supplier::get)
 			.whenComplete((response, failure) -> end(write.cost(), response != null && response.getSucceeded()))
@@ -341,8 +342,8 @@ public final class Budget {
 		this.running = false;
 		this.counted = before;
 		this.staleNanos = nowNanos + ((evicted != null && evicted > 0) ? 0 : pauseNanos);
-		if (!this.client.isClosed()) {
-			this.cancelTimer = this.client.timer()
+		if (!this.scheduler.isClosed()) {
+			this.cancelTimer = this.scheduler.timer()
 				.schedule(this::beginRound, isHalfFull() ? Duration.ofNanos(pauseNanos) : IDLE_PAUSE);
 		}
 		refresh();
@@ -398,7 +399,7 @@ public final class Budget {
 	}
 
 	/** A write that asks for room. */
-	private record Write(WriteCost cost, Supplier<CompletableFuture<TxnResponse>> txn, long deadlineNanos) {
+	private record Applicant(WriteCost cost, Supplier<CompletableFuture<TxnResponse>> txn, long deadlineNanos) {
 	}
 
 }

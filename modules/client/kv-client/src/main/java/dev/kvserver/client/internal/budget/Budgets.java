@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
 
 /** The budgets of a client, for its features, its meters and the console. Thread-safe. */
 public final class Budgets {
@@ -16,7 +17,9 @@ public final class Budgets {
 	/** The part of the store that the features divide. No limit is larger. */
 	private static final double FEATURES_SHARE = 0.75;
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final ClientScheduler scheduler;
 
 	private final Map<BudgetKind, Long> limits = new ConcurrentHashMap<>();
 
@@ -27,12 +30,9 @@ public final class Budgets {
 
 	private final List<Consumer<Budget>> listeners = new ArrayList<>();
 
-	private Budgets(ClientContext client) {
-		this.client = client;
-	}
-
-	public static Budgets of(ClientContext client) {
-		return client.shared(Budgets.class, () -> new Budgets(client));
+	public Budgets(StoreReader reader, ClientScheduler scheduler) {
+		this.reader = reader;
+		this.scheduler = scheduler;
 	}
 
 	/** Names the features that the application has, when it starts. */
@@ -70,7 +70,7 @@ public final class Budgets {
 				return known;
 			}
 		}
-		Budget budget = new Budget(this.client, kind, prefix, (capacity) -> limitBytes(kind, capacity));
+		Budget budget = new Budget(this.reader, this.scheduler, kind, prefix, (capacity) -> limitBytes(kind, capacity));
 		this.budgets.add(budget);
 		this.listeners.forEach((listener) -> listener.accept(budget));
 		return budget;

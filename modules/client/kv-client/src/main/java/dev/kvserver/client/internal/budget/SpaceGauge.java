@@ -11,9 +11,8 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.context.PagedRead;
-import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.extensionpb.SpaceLimit;
@@ -52,7 +51,7 @@ final class SpaceGauge {
 
 	private static final int PART_BYTES = 1 << 20;
 
-	private final ClientContext client;
+	private final StoreReader reader;
 
 	private final RangeRequest request;
 
@@ -85,9 +84,9 @@ final class SpaceGauge {
 
 	private long nextReadNanos = System.nanoTime();
 
-	SpaceGauge(ClientContext client, String prefix, LongUnaryOperator limit) {
+	SpaceGauge(StoreReader reader, String prefix, LongUnaryOperator limit) {
 		this.limit = limit;
-		this.client = client;
+		this.reader = reader;
 		this.request = Requests.prefix(ByteString.copyFromUtf8(prefix)).setCountOnly(true).setReportSpace(true).build();
 	}
 
@@ -111,7 +110,7 @@ final class SpaceGauge {
 	}
 
 	CompletableFuture<Usage> measure() {
-		return this.client.withTimeout(this.client.store().range(this.request)).thenCompose((counted) -> {
+		return this.reader.rangeAsync(this.request).thenCompose((counted) -> {
 			List<SpaceLimit> reported = counted.getSpaceReport().getLimitsList();
 			long bytes = estimate(counted.getCount());
 			CompletableFuture<List<SpaceLimit>> resources = reported.isEmpty()
@@ -170,7 +169,7 @@ final class SpaceGauge {
 
 	/** Each part has its own revision, so that a compaction does not fail a long read. */
 	private CompletableFuture<WriteCost> sizeFrom(ByteString key, WriteCost before) {
-		PagedRead read = new PagedRead(this.client,
+		PagedRead read = new PagedRead(this.reader,
 				RangeRequest.newBuilder().setKey(key).setRangeEnd(this.request.getRangeEnd()).build());
 		return read.next(Long.MAX_VALUE, PART_BYTES).thenComposeAsync((part) -> {
 			long bytes = part.stream().mapToLong((entry) -> entry.key().size() + entry.value().size()).sum();
@@ -191,11 +190,7 @@ final class SpaceGauge {
 	}
 
 	private CompletableFuture<StatusResponse> status() {
-		GrpcKvStore server = this.client.settings().external();
-		if (server == null) {
-			return CompletableFuture.completedFuture(this.status);
-		}
-		return server.status().handle((received, failure) -> {
+		return this.reader.status().handle((received, failure) -> {
 			if (received != null) {
 				this.status = received;
 			}

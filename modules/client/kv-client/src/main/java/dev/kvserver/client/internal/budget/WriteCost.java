@@ -9,7 +9,7 @@ package dev.kvserver.client.internal.budget;
  */
 public record WriteCost(long newKeys, long bytes, long replacedBytes) {
 
-	static final WriteCost NONE = new WriteCost(0, 0, 0);
+	public static final WriteCost NONE = new WriteCost(0, 0, 0);
 
 	/** Returns the cost of one new key. */
 	public static WriteCost ofNewKey(long bytes) {

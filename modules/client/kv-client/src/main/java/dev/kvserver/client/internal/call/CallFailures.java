@@ -7,16 +7,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import io.grpc.Status;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
-import io.grpc.Status;
 
 /** Converts gRPC's errors to those of the store, and decides whether to retry. */
 public final class CallFailures {
+
+	/** How often one call continues after a lost response. */
+	public static final int LOSSES_MAX = 5;
 
 	/** etcd's errors by message, except the deadline error, which may be local. */
 	private static final Map<String, EtcdError> BY_TEXT = Arrays.stream(EtcdError.values())
@@ -108,6 +113,13 @@ public final class CallFailures {
 	/** Whether the server has rejected the token, and not the user. */
 	public static boolean isTokenRejection(RuntimeException failure) {
 		return failure instanceof EtcdException etcd && TOKEN.contains(etcd.error());
+	}
+
+	/** Whether a call has failed because its connection or its server has ended. */
+	public static boolean isLoss(Throwable failure) {
+		RuntimeException cause = Futures.unwrap(failure);
+		return (cause instanceof KvUnavailableException && !(cause instanceof KvOutageException))
+				|| Futures.failedWith(cause, EtcdError.STOPPED) || Futures.failedWith(cause, EtcdError.LEADER_CHANGED);
 	}
 
 }

@@ -9,6 +9,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.data.KvEntry;
@@ -17,7 +19,6 @@ import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.extensionpb.UnusedValues;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings the listener of a watch to the state of one revision, from which the watch then
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InitialValues {
 
-	private final ClientContext client;
+	private final StoreReader reader;
 
 	private final RangeRequest range;
 
@@ -67,9 +68,9 @@ final class InitialValues {
 	/** Whether the listener got a part, which may have taken long. */
 	private boolean delayed;
 
-	InitialValues(ClientContext client, KvWatchRequest request, UnusedValues unused, @Nullable DeliveredKeys delivered,
+	InitialValues(StoreReader reader, KvWatchRequest request, UnusedValues unused, @Nullable DeliveredKeys delivered,
 			boolean acceptsParts) {
-		this.client = client;
+		this.reader = reader;
 		this.range = RangeRequest.newBuilder()
 			.setKey(request.key())
 			.setRangeEnd(request.rangeEnd())
@@ -77,7 +78,7 @@ final class InitialValues {
 			.build();
 		this.delivered = delivered;
 		this.acceptsParts = acceptsParts;
-		this.values = new PagedRead(client, this.range);
+		this.values = new PagedRead(reader, this.range);
 		this.read = this.values;
 	}
 
@@ -181,14 +182,14 @@ final class InitialValues {
 
 	private void begin(Step next, RangeRequest.Builder keys) {
 		this.step = next;
-		this.read = new PagedRead(this.client, keys.setKeysOnly(true).build());
+		this.read = new PagedRead(this.reader, keys.setKeysOnly(true).build());
 	}
 
 	private void beginRound(long after) {
 		this.step = Step.VALUES;
 		this.since = after;
 		this.revision = 0;
-		this.values = (after > 0) ? this.values.changedAfter(after) : new PagedRead(this.client, this.range);
+		this.values = (after > 0) ? this.values.changedAfter(after) : new PagedRead(this.reader, this.range);
 		this.read = this.values;
 	}
 

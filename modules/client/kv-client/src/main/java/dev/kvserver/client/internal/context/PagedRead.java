@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
@@ -14,7 +16,6 @@ import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a range of any size as of one revision, in parts that consist of pages.
@@ -37,7 +38,7 @@ public final class PagedRead {
 
 	private static final int RESTARTS_MAX = 5;
 
-	private final ClientContext client;
+	private final StoreReader reader;
 
 	private final RangeRequest range;
 
@@ -56,16 +57,16 @@ public final class PagedRead {
 	private int pageKeysMax = PAGE_KEYS_MAX;
 
 	/** Prepares the read of a request without a limit or an order. */
-	public PagedRead(ClientContext client, RangeRequest range) {
-		this.client = client;
+	public PagedRead(StoreReader reader, RangeRequest range) {
+		this.reader = reader;
 		this.range = range;
 		this.next = range.getKey();
 		this.revision = range.getRevision();
 	}
 
 	/** Reads a whole range. Fails with {@link HeapLimit.Exceeded} if it is too large. */
-	public static CompletableFuture<List<KvEntry>> all(ClientContext client, RangeRequest range) {
-		PagedRead read = new PagedRead(client, range);
+	public static CompletableFuture<List<KvEntry>> all(StoreReader reader, RangeRequest range) {
+		PagedRead read = new PagedRead(reader, range);
 		return read.next(Long.MAX_VALUE, HeapLimit.BYTES).thenApply((entries) -> {
 			if (read.hasMore()) {
 				throw new HeapLimit.Exceeded("The keys from '" + range.getKey().toStringUtf8() + "' on",
@@ -115,7 +116,7 @@ public final class PagedRead {
 
 	/** Prepares another read of the same range, for the keys that have changed. */
 	PagedRead changedAfter(long since) {
-		PagedRead changes = new PagedRead(this.client, this.range.toBuilder().setMinModRevision(since + 1).build());
+		PagedRead changes = new PagedRead(this.reader, this.range.toBuilder().setMinModRevision(since + 1).build());
 		changes.pageKeys = this.pageKeys;
 		return changes;
 	}
@@ -163,10 +164,9 @@ public final class PagedRead {
 		 * with the number of pages.
 		 */
 		private void readPages() {
-			ClientContext client = PagedRead.this.client;
 			while (!this.result.isDone()) {
 				this.request.setLimit(Math.min(PagedRead.this.pageKeys, this.keysMax - this.entries.size()));
-				CompletableFuture<RangeResponse> page = client.withTimeout(client.store().range(this.request.build()));
+				CompletableFuture<RangeResponse> page = PagedRead.this.reader.rangeAsync(this.request.build());
 				if (!page.isDone()) {
 					Futures.onDone(page, (response, failure) -> {
 						take(response, failure);

@@ -9,6 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.internal.Futures;
@@ -26,9 +30,6 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.Event;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -46,7 +47,9 @@ final class ResumingWatch implements KvWatch, Recoverable {
 
 	private static final long BYTES_MAX = 1 << 20;
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final ClientScheduler scheduler;
 
 	private final Backoff backoff;
 
@@ -92,11 +95,12 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	 */
 	private final @Nullable DeliveredKeys keys;
 
-	ResumingWatch(ClientContext client, KvWatchRequest request, UnusedValues unused, KvWatchListener listener,
-			boolean copied, Consumer<ResumingWatch> onEnd) {
-		this.client = client;
-		this.backoff = client.newBackoff();
-		this.serial = client.listeners().sequentialAfter(this.requested);
+	ResumingWatch(StoreReader reader, ClientScheduler scheduler, KvWatchRequest request, UnusedValues unused,
+			KvWatchListener listener, boolean copied, Consumer<ResumingWatch> onEnd) {
+		this.reader = reader;
+		this.scheduler = scheduler;
+		this.backoff = scheduler.newBackoff();
+		this.serial = scheduler.listeners().sequentialAfter(this.requested);
 		// Does not keep the known values in memory.
 		this.request = request.fromRevision(request.startRevision());
 		this.unused = unused;
@@ -114,7 +118,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	}
 
 	private InitialValues currentValues() {
-		return new InitialValues(this.client, this.request, this.unused, this.keys,
+		return new InitialValues(this.reader, this.request, this.unused, this.keys,
 				this.listener.acceptsPartialRevisions());
 	}
 
@@ -187,7 +191,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		WatchStream opened = new WatchStream();
 		this.stream = opened;
 		try {
-			opened.watch = this.client.store().watch(createRequest(this.next), opened);
+			opened.watch = this.reader.stream(createRequest(this.next), opened);
 		}
 		catch (RuntimeException ex) {
 			// Handle the failure later, so that the listener is not called on the thread
@@ -328,24 +332,23 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	private void compare(DeliveredKeys.Check check) {
 		WatchStream checked = requireNonNull(this.stream);
 		long revision = this.next - 1;
-		Futures.onDone(this.client.withTimeout(this.client.store().txn(check.request())),
-				(response, failure) -> this.serial.execute(() -> {
-					if (this.stream != checked) {
-						return;
-					}
-					if (failure != null && !PagedRead.isRevisionLost(failure)) {
-						interrupted(Futures.unwrap(failure));
-					}
-					else if (response != null && !check.matches(response)) {
-						logger.warn("The server does not have the keys that a watch received up to revision {}: "
-								+ "it has lost its data or was restored", revision);
-						compacted(response.getHeader().getRevision() + 1);
-					}
-					else {
-						checked.compared();
-						this.started.complete(revision);
-					}
-				}));
+		Futures.onDone(this.reader.readAsync(check.request()), (response, failure) -> this.serial.execute(() -> {
+			if (this.stream != checked) {
+				return;
+			}
+			if (failure != null && !PagedRead.isRevisionLost(failure)) {
+				interrupted(Futures.unwrap(failure));
+			}
+			else if (response != null && !check.matches(response)) {
+				logger.warn("The server does not have the keys that a watch received up to revision {}: "
+						+ "it has lost its data or was restored", revision);
+				compacted(response.getHeader().getRevision() + 1);
+			}
+			else {
+				checked.compared();
+				this.started.complete(revision);
+			}
+		}));
 	}
 
 	/**
@@ -358,21 +361,20 @@ final class ResumingWatch implements KvWatch, Recoverable {
 	private void checkRevision() {
 		WatchStream checked = this.stream;
 		RangeRequest current = RangeRequest.newBuilder().setKey(this.request.key()).setCountOnly(true).build();
-		this.client.withTimeout(this.client.store().range(current))
-			.whenComplete((response, failure) -> this.serial.execute(() -> {
-				if (this.stream != checked) {
-					return;
-				}
-				if (failure != null) {
-					interrupted(Futures.unwrap(failure));
-				}
-				else if (response.getHeader().getRevision() < lastSeen()) {
-					long revision = response.getHeader().getRevision();
-					logger.warn("A watch has received revision {}, but the server is at {}: it has lost its data, "
-							+ "or is a different server", lastSeen(), revision);
-					compacted(revision + 1);
-				}
-			}));
+		this.reader.rangeAsync(current).whenComplete((response, failure) -> this.serial.execute(() -> {
+			if (this.stream != checked) {
+				return;
+			}
+			if (failure != null) {
+				interrupted(Futures.unwrap(failure));
+			}
+			else if (response.getHeader().getRevision() < lastSeen()) {
+				long revision = response.getHeader().getRevision();
+				logger.warn("A watch has received revision {}, but the server is at {}: it has lost its data, "
+						+ "or is a different server", lastSeen(), revision);
+				compacted(revision + 1);
+			}
+		}));
 	}
 
 	/** Describes the keys before revision {@link #next}, if they are remembered. */
@@ -482,7 +484,7 @@ final class ResumingWatch implements KvWatch, Recoverable {
 		if (this.backoff.isFirstAttempt()) {
 			logger.info("A watch was interrupted and is resumed: {}", cause.toString());
 		}
-		this.client.timer().schedule(this::resume, this.backoff.next());
+		this.scheduler.timer().schedule(this::resume, this.backoff.next());
 	}
 
 	private void closeStream() {

@@ -7,7 +7,7 @@ import dev.kvserver.client.watch.KvWatchListener;
 
 /**
  * A listener that accepts partial revisions, and has to know where they end. Only for
- * watches of {@link ClientContext#background()}, which calls a listener directly.
+ * watches of {@code Watcher.background()}, which calls a listener directly.
  */
 public interface RevisionPartListener extends KvWatchListener {
 

@@ -5,10 +5,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.api.internal.DaemonThreads;
-import dev.kvserver.client.internal.call.KvTimer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.client.internal.call.KvTimer;
 
 /** The time of the system, and one thread, which is started when it is first needed. */
 public final class SystemTimer implements KvTimer, AutoCloseable {
@@ -35,7 +36,7 @@ public final class SystemTimer implements KvTimer, AutoCloseable {
 	}
 
 	/** Logs any failure, since nobody waits for the task. */
-	static void runLogged(Runnable task) {
+	public static void runLogged(Runnable task) {
 		try {
 			task.run();
 		}

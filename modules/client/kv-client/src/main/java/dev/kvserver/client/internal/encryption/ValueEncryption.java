@@ -10,6 +10,10 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
@@ -17,9 +21,6 @@ import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Throttle;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatchListener;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The encryption of a client. A value is bound to its key and the client's namespace, so
@@ -244,7 +245,16 @@ public final class ValueEncryption {
 		}
 	}
 
-	private record DecryptingListener(ValueEncryption encryption, KvWatchListener listener) implements KvWatchListener {
+	private static final class DecryptingListener implements KvWatchListener {
+
+		private final ValueEncryption encryption;
+
+		private final KvWatchListener listener;
+
+		DecryptingListener(ValueEncryption encryption, KvWatchListener listener) {
+			this.encryption = encryption;
+			this.listener = listener;
+		}
 
 		@Override
 		public void onEvents(List<KvEvent> events) {

@@ -7,9 +7,14 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
@@ -21,8 +26,6 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
 
 /** The part of a store below a prefix. The prefix is not visible in its keys. */
 public final class NamespacedKvStore extends ForwardingKvStore {
@@ -109,7 +112,16 @@ public final class NamespacedKvStore extends ForwardingKvStore {
 		return this.prefix + key;
 	}
 
-	private record StrippingListener(Namespace namespace, WatchListener listener) implements WatchListener {
+	private static final class StrippingListener implements WatchListener {
+
+		private final Namespace namespace;
+
+		private final WatchListener listener;
+
+		StrippingListener(Namespace namespace, WatchListener listener) {
+			this.namespace = namespace;
+			this.listener = listener;
+		}
 
 		@Override
 		public void onResponse(WatchResponse response) {

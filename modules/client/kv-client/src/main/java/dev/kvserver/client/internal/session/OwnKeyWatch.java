@@ -5,16 +5,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports what the server has under a key that the client has written and relies on. A
@@ -30,7 +32,9 @@ public final class OwnKeyWatch {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnKeyWatch.class);
 
-	private final ClientContext client;
+	private final Watcher watcher;
+
+	private final ClientScheduler scheduler;
 
 	private final ByteString key;
 
@@ -45,13 +49,16 @@ public final class OwnKeyWatch {
 
 	/**
 	 * Creates a watch, which does not start yet.
-	 * @param client the client
+	 * @param watcher opens the watches
+	 * @param scheduler the time and the threads of the client
 	 * @param key the key
 	 * @param listener receives the current entry and each later one, {@code null} if the
 	 * key does not exist; on a thread of the client's listeners
 	 */
-	public OwnKeyWatch(ClientContext client, ByteString key, Consumer<@Nullable KvEntry> listener) {
-		this.client = client;
+	public OwnKeyWatch(Watcher watcher, ClientScheduler scheduler, ByteString key,
+			Consumer<@Nullable KvEntry> listener) {
+		this.watcher = watcher;
+		this.scheduler = scheduler;
 		this.key = key;
 		this.listener = listener;
 	}
@@ -63,7 +70,7 @@ public final class OwnKeyWatch {
 
 	private synchronized void openIn(Duration delay) {
 		if (!this.closed) {
-			this.stop = this.client.timer().schedule(this::open, delay);
+			this.stop = this.scheduler.timer().schedule(this::open, delay);
 		}
 	}
 
@@ -72,7 +79,7 @@ public final class OwnKeyWatch {
 		Changes changes = new Changes();
 		KvWatch watch;
 		try {
-			watch = this.client.watch(KvWatchRequest.range(this.key, ByteString.EMPTY).initialValues(), changes);
+			watch = this.watcher.watch(KvWatchRequest.range(this.key, ByteString.EMPTY).initialValues(), changes);
 		}
 		catch (IllegalStateException ex) {
 			logger.debug("{} is not watched, since the client is closed", this.key.toStringUtf8(), ex);
@@ -83,7 +90,7 @@ public final class OwnKeyWatch {
 		}
 		Futures.onDone(watch.started(), (revision, failure) -> {
 			if (revision != null && !changes.received) {
-				this.client.listeners().execute(() -> this.listener.accept(null));
+				this.scheduler.listeners().execute(() -> this.listener.accept(null));
 			}
 		});
 	}
@@ -121,7 +128,7 @@ public final class OwnKeyWatch {
 		@Override
 		public void onFailed(RuntimeException cause) {
 			logger.debug("The server rejects the watch of {}", OwnKeyWatch.this.key.toStringUtf8(), cause);
-			openIn(OwnKeyWatch.this.client.settings().maxBackoff());
+			openIn(OwnKeyWatch.this.scheduler.maxBackoff());
 		}
 
 	}

@@ -5,21 +5,25 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A key in the queue of a lock or an election, or the claim of an item. It is lost with
@@ -35,7 +39,9 @@ public final class OwnedKey implements KvOwnership {
 
 	}
 
-	private final ClientContext client;
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
 
 	private final SessionPool sessions;
 
@@ -57,27 +63,17 @@ public final class OwnedKey implements KvOwnership {
 	/** Written with the lock of this. */
 	private volatile State state = State.HELD;
 
-	/**
-	 * Creates an ownership for an existing key.
-	 * @param client the client that created the key
-	 * @param sessions receives the session when the key is deleted
-	 * @param session the session with the lease of the key
-	 * @param name what is held
-	 * @param key the key
-	 * @param token the revision that created the key
-	 * @param onEnd called when the ownership is lost, or is closed and the server has
-	 * responded
-	 */
-	public OwnedKey(ClientContext client, SessionPool sessions, Session session, String name, ByteString key,
-			long token, Runnable onEnd) {
-		this.client = client;
+	OwnedKey(StoreWriter writer, Watcher watcher, ClientScheduler scheduler, SessionPool sessions, Session session,
+			String name, ByteString key, long token, Runnable onEnd) {
+		this.writer = writer;
+		this.scheduler = scheduler;
 		this.sessions = sessions;
 		this.session = session;
 		this.name = name;
 		this.key = key;
 		this.token = token;
 		this.onEnd = onEnd;
-		this.watch = new OwnKeyWatch(client, key, this::compare);
+		this.watch = new OwnKeyWatch(watcher, scheduler, key, this::compare);
 		this.watch.start();
 		session.use(this::lose);
 	}
@@ -101,10 +97,9 @@ public final class OwnedKey implements KvOwnership {
 	/** Deletes a key that has lost its lease, or it would block the lock forever. */
 	private void deleteOverwritten(long createRevision) {
 		TxnRequest delete = Requests.txnIf(Requests.createdAt(this.key, createRevision), Requests.deleteOp(this.key));
-		Futures.onDone(this.client.txnAsync(delete), (response, failure) -> {
-			if (failure != null && CallFailures.isTransient(Futures.unwrap(failure)) && !this.client.isClosed()) {
-				this.client.timer()
-					.schedule(() -> deleteOverwritten(createRevision), this.client.settings().maxBackoff());
+		Futures.onDone(this.writer.submit(Write.of(delete).idempotent()), (response, failure) -> {
+			if (failure != null && CallFailures.isTransient(Futures.unwrap(failure)) && !this.scheduler.isClosed()) {
+				this.scheduler.timer().schedule(() -> deleteOverwritten(createRevision), this.scheduler.maxBackoff());
 			}
 		});
 	}
@@ -162,7 +157,7 @@ public final class OwnedKey implements KvOwnership {
 
 	/** Takes the ownership away. Completes when the actions of the holder have run. */
 	public CompletableFuture<?> revoke() {
-		return CompletableFuture.runAsync(this::lose, this.client.listeners());
+		return CompletableFuture.runAsync(this::lose, this.scheduler.listeners());
 	}
 
 	/** Called when the lease or the key is lost, or the ownership is revoked. */
@@ -202,8 +197,9 @@ public final class OwnedKey implements KvOwnership {
 		}
 		this.watch.close();
 		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(this.key).setPrevKv(true).build();
-		return this.client
-			.untilFailover(this.client.withTimeout(Futures.detached(() -> this.client.store().deleteRange(delete))))
+		Write write = Write.of(Requests.op(delete)).revocable();
+		return Futures.detached(() -> this.writer.submit(write))
+			.thenApply((response) -> response.getResponses(0).getResponseDeleteRange())
 			.handle((deleted, failure) -> {
 				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
 						&& isOwn(KvEntry.of(deleted.getPrevKvs(0)));
@@ -228,7 +224,7 @@ public final class OwnedKey implements KvOwnership {
 			.addSuccess(Requests.deleteOp(this.key))
 			.build();
 		// Only the owner makes these changes.
-		return Futures.detached(() -> this.client.txnOnceAsync(txn, new WriteEvidence(this.token, true)))
+		return Futures.detached(() -> this.writer.submit(Write.of(txn).atMostOnce(new WriteEvidence(this.token, true))))
 			.whenComplete((response, failure) -> closed(response != null && response.getSucceeded()))
 			.thenApply(TxnResponse::getSucceeded);
 	}

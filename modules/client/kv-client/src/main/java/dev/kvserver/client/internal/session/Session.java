@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.client.internal.context.KeepAliveLease;
+import dev.kvserver.client.internal.write.KeepAliveLease;
 
 import static java.util.Objects.requireNonNull;
 

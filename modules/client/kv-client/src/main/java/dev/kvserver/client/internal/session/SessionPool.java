@@ -7,10 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.write.Leases;
+import dev.kvserver.client.internal.write.StoreWriter;
 
 /**
  * Provides a lease for each ownership. If a request has no response, it may have created
@@ -27,7 +31,13 @@ public final class SessionPool {
 	/** How long a lease is reused, as a multiple of its time to live. */
 	private static final int REUSED_TTLS = 3;
 
-	private final ClientContext client;
+	private final StoreWriter writer;
+
+	private final Leases leases;
+
+	private final Watcher watcher;
+
+	private final ClientScheduler scheduler;
 
 	private final Duration timeToLive;
 
@@ -38,22 +48,29 @@ public final class SessionPool {
 
 	/**
 	 * Creates it without a lease.
-	 * @param client the client
+	 * @param writer writes to the store
+	 * @param leases grants the leases
+	 * @param watcher opens the watches
+	 * @param scheduler the time and the threads of the client
 	 * @param timeToLive the time to live of each lease, above 0
 	 * @param idleMax the maximum number of unused leases that are kept
 	 */
-	public SessionPool(ClientContext client, Duration timeToLive, int idleMax) {
+	public SessionPool(StoreWriter writer, Leases leases, Watcher watcher, ClientScheduler scheduler,
+			Duration timeToLive, int idleMax) {
 		Checks.require(timeToLive.compareTo(Duration.ZERO) > 0, "timeToLive", timeToLive, "above 0");
-		this.client = client;
+		this.writer = writer.background();
+		this.leases = leases.background();
+		this.watcher = watcher.background();
+		this.scheduler = scheduler;
 		this.timeToLive = timeToLive;
 		this.idleMax = idleMax;
 	}
 
 	/**
-	 * Returns a lease without a key. A new one is requested by the given client; that
-	 * fails if it is closed.
+	 * Returns a lease without a key. That fails if a new one is needed, and the client is
+	 * closed.
 	 */
-	public CompletableFuture<Session> take(ClientContext requester) {
+	public CompletableFuture<Session> take() {
 		for (Session known = poll(); known != null; known = poll()) {
 			if (known.isAlive()) {
 				return CompletableFuture.completedFuture(known);
@@ -61,7 +78,7 @@ public final class SessionPool {
 		}
 		Session session = new Session();
 		try {
-			return requester.lockLeaseAsync(this.timeToLive, (lost) -> session.onLost())
+			return this.leases.keepAliveForLock(this.timeToLive, (lost) -> session.onLost())
 				.thenApply(session::begin)
 				.thenApply(this::retireLater);
 		}
@@ -70,9 +87,20 @@ public final class SessionPool {
 		}
 	}
 
+	/**
+	 * Creates the ownership of a key that was written with the lease of a session.
+	 * @param name what is held
+	 * @param token the revision that created the key
+	 * @param onEnd called when the ownership is lost, or is closed and the server has
+	 * responded
+	 */
+	public OwnedKey own(Session session, String name, ByteString key, long token, Runnable onEnd) {
+		return new OwnedKey(this.writer, this.watcher, this.scheduler, this, session, name, key, token, onEnd);
+	}
+
 	private Session retireLater(Session session) {
 		if (this.idleMax > 0) {
-			this.client.timer().schedule(() -> retire(session), this.timeToLive.multipliedBy(REUSED_TTLS));
+			this.scheduler.timer().schedule(() -> retire(session), this.timeToLive.multipliedBy(REUSED_TTLS));
 		}
 		return session;
 	}
@@ -111,7 +139,8 @@ public final class SessionPool {
 	 */
 	public CompletableFuture<?> endIdleAfter(Stream<CompletableFuture<?>> notified) {
 		return CompletableFuture.allOf(notified.toArray(CompletableFuture<?>[]::new))
-			.completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()), TimeUnit.NANOSECONDS)
+			.completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(this.scheduler.requestTimeout()),
+					TimeUnit.NANOSECONDS)
 			.thenRun(this::endIdle);
 	}
 

@@ -1,14 +1,19 @@
 package dev.kvserver.client.internal.update;
 
 import java.time.Duration;
-import java.util.function.ToLongFunction;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.internal.context.ExpiringLeases;
+import dev.kvserver.client.internal.write.Expiry;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A put or a deletion of one key that has not been sent yet.
@@ -22,7 +27,7 @@ public record BufferedWrite(ByteString key, @Nullable ByteString value, @Nullabl
 		boolean keepsLease) {
 
 	public static BufferedWrite put(ByteString key, ByteString value, @Nullable Duration timeToLive) {
-		return new BufferedWrite(key, value, (timeToLive != null) ? ExpiringLeases.check(timeToLive) : null, false);
+		return new BufferedWrite(key, value, (timeToLive != null) ? Expiry.check(timeToLive) : null, false);
 	}
 
 	public static BufferedWrite delete(ByteString key) {
@@ -49,7 +54,13 @@ public record BufferedWrite(ByteString key, @Nullable ByteString value, @Nullabl
 		};
 	}
 
-	public RequestOp toOp(ToLongFunction<Duration> leases) {
+	/** Returns the deadlines of those writes that have a time to live, in their order. */
+	public static List<Instant> deadlines(Collection<BufferedWrite> writes, Instant now) {
+		return writes.stream().flatMap((write) -> Stream.ofNullable(write.timeToLive())).map(now::plus).toList();
+	}
+
+	/** Takes the next lease if this has a time to live. */
+	public RequestOp toOp(LongSupplier leases) {
 		if (this.value == null) {
 			return Requests.deleteOp(this.key);
 		}
@@ -57,7 +68,7 @@ public record BufferedWrite(ByteString key, @Nullable ByteString value, @Nullabl
 			.setKey(this.key)
 			.setValue(this.value)
 			.setIgnoreLease(this.keepsLease)
-			.setLease((this.timeToLive != null) ? leases.applyAsLong(this.timeToLive) : 0);
+			.setLease((this.timeToLive != null) ? leases.getAsLong() : 0);
 		return Requests.op(put.build());
 	}
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.client.internal.context.ExpiringLeases;
+import dev.kvserver.client.internal.write.Expiry;
 
 /**
  * What an update does to its key, and what its caller receives.
@@ -26,7 +26,7 @@ public record Change<R extends @Nullable Object>(Kind kind, ByteString value, @N
 	/** Sets the value, and replaces or removes its time to live. */
 	public static <R extends @Nullable Object> Change<R> put(ByteString value, @Nullable Duration timeToLive,
 			R result) {
-		return new Change<>(Kind.PUT, value, (timeToLive != null) ? ExpiringLeases.check(timeToLive) : null, result);
+		return new Change<>(Kind.PUT, value, (timeToLive != null) ? Expiry.check(timeToLive) : null, result);
 	}
 
 	/** Sets the value. If there was one, the key keeps its lease. */

@@ -5,8 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.data.KvConflictException;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.client.data.KvConflictException;
 
 /**
  * Limits the time for which a write is repeated after conflicts. Its longest attempt does
@@ -59,6 +60,14 @@ public final class Conflicts {
 	/** The number of attempts that have lost. */
 	public int count() {
 		return this.count;
+	}
+
+	/** Like {@link #add}, and throws the failure. */
+	public void addOrThrow(ByteString key) {
+		KvConflictException tooMany = add(key);
+		if (tooMany != null) {
+			throw tooMany;
+		}
 	}
 
 }

@@ -2,18 +2,17 @@ package dev.kvserver.client.internal.update;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.KvException;
-import dev.kvserver.api.internal.BlockingCall;
-import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientContext;
 import org.jspecify.annotations.Nullable;
 
-import static java.util.Objects.requireNonNull;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.write.Leases;
+import dev.kvserver.client.internal.write.StoreWriter;
 
 /**
  * Changes single keys atomically. A conflict costs as much as a write, so the updates of
@@ -28,21 +27,29 @@ import static java.util.Objects.requireNonNull;
  */
 public final class KeyUpdates {
 
-	/** Has a value while the thread is in {@link #run}. */
-	private static final ThreadLocal<Boolean> RUNNING = new ThreadLocal<>();
+	private final StoreReader reader;
 
-	private final ClientContext client;
+	private final StoreWriter writer;
 
-	private final Shared shared;
+	private final Leases leases;
 
-	private KeyUpdates(ClientContext client) {
-		this.client = client;
-		this.shared = client.shared(Shared.class, Shared::new);
-	}
+	private final KeyQueues queues;
 
-	/** Returns the updates of a client. All its views share their queues. */
-	public static KeyUpdates of(ClientContext client) {
-		return new KeyUpdates(client);
+	private final ClientScheduler scheduler;
+
+	private final String namespace;
+
+	private final boolean external;
+
+	public KeyUpdates(StoreReader reader, StoreWriter writer, Leases leases, KeyQueues queues,
+			ClientScheduler scheduler, String namespace, boolean external) {
+		this.reader = reader;
+		this.writer = writer;
+		this.leases = leases;
+		this.queues = queues;
+		this.scheduler = scheduler;
+		this.namespace = namespace;
+		this.external = external;
 	}
 
 	/**
@@ -51,49 +58,15 @@ public final class KeyUpdates {
 	 */
 	public <R extends @Nullable Object> R run(ByteString key, Duration timeout,
 			Function<@Nullable KvEntry, Change<R>> function) {
-		AtomicReference<Turns.Turn> turn = new AtomicReference<>();
-		Update<R> update = new Update<>(
-				(entry) -> requireNonNull(turn.get()).call(() -> BlockingCall.outside(() -> function.apply(entry))),
-				timeout, System::nanoTime);
-		boolean nested = RUNNING.get() != null;
-		Turns turns = this.shared.single.enter(key, () -> new Turns(() -> new KeyWriter(this.client, key, false)));
-		try {
-			RUNNING.set(true);
-			long patienceNanos = Math.min(update.timeoutNanos,
-					TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()));
-			while (!update.hasOutcome()) {
-				long arrivalNanos = System.nanoTime();
-				// The holder might be waiting for the outer update of this thread.
-				Turns.Turn taken = nested ? turns.takeAtOnce() : turns.take(patienceNanos);
-				turn.set(taken);
+		Update<R> update = new Update<>(function, timeout, System::nanoTime, () -> newWriter(key));
+		while (!update.hasOutcome()) {
+			long arrivalNanos = System.nanoTime();
+			this.queues.run(key, update.timeoutNanos, (turn) -> {
 				update.conflicts.skip(System.nanoTime() - arrivalNanos);
-				write(taken, update);
-			}
-			return update.outcome();
+				update.writeAlone(turn);
+			});
 		}
-		catch (InterruptedException ex) {
-			throw KvException.interrupted(ex);
-		}
-		finally {
-			if (!nested) {
-				RUNNING.remove();
-			}
-			this.shared.single.leave(key);
-		}
-	}
-
-	private void write(Turns.Turn turn, Update<?> update) {
-		KvException failure = null;
-		try {
-			Step.run(() -> turn.writer().write(this.client, update, turn));
-		}
-		catch (KvException ex) {
-			failure = ex;
-			throw ex;
-		}
-		finally {
-			turn.end(failure);
-		}
+		return update.outcome();
 	}
 
 	/**
@@ -103,18 +76,14 @@ public final class KeyUpdates {
 	 */
 	public <R extends @Nullable Object> CompletableFuture<R> submit(ByteString key, Duration timeout,
 			Function<@Nullable KvEntry, Change<R>> function) {
-		Update<R> update = new Update<>(function, timeout, this.client.timer()::nanoTime);
-		this.shared.combined.submit(this.client, key, update, () -> new KeyWriter(this.client, key, true));
-		return update.future;
+		Update<R> update = new Update<>(function, timeout, this.scheduler.timer()::nanoTime, () -> newWriter(key));
+		return this.queues.combine(key, update);
 	}
 
-	/** Combined updates have their own queues, so they never wait for a slow function. */
-	private static final class Shared {
-
-		private final KeyStates<Turns> single = new KeyStates<>((turns) -> turns.writer().suspend());
-
-		private final Batches<Update<?>> combined = new Batches<>();
-
+	private KeyWriter newWriter(ByteString key) {
+		Reservation reservation = new Reservation(this.leases, this.scheduler.timer(),
+				Keys.of(this.namespace).concat(key), this.external);
+		return new KeyWriter(this.reader, this.writer, this.scheduler, key, reservation);
 	}
 
 }

@@ -6,20 +6,24 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.write.Expiry;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares and sets one key, and remembers its value for the next write. Not thread-safe:
@@ -30,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * is correct whether or not its predecessor succeeds. The last one keeps the writer until
  * its response, which stands for the whole pipeline.
  */
-final class KeyWriter implements Batches.Writer<Update<?>> {
+final class KeyWriter implements KeyQueues.Memory {
 
 	/**
 	 * A restored store uses revisions again. So a value is only remembered without
@@ -47,9 +51,13 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 	/** How many reads in a row must find no change before memory is trusted again. */
 	private static final int DOUBTS_MAX = 8;
 
-	private final ByteString key;
+	private final StoreReader reader;
 
-	private final boolean combined;
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
+
+	private final ByteString key;
 
 	private final Reservation reservation;
 
@@ -71,34 +79,49 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 	/** The first write of the current pipeline, which only grows until its response. */
 	private @Nullable CompletableFuture<?> firstPipelined;
 
-	KeyWriter(ClientContext client, ByteString key, boolean combined) {
+	/** Whether the queue was empty since the last write. */
+	private boolean paused;
+
+	KeyWriter(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ByteString key,
+			Reservation reservation) {
+		this.reader = reader;
+		this.writer = writer;
+		this.scheduler = scheduler;
 		this.key = key;
-		this.combined = combined;
-		this.reservation = new Reservation(client, key, combined);
+		this.reservation = reservation;
 	}
 
-	@Override
-	public Step write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals) {
-		return new Write(client, batch, arrivals, null).begin();
+	/** Applies an update and those that wait behind it. No step blocks. */
+	Step writeCombined(Update<?> first, KeyQueues.Turn turn) {
+		return new Attempts(first, turn, true).begin();
 	}
 
 	/**
-	 * Applies an update in a write of its own. At the end, it has its outcome, unless it
-	 * has lost after a hand-over.
-	 * @param handOver passes the writer to a waiting update
+	 * Applies one update. Its steps block, so they stay in the context of the caller. At
+	 * the end, it has its outcome, unless it has lost in a pipeline.
 	 */
-	Step write(ClientContext client, Update<?> update, Turns.Turn handOver) {
-		return new Write(client, new ArrayList<>(List.of(update)), List::of, handOver).begin();
+	Step writeAlone(Update<?> update, KeyQueues.Turn turn) {
+		if (this.paused) {
+			// A blocking function should not get a value from long ago.
+			this.known = null;
+		}
+		return new Attempts(update, turn, false).begin();
 	}
 
 	@Override
 	public Runnable suspend() {
-		// A blocking function should not get a value from long ago.
-		if (!this.combined || this.doubts > 0
-				|| (this.known != null && this.known.value().size() > COMPARED_BYTES_MAX)) {
+		this.paused = true;
+		if (this.doubts > 0 || (this.known != null
+				&& (this.known.modRevision() == UNCONFIRMED || this.known.value().size() > COMPARED_BYTES_MAX))) {
 			this.known = null;
 		}
 		return this.reservation.end();
+	}
+
+	private static List<Update<?>> waitingBehind(KeyQueues.Turn turn) {
+		List<Update<?>> waiting = new ArrayList<>();
+		turn.takeWaiting(Update.class).forEach(waiting::add);
+		return waiting;
 	}
 
 	private KvEntry absent() {
@@ -106,17 +129,17 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 	}
 
 	/** The attempts for one batch. */
-	private final class Write {
+	private final class Attempts {
 
 		private final ByteString key = KeyWriter.this.key;
 
-		private final ClientContext client;
+		private final Clock clock = KeyWriter.this.scheduler.timer();
 
-		private final List<Update<?>> batch;
+		private final List<Update<?>> batch = new ArrayList<>();
 
-		private final Supplier<List<Update<?>>> arrivals;
+		private final KeyQueues.Turn turn;
 
-		private final Turns.@Nullable Turn handOver;
+		private final boolean combined;
 
 		/** Whether the known value was requested after all updates had begun. */
 		private boolean current;
@@ -124,18 +147,17 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 		/** The lease that the key has after the last attempt. */
 		private long lease;
 
-		Write(ClientContext client, List<Update<?>> batch, Supplier<List<Update<?>>> arrivals,
-				Turns.@Nullable Turn handOver) {
-			this.client = client;
-			this.batch = batch;
-			this.arrivals = arrivals;
-			this.handOver = handOver;
+		Attempts(Update<?> first, KeyQueues.Turn turn, boolean combined) {
+			this.batch.add(first);
+			this.turn = turn;
+			this.combined = combined;
 		}
 
 		Step begin() {
-			if (KeyWriter.this.combined) {
-				this.client.checkOpen();
+			if (this.combined) {
+				KeyWriter.this.scheduler.checkOpen();
 			}
+			KeyWriter.this.paused = false;
 			// If a step fails, the next write reads the key.
 			KvEntry remembered = KeyWriter.this.known;
 			KeyWriter.this.known = null;
@@ -143,15 +165,16 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 				return attempt(remembered);
 			}
 			KeyWriter.this.firstPipelined = null;
-			return KeyWriter.this.reservation.beforeAttempt(this.batch.get(0).timeoutNanos / 2, (waited) -> {
-				if (this.batch.addAll(this.arrivals.get())) {
-					this.current = false;
-				}
-				if (remembered != null && !waited) {
-					return attempt(remembered);
-				}
-				return read(KeyWriter.this.combined && !waited, this::attempt);
-			});
+			return KeyWriter.this.reservation.beforeAttempt(this.combined, this.batch.get(0).timeoutNanos / 2,
+					(waited) -> {
+						if (this.combined && this.batch.addAll(waitingBehind(this.turn))) {
+							this.current = false;
+						}
+						if (remembered != null && !waited) {
+							return attempt(remembered);
+						}
+						return read(this.combined && !waited, this::attempt);
+					});
 		}
 
 		/**
@@ -162,8 +185,8 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 		private Step read(boolean local, Function<KvEntry, Step> next) {
 			RangeRequest request = RangeRequest.newBuilder().setKey(this.key).setSerializable(local).build();
 			return Step.after(
-					KeyWriter.this.combined ? this.client.withTimeout(this.client.store().range(request))
-							: CompletableFuture.completedFuture(this.client.range(request)),
+					this.combined ? KeyWriter.this.reader.background().rangeAsync(request)
+							: CompletableFuture.completedFuture(KeyWriter.this.reader.range(request)),
 					(response) -> next.apply(onRead(response, !local)));
 		}
 
@@ -179,7 +202,7 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 		}
 
 		private Step attempt(KvEntry stored) {
-			this.batch.removeIf((update) -> update.future.isDone());
+			this.batch.removeIf(Update::isWithdrawn);
 			long begun = System.nanoTime();
 			BufferedWrite write = apply(stored);
 			if (write == null) {
@@ -188,8 +211,8 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 						: read(false, (found) -> found.equals(stored) ? end(found) : attempt(found));
 			}
 			long sent = System.nanoTime();
-			if (this.handOver != null && this.handOver.isAwaited() && canPipeline(write, sent - begun)) {
-				return pipeline(stored, write, this.handOver);
+			if (!this.combined && canPipeline(write, sent - begun) && this.turn.isAwaited()) {
+				return pipeline(stored, write);
 			}
 			return Step.after(send(stored, write), (response) -> {
 				KeyWriter.this.reservation.afterAttempt(response.getSucceeded(), sent - begun,
@@ -211,15 +234,15 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 		}
 
 		/** Another thread has the writer when this returns. */
-		private Step pipeline(KvEntry stored, BufferedWrite write, Turns.Turn turn) {
+		private Step pipeline(KvEntry stored, BufferedWrite write) {
 			TxnRequest request = request(stored, write, 0).toBuilder().clearFailure().build();
 			TxnResponse response = BlockingCall.run(() -> {
-				CompletableFuture<TxnResponse> sent = this.client.txnOnceAsync(request, evidence());
+				CompletableFuture<TxnResponse> sent = KeyWriter.this.writer.submit(atMostOnce(Write.of(request)));
 				KeyWriter.this.known = written(stored, write, UNCONFIRMED);
 				if (KeyWriter.this.firstPipelined == null) {
 					KeyWriter.this.firstPipelined = sent;
 				}
-				turn.end(null);
+				this.turn.end(null);
 				return sent;
 			});
 			if (!response.getSucceeded()) {
@@ -230,10 +253,10 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 
 		/** Calls the functions, and returns the write with all their changes, if any. */
 		private @Nullable BufferedWrite apply(KvEntry stored) {
-			KvEntry entry = (stored.version() == 0 || this.client.expiring().isExpired(stored)) ? null : stored;
+			KvEntry entry = (stored.version() == 0 || Expiry.isExpired(this.clock, stored)) ? null : stored;
 			BufferedWrite write = null;
 			for (Update<?> update : this.batch) {
-				Change<?> change = update.apply(entry);
+				Change<?> change = call(update, entry);
 				write = BufferedWrite.of(this.key, change, entry != null, write);
 				if (write != null) {
 					entry = (write.value() != null) ? written(stored, write, stored.modRevision()) : null;
@@ -242,24 +265,23 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 			return write;
 		}
 
-		/** A single update blocks, so its request stays in the context of its caller. */
-		private CompletableFuture<TxnResponse> send(KvEntry stored, BufferedWrite write) {
-			Duration timeToLive = write.timeToLive();
-			if (KeyWriter.this.combined) {
-				LongFunction<CompletableFuture<TxnResponse>> txn = (granted) -> this.client
-					.txnOnceAsync(request(stored, write, granted), evidence());
-				return (timeToLive != null) ? this.client.withLease(this.client.timer().now().plus(timeToLive), txn)
-						: txn.apply(0);
-			}
-			return CompletableFuture.completedFuture(this.client.expiring()
-				.write((leases) -> this.client.txnOnce(
-						request(stored, write, (timeToLive != null) ? leases.applyAsLong(timeToLive) : 0),
-						evidence())));
+		private Change<?> call(Update<?> update, @Nullable KvEntry entry) {
+			return this.combined ? update.apply(entry) : this.turn.call(() -> update.apply(entry));
+		}
+
+		private CompletableFuture<TxnResponse> send(KvEntry stored, BufferedWrite change) {
+			Duration timeToLive = change.timeToLive();
+			Write.Transaction txn = (timeToLive != null)
+					? Write.expiring(this.clock.now().plus(timeToLive), (granted) -> request(stored, change, granted))
+					: Write.of(request(stored, change, 0));
+			Write write = atMostOnce(txn);
+			return this.combined ? KeyWriter.this.writer.background().submit(write)
+					: CompletableFuture.completedFuture(KeyWriter.this.writer.execute(write));
 		}
 
 		/** Other instances may compute the same value. */
-		private WriteEvidence evidence() {
-			return new WriteEvidence(KeyWriter.this.seenRevision, false);
+		private Write atMostOnce(Write.Transaction txn) {
+			return txn.atMostOnce(new WriteEvidence(KeyWriter.this.seenRevision, false));
 		}
 
 		private TxnRequest request(KvEntry stored, BufferedWrite write, long granted) {
@@ -272,10 +294,10 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 			else {
 				txn.addCompare(Requests.modifiedAt(this.key, stored.modRevision()));
 			}
-			if (KeyWriter.this.combined && stored.version() > 0 && stored.value().size() <= COMPARED_BYTES_MAX) {
+			if (this.combined && stored.version() > 0 && stored.value().size() <= COMPARED_BYTES_MAX) {
 				txn.addCompare(Requests.hasValue(this.key, stored.value()));
 			}
-			return txn.addSuccess(write.toOp((timeToLive) -> granted)).addFailure(Requests.getOp(this.key)).build();
+			return txn.addSuccess(write.toOp(() -> granted)).addFailure(Requests.getOp(this.key)).build();
 		}
 
 		private KvEntry written(KvEntry before, BufferedWrite write, long revision) {
@@ -296,7 +318,7 @@ final class KeyWriter implements Batches.Writer<Update<?>> {
 			if (!failed.isEmpty()) {
 				this.batch.removeAll(Set.copyOf(failed));
 				// Their dependent stages must not delay the next attempt.
-				Step.EXECUTOR.execute(() -> failed.forEach((update) -> update.end(null)));
+				Step.EXECUTOR.execute(() -> failed.forEach((update) -> update.complete(null)));
 			}
 			return begin();
 		}

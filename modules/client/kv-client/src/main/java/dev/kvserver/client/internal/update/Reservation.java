@@ -10,14 +10,10 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 
+import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.internal.call.Failovers;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.client.internal.write.Leases;
 
 /**
  * Lets instances take turns at a contended key. One that writes without a break always
@@ -66,15 +62,22 @@ final class Reservation {
 
 	private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
-	private final ClientContext client;
+	private final Leases leases;
 
+	private final Clock clock;
+
+	/** With the namespace. */
 	private final ByteString key;
-
-	private final Policy policy;
 
 	private final Marker turn = new Marker(0);
 
 	private final Marker nextTurn = new Marker(1);
+
+	/** External servers may reorder concurrent requests, which defeats a pipeline. */
+	private final boolean external;
+
+	/** That of the current write. */
+	private Policy policy = Policy.TOGETHER;
 
 	/** In a row. */
 	private int conflicts;
@@ -96,21 +99,22 @@ final class Reservation {
 	/** How long the functions of the last attempt took. */
 	private long functionNanos;
 
-	Reservation(ClientContext client, ByteString key, boolean combined) {
-		// External servers may reorder concurrent requests, which would defeat a
-		// pipeline.
-		this.policy = (combined || client.settings().external() == null) ? Policy.TOGETHER : Policy.SERIAL;
-		this.client = client;
+	Reservation(Leases leases, Clock clock, ByteString key, boolean external) {
+		this.external = external;
+		this.leases = leases.background();
+		this.clock = clock;
 		this.key = key;
 	}
 
 	/**
 	 * Waits for a turn, if one is needed.
+	 * @param combined whether the write serves all updates that wait
 	 * @param waitNanos limits the wait
 	 * @param attempt what follows; gets whether it had to wait
 	 * @return the first step
 	 */
-	Step beforeAttempt(long waitNanos, Function<Boolean, Step> attempt) {
+	Step beforeAttempt(boolean combined, long waitNanos, Function<Boolean, Step> attempt) {
+		this.policy = (combined || !this.external) ? Policy.TOGETHER : Policy.SERIAL;
 		if (this.turn.isOlderThan((this.conflicts > 0) ? this.turn.leaseNanos : TURN_NANOS)
 				|| (this.turn.held && this.writesLeft <= 0)) {
 			end().run();
@@ -178,9 +182,8 @@ final class Reservation {
 		};
 	}
 
-	private <T> CompletableFuture<T> send(Function<KvStore, CompletableFuture<T>> request) {
-		return this.client.withTimeout(Futures
-			.detached(() -> CompletableFuture.completedFuture(this.client.background().store()).thenCompose(request)));
+	private <T> CompletableFuture<T> send(Function<Leases, CompletableFuture<T>> request) {
+		return Futures.detached(() -> CompletableFuture.completedFuture(this.leases).thenCompose(request));
 	}
 
 	/** One wait for a turn. */
@@ -304,9 +307,8 @@ final class Reservation {
 
 		private long id() {
 			if (this.id == 0) {
-				ByteString name = Keys.of(Reservation.this.client.settings().namespace()).concat(Reservation.this.key);
 				// The two highest bits of this half are always 10.
-				long hash = UUID.nameUUIDFromBytes(name.toByteArray()).getLeastSignificantBits();
+				long hash = UUID.nameUUIDFromBytes(Reservation.this.key.toByteArray()).getLeastSignificantBits();
 				this.id = (hash >>> 1) ^ this.number;
 			}
 			return this.id;
@@ -317,7 +319,7 @@ final class Reservation {
 		}
 
 		private boolean isExpired() {
-			return Reservation.this.client.timer().nanoTime() - this.expiryNanos > 0;
+			return Reservation.this.clock.nanoTime() - this.expiryNanos > 0;
 		}
 
 		private State onLease(long seconds, State state) {
@@ -326,7 +328,7 @@ final class Reservation {
 		}
 
 		CompletableFuture<State> lookUp() {
-			return send((store) -> store.leaseTimeToLive(id())).thenApply(
+			return send((leases) -> leases.timeToLive(id())).thenApply(
 					(lease) -> (lease.getGrantedTTL() > 0) ? onLease(lease.getGrantedTTL(), State.TAKEN) : State.FREE)
 				.exceptionally((failure) -> State.UNKNOWN);
 		}
@@ -334,19 +336,14 @@ final class Reservation {
 		Step grant(Function<State, Step> next) {
 			long needed = Math.min(ATTEMPTS_PER_LEASE * Reservation.this.functionNanos, LEASE_NANOS_MAX);
 			Duration timeToLive = Duration.ofNanos(Math.max(LEASE_NANOS_MIN, needed));
-			LeaseGrantRequest request = Requests.leaseGrant(timeToLive).toBuilder().setID(id()).build();
-			CompletableFuture<State> found = send((store) -> store.leaseGrant(request))
+			CompletableFuture<State> found = send((leases) -> leases.claim(id(), timeToLive))
 				.thenApply((lease) -> onLease(lease.getTTL(), State.FREE))
-				.exceptionally((failure) -> {
-					if (Failovers.isLoss(failure)) {
-						revoke(request.getID());
-					}
-					return Futures.failedWith(failure, EtcdError.LEASE_EXISTS) ? State.TAKEN : State.UNKNOWN;
-				});
+				.exceptionally(
+						(failure) -> Futures.failedWith(failure, EtcdError.LEASE_EXISTS) ? State.TAKEN : State.UNKNOWN);
 			return Step.after(found, (state) -> {
 				this.held = state == State.FREE;
 				this.grantedNanos = System.nanoTime();
-				this.expiryNanos = Reservation.this.client.timer().nanoTime() + this.leaseNanos + FAILOVER_NANOS;
+				this.expiryNanos = Reservation.this.clock.nanoTime() + this.leaseNanos + FAILOVER_NANOS;
 				return next.apply(state);
 			});
 		}
@@ -357,7 +354,7 @@ final class Reservation {
 		 */
 		@SuppressWarnings("FutureReturnValueIgnored") // the lease also expires by itself
 		private void revoke(long lease) {
-			Reservation.this.client.repeat(() -> send((store) -> store.leaseRevoke(Requests.leaseRevoke(lease))));
+			Futures.detached(() -> Reservation.this.leases.revoke(lease));
 		}
 
 		Runnable release() {

@@ -1,16 +1,24 @@
 package dev.kvserver.client.internal.update;
 
+import java.time.Instant;
+import java.util.List;
+
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.WriteEvidence;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.write.Expiry;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import io.grpc.Status;
 
 /**
  * Puts and deletions that survive a lost response. Simply sending one again could undo
@@ -19,25 +27,35 @@ import io.grpc.Status;
  */
 public final class UnconditionalWrites {
 
-	private UnconditionalWrites() {
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
+
+	public UnconditionalWrites(StoreReader reader, StoreWriter writer, ClientScheduler scheduler) {
+		this.reader = reader;
+		this.writer = writer;
+		this.scheduler = scheduler;
 	}
 
 	/** Sets a key, and returns the revision. */
-	public static long put(ClientContext client, BufferedWrite put) {
-		WriteEvidence evidence = evidenceOfPut(client, put.key());
-		return client.expiring()
-			.write((leases) -> client.txnOnce(TxnRequest.newBuilder().addSuccess(put.toOp(leases)).build(), evidence))
-			.getHeader()
-			.getRevision();
+	public long put(BufferedWrite put) {
+		WriteEvidence evidence = evidenceOfPut(put.key());
+		List<Instant> deadlines = BufferedWrite.deadlines(List.of(put), this.scheduler.timer().now());
+		Write write = Write
+			.expiring(deadlines, (leases) -> TxnRequest.newBuilder().addSuccess(put.toOp(leases)).build())
+			.atMostOnce(evidence);
+		return this.writer.execute(write).getHeader().getRevision();
 	}
 
 	/**
 	 * If the key has the value at any time during the call, it does not matter who has
 	 * written it. The read tells where that time begins in the history.
 	 */
-	private static WriteEvidence evidenceOfPut(ClientContext client, ByteString key) {
+	private WriteEvidence evidenceOfPut(ByteString key) {
 		try {
-			RangeResponse count = client.range(RangeRequest.newBuilder().setKey(key).setCountOnly(true).build());
+			RangeResponse count = this.reader.range(RangeRequest.newBuilder().setKey(key).setCountOnly(true).build());
 			return new WriteEvidence(count.getHeader().getRevision(), true);
 		}
 		catch (KvException ex) {
@@ -50,18 +68,19 @@ public final class UnconditionalWrites {
 	}
 
 	/** Deletes a key, and tells whether this call has removed an unexpired value. */
-	public static boolean delete(ClientContext client, ByteString key) {
-		RangeResponse found = client.range(Requests.range(key));
+	public boolean delete(ByteString key) {
+		RangeResponse found = this.reader.range(Requests.range(key));
 		if (found.getKvsCount() == 0) {
 			return false;
 		}
 		KvEntry entry = KvEntry.of(found.getKvs(0));
-		boolean live = !client.expiring().isExpired(entry);
+		boolean live = !Expiry.isExpired(this.scheduler.timer(), entry);
 		// If this does not hold, there was no value at some time during the call.
 		Compare same = live ? Requests.createdAt(key, entry.createRevision())
 				: Requests.modifiedAt(key, entry.modRevision());
 		WriteEvidence evidence = new WriteEvidence(found.getHeader().getRevision(), !live);
-		return client.txnOnce(Requests.txnIf(same, Requests.deleteOp(key)), evidence).getSucceeded() && live;
+		return this.writer.execute(Write.of(Requests.txnIf(same, Requests.deleteOp(key))).atMostOnce(evidence))
+			.getSucceeded() && live;
 	}
 
 }

@@ -2,29 +2,29 @@ package dev.kvserver.client.internal.update;
 
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.Futures;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One call of {@link KeyUpdates}, with the outcome of the last call of its function.
  *
  * @param <R> the type of the result
  */
-final class Update<R extends @Nullable Object> extends Batches.Member {
-
-	final CompletableFuture<R> future = new CompletableFuture<>();
+final class Update<R extends @Nullable Object> extends CombinableWrite<R> {
 
 	final long timeoutNanos;
 
 	final Conflicts conflicts;
+
+	private final Supplier<KeyWriter> writers;
 
 	private final Function<@Nullable KvEntry, Change<R>> function;
 
@@ -32,7 +32,9 @@ final class Update<R extends @Nullable Object> extends Batches.Member {
 
 	private @Nullable Throwable failure;
 
-	Update(Function<@Nullable KvEntry, Change<R>> function, Duration timeout, LongSupplier clock) {
+	Update(Function<@Nullable KvEntry, Change<R>> function, Duration timeout, LongSupplier clock,
+			Supplier<KeyWriter> writers) {
+		this.writers = writers;
 		this.function = function;
 		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
 		this.conflicts = new Conflicts(timeout, clock);
@@ -73,7 +75,7 @@ final class Update<R extends @Nullable Object> extends Batches.Member {
 
 	/** Returns the result, or throws what the function has thrown. */
 	@SuppressWarnings("unchecked") // a function in Kotlin can throw checked exceptions
-	<E extends Throwable> R outcome() throws E {
+	private <E extends Throwable> R resultOrThrow() throws E {
 		if (this.failure != null) {
 			throw (E) this.failure;
 		}
@@ -81,14 +83,18 @@ final class Update<R extends @Nullable Object> extends Batches.Member {
 	}
 
 	@Override
-	protected void complete(@Nullable Throwable requestFailure) {
-		Throwable cause = (requestFailure != null) ? Futures.unwrap(requestFailure) : this.failure;
-		if (cause != null) {
-			this.future.completeExceptionally(cause);
-		}
-		else {
-			this.future.complete(outcome());
-		}
+	protected R outcome() {
+		return this.<RuntimeException>resultOrThrow();
+	}
+
+	@Override
+	protected Step write(KeyQueues.Turn turn) {
+		return turn.memory(KeyWriter.class, this.writers).writeCombined(this, turn);
+	}
+
+	/** Applies this update in a write of its own, on the calling thread. */
+	void writeAlone(KeyQueues.Turn turn) {
+		Step.run(() -> turn.memory(KeyWriter.class, this.writers).writeAlone(this, turn));
 	}
 
 }

@@ -1,10 +1,10 @@
 /**
- * Internal: atomic updates of one key, for values, counters and rate limits.
+ * Internal: writes that depend on what a key has, and can therefore conflict.
  * <p>
- * Start reading at {@code KeyUpdates}. {@code Turns} orders the threads of a client, and
- * {@code Batches} combines the updates that need no thread. {@code KeyWriter} compares,
- * sets and remembers the value, and {@code Reservation} gives turns to instances. Both
- * are written as a sequence of {@code Step}, which runs with or without blocking.
+ * Within a client, they wait in {@code KeyQueues}. Between instances, a
+ * {@code Reservation} gives turns. {@code Conflicts} limits the attempts.
+ * {@code KeyUpdates} builds the update of one key on these, as a sequence of
+ * {@code Step}, which runs with or without blocking.
  */
 @NullMarked
 package dev.kvserver.client.internal.update;

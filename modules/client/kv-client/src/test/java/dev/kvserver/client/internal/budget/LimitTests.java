@@ -21,6 +21,8 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
@@ -32,6 +34,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.StoreOptions;
 
 import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -49,7 +52,7 @@ class LimitTests {
 
 	private final KvClient client = builder().build();
 
-	private final Budgets budgets = Budgets.of(KvClient.contextOf(this.client));
+	private final Budgets budgets = ClientParts.of(this.client).budgets();
 
 	private KvClientBuilder builder() {
 		return KvClient.builder(this.server.store()).requestTimeout(Duration.ofMinutes(1));
@@ -120,7 +123,7 @@ class LimitTests {
 	void writeGoesAheadIfTheEvictionCannotKeepUp() {
 		this.client.put("sessions/large", "x".repeat(MEGABYTE));
 		try (KvClient impatient = builder().requestTimeout(Duration.ofSeconds(1)).build()) {
-			Budgets own = Budgets.of(KvClient.contextOf(impatient));
+			Budgets own = ClientParts.of(impatient).budgets();
 			own.setLimit(BudgetKind.SESSIONS, MEGABYTE);
 			Budget sessions = own.get(BudgetKind.SESSIONS, "sessions/");
 			// As if other instances took all the room that it makes.
@@ -153,10 +156,15 @@ class LimitTests {
 			long taken = DeadlineLeases.id(end.plusSeconds(id / DeadlineLeases.NUMBERS), id % DeadlineLeases.NUMBERS);
 			this.client.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(taken).setTTL(600).build()).join();
 		}
-		long lease = KvClient.contextOf(this.client)
-			.expiring()
-			.writeAsync(end, 0, (shared) -> CompletableFuture.completedFuture(shared.id()))
-			.join();
+		ClientParts.of(this.client)
+			.writer()
+			.execute(Write
+				.expiring(end,
+						(id) -> TxnRequest.newBuilder()
+							.addSuccess(Requests.putOp(Keys.of("a"), ByteString.EMPTY, id))
+							.build())
+				.idempotent());
+		long lease = requireNonNull(this.client.get("a")).lease();
 		assertThat(DeadlineLeases.deadline(lease)).isBetween(end.plusSeconds(8), end.plusSeconds(16));
 	}
 

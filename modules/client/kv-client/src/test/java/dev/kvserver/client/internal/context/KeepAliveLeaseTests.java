@@ -8,17 +8,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,9 +48,8 @@ class KeepAliveLeaseTests {
 
 	private final List<KvLease> lost = new ArrayList<>();
 
-	private final KvClient client = KvClient.builder(this.line)
+	private final KvClient client = ClientInternals.withTimer(KvClient.builder(this.line), this.timer)
 		.requestTimeout(TIMEOUT)
-		.timer(this.timer)
 		.executor(Runnable::run)
 		.build();
 

@@ -12,16 +12,18 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.EventLog;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -96,13 +98,15 @@ class ListenerExecutorTests {
 		VirtualTimer timer = new VirtualTimer();
 		List<KvLease> lost = new ArrayList<>();
 		List<Runnable> submitted = new ArrayList<>();
-		KvClient client = KvClient.builder(this.server.server().store()).timer(timer).executor((task) -> {
-			submitted.add(task);
-			if (submitted.size() < 4) {
-				throw new RejectedExecutionException("on purpose");
-			}
-			task.run();
-		}).build();
+		KvClient client = ClientInternals.withTimer(KvClient.builder(this.server.server().store()), timer)
+			.executor((task) -> {
+				submitted.add(task);
+				if (submitted.size() < 4) {
+					throw new RejectedExecutionException("on purpose");
+				}
+				task.run();
+			})
+			.build();
 		KvLease lease = client.lease(Duration.ofSeconds(9), lost::add);
 		this.server.server().store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease.id()).build()).join();
 		timer.advance(Duration.ofSeconds(3));
@@ -117,8 +121,7 @@ class ListenerExecutorTests {
 	@Test
 	void noTaskIsSubmittedAfterTheClientWasClosed() {
 		VirtualTimer timer = new VirtualTimer();
-		KvClient client = KvClient.builder(this.server.server().store())
-			.timer(timer)
+		KvClient client = ClientInternals.withTimer(KvClient.builder(this.server.server().store()), timer)
 			.executor(this::runUnlessFull)
 			.build();
 		this.full = true;

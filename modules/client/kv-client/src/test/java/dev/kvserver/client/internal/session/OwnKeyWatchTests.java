@@ -11,6 +11,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.EventLog;
 import dev.kvserver.client.ForwardingStore;
@@ -21,6 +27,7 @@ import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.concurrency.KvElection;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.naming.KvRegistration;
 import dev.kvserver.client.naming.KvServiceInstance;
@@ -29,11 +36,6 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.options.RestoreOptions;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -109,7 +111,7 @@ class OwnKeyWatchTests {
 	@Test
 	void keyThatIsDeletedBeforeTheWatchStartsIsNoticed() throws Exception {
 		VirtualTimer timer = new VirtualTimer();
-		try (KvClient client = this.server.client((builder) -> builder.timer(timer))) {
+		try (KvClient client = this.server.client((builder) -> ClientInternals.withTimer(builder, timer))) {
 			KvOwnership hold = locks(client).acquire("a");
 			change(only("a/"), Change.DELETE);
 			timer.advance(OwnKeyWatch.DELAY);
@@ -122,8 +124,9 @@ class OwnKeyWatchTests {
 	@EnumSource
 	void unlockThrowsWithoutAWatch(Change change) {
 		UnreliableStore line = new UnreliableStore(this.server.server().store());
-		try (KvClient embedded = KvClient.builder(line).timer(new VirtualTimer()).build();
-				KvClient remote = this.server.client((builder) -> builder.timer(new VirtualTimer()))) {
+		try (KvClient embedded = ClientInternals.withTimer(KvClient.builder(line), new VirtualTimer()).build();
+				KvClient remote = this.server
+					.client((builder) -> ClientInternals.withTimer(builder, new VirtualTimer()))) {
 			for (KvClient client : List.of(embedded, remote)) {
 				Lock lock = locks(client).lock("a");
 				lock.lock();
@@ -194,7 +197,7 @@ class OwnKeyWatchTests {
 			}
 
 		};
-		try (KvClient client = KvClient.builder(renewingAtOnce).timer(timer).build()) {
+		try (KvClient client = ClientInternals.withTimer(KvClient.builder(renewingAtOnce), timer).build()) {
 			OwnedKey hold = (OwnedKey) locks(client).acquire("a");
 			PutRequest again = PutRequest.newBuilder().setKey(hold.key()).setLease(only("a/").lease()).build();
 			hold.release().join();

@@ -22,6 +22,13 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
@@ -34,6 +41,8 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvStm;
 import dev.kvserver.client.value.KvValues;
@@ -45,12 +54,6 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.testing.Waiting;
-import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.client.TwoInstances.LONG;
 import static dev.kvserver.client.TwoInstances.get;
@@ -70,13 +73,14 @@ class KeyUpdatesTests {
 	private final RecordingStore store = new RecordingStore(this.instances.store);
 
 	/** Its clock stands still. */
-	private final KvClient client = this.instances.client(this.store, (builder) -> builder.timer(new VirtualTimer()));
+	private final KvClient client = this.instances.client(this.store,
+			(builder) -> ClientInternals.withTimer(builder, new VirtualTimer()));
 
 	private final KvClient other = this.instances.far;
 
 	private final KvValues<String> values = KvValues.of(this.client, "", KvCodec.text());
 
-	private final KeyUpdates updates = KeyUpdates.of(KvClient.contextOf(this.client));
+	private final KeyUpdates updates = ClientParts.of(this.client).updates();
 
 	@AfterEach
 	void stop() {
@@ -93,7 +97,7 @@ class KeyUpdatesTests {
 				return function.apply(value);
 			}));
 		});
-		await().until(() -> thread.join().getState() == Thread.State.TIMED_WAITING);
+		await().until(() -> thread.join().getState() == Thread.State.WAITING);
 		return result;
 	}
 
@@ -120,7 +124,7 @@ class KeyUpdatesTests {
 	 */
 	private String pipeline(String appended, boolean losing) throws Exception {
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
-		KeyUpdates queued = KeyUpdates.of(KvClient.contextOf(patient));
+		KeyUpdates queued = ClientParts.of(patient).updates();
 		CompletableFuture<String> result = new CompletableFuture<>();
 		Thread second = new Thread(() -> result.complete(queued.run(KEY, Duration.ofDays(1), (entry) -> {
 			String value = requireNonNull(entry).text() + appended;
@@ -130,7 +134,7 @@ class KeyUpdatesTests {
 		this.store.nextTxns.add((send) -> {
 			this.other.put("a", "0");
 			second.start();
-			await().until(() -> second.getState() == Thread.State.TIMED_WAITING);
+			await().until(() -> second.getState() == Thread.State.WAITING);
 			return send.get();
 		});
 		this.store.nextTxns.add((send) -> {
@@ -244,7 +248,7 @@ class KeyUpdatesTests {
 			Thread thread = new Thread(task);
 			thread.setDaemon(true);
 			thread.start();
-			await().until(() -> task.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+			await().until(() -> task.isDone() || thread.getState() == Thread.State.WAITING);
 			results.add(task);
 		}
 		return results;
@@ -275,7 +279,7 @@ class KeyUpdatesTests {
 		Queue<String> seen = new ConcurrentLinkedQueue<>();
 		Queue<Future<Boolean>> results = new ConcurrentLinkedQueue<>();
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
-		KeyUpdates queued = KeyUpdates.of(KvClient.contextOf(patient));
+		KeyUpdates queued = ClientParts.of(patient).updates();
 		Function<@Nullable KvEntry, Change<Boolean>> append = (entry) -> {
 			seen.add(requireNonNull(entry).text());
 			return Change.replace(Keys.of(entry.text() + "+"), true);
@@ -384,7 +388,7 @@ class KeyUpdatesTests {
 	void rememberedValueExpires() throws Exception {
 		get(this.updates.submit(KEY, LONG, (none) -> Change.put(Keys.of("1"), Duration.ofHours(1), true)));
 		assertThat(get(append("2"))).isEqualTo("12");
-		((VirtualTimer) KvClient.contextOf(this.client).timer()).advance(Duration.ofHours(2));
+		((VirtualTimer) ClientParts.of(this.client).scheduler().timer()).advance(Duration.ofHours(2));
 		assertThat(get(append("3"))).isEqualTo("3");
 		assertThat(requireNonNull(this.other.get("a")).lease()).isZero();
 	}
@@ -432,15 +436,21 @@ class KeyUpdatesTests {
 
 	/** Returns the reservation of an instance that has lost four times. */
 	private Reservation loser() {
-		Reservation reservation = new Reservation(KvClient.contextOf(this.client), KEY, true);
+		Reservation reservation = newReservation();
 		IntStream.range(0, 4).forEach((i) -> reservation.afterAttempt(false, 0, 0));
 		return reservation;
+	}
+
+	private Reservation newReservation() {
+		ClientParts parts = ClientParts.of(this.client);
+		return new Reservation(parts.leases(), parts.scheduler().timer(),
+				Keys.of(parts.store().namespace()).concat(KEY), false);
 	}
 
 	/** Runs one poll, and returns its requests. */
 	private List<String> poll(Reservation reservation) {
 		this.store.requests.clear();
-		Step.run(() -> reservation.beforeAttempt(0, (waited) -> Step.END));
+		Step.run(() -> reservation.beforeAttempt(true, 0, (waited) -> Step.END));
 		return List.copyOf(this.store.requests);
 	}
 
@@ -468,7 +478,7 @@ class KeyUpdatesTests {
 
 	@Test
 	void waitForAnElectionDoesNotCountAsConflicts() throws Exception {
-		VirtualTimer timer = (VirtualTimer) KvClient.contextOf(this.client).timer();
+		VirtualTimer timer = (VirtualTimer) ClientParts.of(this.client).scheduler().timer();
 		for (Duration wait : List.of(Duration.ZERO, LONG.multipliedBy(2), Duration.ZERO)) {
 			this.store.nextTxns.add((send) -> {
 				timer.advance(wait);
@@ -499,7 +509,7 @@ class KeyUpdatesTests {
 	@Test
 	void updateWaitsForItsPredecessorAtMostForItsOwnTimeout() {
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
-		KeyUpdates queued = KeyUpdates.of(KvClient.contextOf(patient));
+		KeyUpdates queued = ClientParts.of(patient).updates();
 		queued.run(KEY, LONG, (none) -> {
 			Future<Boolean> second = this.instances
 				.start(() -> queued.run(KEY, Duration.ofMillis(1), (any) -> Change.none(true)));
@@ -510,7 +520,7 @@ class KeyUpdatesTests {
 
 	@Test
 	void slowFunctionReservesEarlyAndForSeveralAttempts() {
-		Reservation slow = new Reservation(KvClient.contextOf(this.client), KEY, false);
+		Reservation slow = newReservation();
 		IntStream.range(0, 2).forEach((i) -> slow.afterAttempt(false, Duration.ofSeconds(3).toNanos(), 0));
 		assertThat(poll(slow)).contains("LeaseGrant");
 		assertThat(this.store.requestedSeconds).isEqualTo(9);
@@ -520,7 +530,7 @@ class KeyUpdatesTests {
 	void expiredTurnIsNotRevoked() {
 		Reservation expired = loser();
 		assertThat(poll(expired)).contains("LeaseGrant");
-		((VirtualTimer) KvClient.contextOf(this.client).timer()).advance(LONG);
+		((VirtualTimer) ClientParts.of(this.client).scheduler().timer()).advance(LONG);
 		expired.end().run();
 		assertThat(this.store.requests).doesNotContain("LeaseRevoke");
 	}
@@ -529,7 +539,7 @@ class KeyUpdatesTests {
 	void turnIsRevokedAfterAFailoverThatHasOutlastedIt() {
 		Reservation delayed = loser();
 		assertThat(poll(delayed)).contains("LeaseGrant");
-		((VirtualTimer) KvClient.contextOf(this.client).timer()).advance(Duration.ofSeconds(3));
+		((VirtualTimer) ClientParts.of(this.client).scheduler().timer()).advance(Duration.ofSeconds(3));
 		delayed.end().run();
 		assertThat(this.store.requests).contains("LeaseRevoke");
 	}

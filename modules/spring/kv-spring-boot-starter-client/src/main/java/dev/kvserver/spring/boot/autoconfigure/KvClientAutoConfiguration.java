@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.transport.GrpcKvStoreBuilder;
@@ -23,7 +24,6 @@ import dev.kvserver.spring.boot.internal.sharing.StoreDivision;
 import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.spring.boot.properties.KvEncryptionProperties;
-
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -100,9 +100,9 @@ public final class KvClientAutoConfiguration {
 		tracer.ifAvailable(builder::tracer);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		KvClient client = builder.build();
-		KvClient.contextOf(client).encryption().setLeftover(leftovers::contains);
+		ClientParts.of(client).encryption().setLeftover(leftovers::contains);
 		if (EncryptionSecrets.mustBeRecorded(environment)) {
-			KvClient.contextOf(client).encryption().expectUse();
+			ClientParts.of(client).encryption().expectUse();
 		}
 		return client;
 	}

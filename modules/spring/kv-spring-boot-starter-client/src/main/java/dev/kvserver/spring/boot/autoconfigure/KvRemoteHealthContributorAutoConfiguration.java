@@ -3,7 +3,6 @@ package dev.kvserver.spring.boot.autoconfigure;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
 import dev.kvserver.spring.boot.internal.secret.SecretCheck;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -28,7 +27,7 @@ public final class KvRemoteHealthContributorAutoConfiguration
 		extends CompositeHealthContributorConfiguration<KvRemoteHealthIndicator, GrpcKvStore> {
 
 	KvRemoteHealthContributorAutoConfiguration(ObjectProvider<SecretCheck> secrets) {
-		super((store) -> new KvRemoteHealthIndicator(store, secrets));
+		super((store) -> new KvRemoteHealthIndicator(store::range, secrets));
 	}
 
 	@Bean

@@ -5,8 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvStm;
 import dev.kvserver.client.value.KvTxn;
@@ -16,10 +21,6 @@ import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.extensionpb.UnusedValues;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.integration.metadata.ListenableMetadataStore;
 import org.springframework.integration.metadata.MetadataStoreListener;
 import org.springframework.util.Assert;
@@ -96,7 +97,7 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 	}
 
 	private void noteUse() {
-		KvClient.contextOf(this.client).features().use("Spring Integration's metadata");
+		ClientParts.of(this.client).features().use("Spring Integration's metadata");
 	}
 
 	private void put(KvStm stm, String key, String value) {
@@ -131,8 +132,10 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 		// Any read returns the current revision.
 		long revision = KvTxn.begin(this.client).then().get(this.values, "-").commit().revision();
 		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).previousValues().fromRevision(revision + 1);
-		this.watches.computeIfAbsent(listener, (any) -> KvClient.contextOf(this.client)
-			.watch(request, UnusedValues.OVERWRITTEN, new Changes(listener)));
+		this.watches.computeIfAbsent(listener,
+				(any) -> ClientParts.of(this.client)
+					.watcher()
+					.watch(request, UnusedValues.OVERWRITTEN, new Changes(listener)));
 	}
 
 	@Override

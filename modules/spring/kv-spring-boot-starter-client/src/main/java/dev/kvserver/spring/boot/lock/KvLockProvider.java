@@ -10,6 +10,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.parts.ClientParts;
 
 /**
  * ShedLock's provider of locks. The starter defines one as a bean, unless the application
@@ -44,7 +45,7 @@ public class KvLockProvider implements ExtensibleLockProvider, AutoCloseable {
 			created.close();
 			return CompletableFuture.completedFuture(null);
 		};
-		this.closeActions = KvClient.contextOf(client).closeActions();
+		this.closeActions = ClientParts.of(client).lifecycle().closeActions();
 		this.closeActions.add(this.closeAction);
 	}
 

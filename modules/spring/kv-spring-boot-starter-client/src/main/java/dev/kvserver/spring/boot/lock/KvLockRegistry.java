@@ -8,10 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
-import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.key.KeyNames;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.session.ExpiringLock;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
@@ -92,7 +93,7 @@ public class KvLockRegistry implements ExpirableLockRegistry<DistributedLock>, R
 	}
 
 	private boolean expireAfter(String name, @Nullable Duration timeToLive) {
-		return this.locks.expireAfter(name, this.alwaysRenewed ? null : timeToLive);
+		return ((ExpiringLock) this.locks.lock(name)).expireAfter(this.alwaysRenewed ? null : timeToLive);
 	}
 
 	/**

@@ -14,24 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.api.internal.LockKeys;
-import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.call.Backoff;
-import dev.kvserver.client.internal.call.Reserve;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.context.WriteEvidence;
-import dev.kvserver.client.internal.key.KeyNames;
-import dev.kvserver.client.spi.KvTracer;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import dev.kvserver.proto.mvccpb.KeyValue;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -41,6 +23,28 @@ import net.javacrumbs.shedlock.support.LockException;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.ClientTracing;
+import dev.kvserver.client.internal.context.FeatureRegistry;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.write.Leases;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
+import dev.kvserver.client.internal.write.WriteEvidence;
+import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
  * ShedLock's provider of locks, which are the same as those of {@code KvLocks}. A lock
@@ -64,7 +68,17 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	/** The tolerated clock skew between instances. */
 	private static final Duration CLOCK_DIFFERENCE = Duration.ofSeconds(10);
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final Leases leases;
+
+	private final ClientScheduler scheduler;
+
+	private final ClientTracing tracing;
+
+	private final FeatureRegistry features;
 
 	private final String prefix;
 
@@ -74,13 +88,19 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	private volatile boolean closed;
 
 	ShedLockProvider(KvClient client, String prefix) {
-		this.client = KvClient.contextOf(client).background();
+		ClientParts parts = ClientParts.of(client);
+		this.reader = parts.reader().background();
+		this.writer = parts.writer().background();
+		this.leases = parts.leases().background();
+		this.scheduler = parts.scheduler();
+		this.tracing = parts.tracing().background();
+		this.features = parts.features();
 		this.prefix = prefix;
 	}
 
 	@Override
 	public Optional<SimpleLock> lock(LockConfiguration configuration) {
-		KvTracer tracer = this.client.tracer();
+		KvTracer tracer = this.tracing.tracer();
 		if (tracer == null) {
 			return acquire(configuration);
 		}
@@ -90,7 +110,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
 	/** Does not write anything if the lock is taken. */
 	private Optional<SimpleLock> acquire(LockConfiguration configuration) {
-		this.client.features().use("ShedLock");
+		this.features.use("ShedLock");
 		ByteString name = ByteString.copyFromUtf8(this.prefix + KeyNames.escape(configuration.getName()));
 		ByteString queue = LockKeys.prefix(name);
 		if (isTaken(queue)) {
@@ -113,7 +133,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 			if (taken.isEmpty()) {
 				// Without a response, the key may exist.
 				repeatAfterFailure(revoke(lease), () -> revoke(lease), configuration.getLockAtMostUntil(),
-						this.client.newBackoff());
+						this.scheduler.newBackoff());
 			}
 		}
 	}
@@ -126,7 +146,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	}
 
 	private boolean isTaken(ByteString queue) {
-		List<KeyValue> oldest = await(limited(this.client.store().range(LockKeys.oldest(queue))),
+		List<KeyValue> oldest = await(limited(this.reader.rangeAsync(LockKeys.oldest(queue))),
 				"The lock cannot be read")
 			.getKvsList();
 		return !oldest.isEmpty() && !(hasEnded(oldest.get(0)) && delete(oldest.get(0)));
@@ -155,7 +175,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
 	private <T> CompletableFuture<T> limited(CompletableFuture<T> response) {
 		return response.copy()
-			.orTimeout(TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()), TimeUnit.NANOSECONDS);
+			.orTimeout(TimeUnit.NANOSECONDS.convert(this.scheduler.requestTimeout()), TimeUnit.NANOSECONDS);
 	}
 
 	/** Ignores interrupts, and keeps the interrupt flag. */
@@ -175,10 +195,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
 	private CompletableFuture<Long> grant(Instant until) {
 		Duration timeToLive = Duration.between(ClockProvider.now(), until);
-		LeaseGrantRequest request = Requests
-			.leaseGrant((timeToLive.toSeconds() < 1) ? Duration.ofSeconds(1) : timeToLive);
-		return this.client.repeat(() -> limited(Reserve.grant(request, this.client.store()::leaseGrant)))
-			.thenApply(LeaseGrantResponse::getID);
+		return limited(this.leases.grantForLock((timeToLive.toSeconds() < 1) ? Duration.ofSeconds(1) : timeToLive));
 	}
 
 	private TxnResponse write(TxnRequest request) {
@@ -187,7 +204,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
 	/** Only its holder sets the key of a lock. */
 	private CompletableFuture<TxnResponse> send(TxnRequest request) {
-		return limited(Reserve.txn(request, (txn) -> this.client.txnOnceAsync(txn, WriteEvidence.PRESENT)));
+		return limited(this.writer.submit(Write.of(request).atMostOnce(WriteEvidence.PRESENT).usingReserve()));
 	}
 
 	/** If this fails, the lease expires. */
@@ -196,8 +213,8 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		revoke(lease);
 	}
 
-	private CompletableFuture<LeaseRevokeResponse> revoke(long lease) {
-		return limited(this.client.store().leaseRevoke(Requests.leaseRevoke(lease)));
+	private CompletableFuture<?> revoke(long lease) {
+		return limited(this.leases.revoke(lease));
 	}
 
 	/** Repeats a release until it succeeds, or the lock ends by itself. */
@@ -205,7 +222,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 			Backoff backoff) {
 		Futures.onDone(attempt, (response, failure) -> {
 			if (failure != null && !Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
-				this.client.timer().schedule(() -> {
+				this.scheduler.timer().schedule(() -> {
 					if (!this.closed && ClockProvider.now().isBefore(until)) {
 						repeatAfterFailure(next.get(), next, until, backoff);
 					}
@@ -264,7 +281,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 			try {
 				CompletableFuture<Boolean> released = release();
 				repeatAfterFailure(released, this::release, this.lockConfiguration.getLockAtMostUntil(),
-						ShedLockProvider.this.client.newBackoff());
+						ShedLockProvider.this.scheduler.newBackoff());
 				if (!await(released, "The lock cannot be released now. This is retried") && !isOver()) {
 					throw new LockException("The lock '" + this.lockConfiguration.getName()
 							+ "' was lost before it was released: its key was deleted");
@@ -289,7 +306,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 			}
 			return move(until).thenApply((last) -> {
 				if (last != 0) {
-					ShedLockProvider.this.client.timer()
+					ShedLockProvider.this.scheduler.timer()
 						.schedule(() -> revokeLater(last), Duration.between(ClockProvider.now(), until));
 				}
 				return last != 0;

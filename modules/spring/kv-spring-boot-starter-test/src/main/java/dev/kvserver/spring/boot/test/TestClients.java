@@ -5,6 +5,7 @@ import java.util.concurrent.ExecutorService;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.internal.parts.ClientInternals;
 
 /**
  * Configures clients to use the clock of the test, and to run their tasks in the scope of
@@ -34,7 +35,7 @@ final class TestClients {
 
 	/** Renews leases by the clock of the server. */
 	void setTime(KvClientBuilder client) {
-		client.timer(new TestTimer(this.clock, this.scopes));
+		ClientInternals.withTimer(client, new TestTimer(this.clock, this.scopes));
 	}
 
 }

@@ -13,6 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
@@ -22,6 +27,7 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -34,11 +40,6 @@ import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
 import dev.kvserver.spring.boot.internal.connection.BootstrapClient;
 import dev.kvserver.spring.boot.internal.connection.ClientFactory;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
-import io.grpc.Status;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.bootstrap.BootstrapContextClosedEvent;
@@ -508,7 +509,8 @@ public final class ImportedConfig implements AutoCloseable {
 			for (KvPropertySource properties : all()) {
 				KvWatchRequest request = KvWatchRequest.prefix(properties.getSource().prefix());
 				List<KvEntry> read = properties.getSource().select(this.keys.stored());
-				watches.add(KvClient.contextOf(client)
+				watches.add(ClientParts.of(client)
+					.watcher()
 					.watch((this.revision > 0) ? request.afterRead(read, this.revision) : request.initialValues(),
 							UnusedValues.ALL, listener));
 			}

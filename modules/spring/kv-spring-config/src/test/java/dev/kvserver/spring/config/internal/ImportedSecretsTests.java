@@ -2,11 +2,12 @@ package dev.kvserver.spring.config.internal;
 
 import java.util.List;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.spring.config.KvConfigProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.spring.config.KvConfigProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +32,7 @@ class ImportedSecretsTests {
 			context.getBean(KvClient.class).put("config/orders/shop/secret", SECRET);
 			assertThat(context.getBean(ImportingApplication.class).nextChange()).contains("shop.secret");
 			assertThat(context.getEnvironment().getProperty("kv.encryption.previous-secrets")).isEqualTo(SECRET);
-			assertThat(KvClient.contextOf(context.getBean(KvClient.class)).encryption().hasPreviousSecrets()).isFalse();
+			assertThat(ClientParts.of(context.getBean(KvClient.class)).encryption().hasPreviousSecrets()).isFalse();
 		}
 	}
 

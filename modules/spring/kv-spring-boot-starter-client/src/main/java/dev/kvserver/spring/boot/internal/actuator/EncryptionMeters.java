@@ -5,12 +5,13 @@ import java.util.List;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.context.event.EventListener;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.parts.ClientParts;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
 
 /** Counts the values that the clients of the application could not decrypt. */
 public final class EncryptionMeters implements MeterBinder {
@@ -33,7 +34,7 @@ public final class EncryptionMeters implements MeterBinder {
 	/** The registry is also read at the shutdown, when beans cannot be requested. */
 	@EventListener(ContextRefreshedEvent.class)
 	void findClients() {
-		this.encryptions = this.clients.stream().map((client) -> KvClient.contextOf(client).encryption()).toList();
+		this.encryptions = this.clients.stream().map((client) -> ClientParts.of(client).encryption()).toList();
 	}
 
 	private double rejected() {

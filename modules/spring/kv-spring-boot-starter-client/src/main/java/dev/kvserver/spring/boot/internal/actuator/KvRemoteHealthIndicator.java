@@ -1,14 +1,16 @@
 package dev.kvserver.spring.boot.internal.actuator;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.spring.boot.internal.secret.SecretCheck;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -24,20 +26,21 @@ public final class KvRemoteHealthIndicator extends AbstractHealthIndicator {
 		.setCountOnly(true)
 		.build();
 
-	private final KvStore store;
+	private final Function<RangeRequest, CompletableFuture<RangeResponse>> ranges;
 
 	private final ObjectProvider<SecretCheck> secrets;
 
-	public KvRemoteHealthIndicator(KvStore store, ObjectProvider<SecretCheck> secrets) {
+	public KvRemoteHealthIndicator(Function<RangeRequest, CompletableFuture<RangeResponse>> ranges,
+			ObjectProvider<SecretCheck> secrets) {
 		super("The KV server does not respond");
-		this.store = store;
+		this.ranges = ranges;
 		this.secrets = secrets;
 	}
 
 	@Override
 	protected void doHealthCheck(Health.Builder builder) throws Exception {
 		try {
-			builder.up().withDetail("revision", this.store.range(READ).get().getHeader().getRevision());
+			builder.up().withDetail("revision", this.ranges.apply(READ).get().getHeader().getRevision());
 		}
 		catch (ExecutionException ex) {
 			if (!(ex.getCause() instanceof EtcdException refused) || refused.error() != EtcdError.PERMISSION_DENIED) {

@@ -6,11 +6,10 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
-
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
@@ -67,18 +66,19 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	private void watch(KvListenerMethod listener) {
 		// Called without the lock, since this can create beans.
-		ClientContext client = KvClient.contextOf(client(listener));
+		ClientParts parts = ClientParts.of(client(listener));
 		KvValueConverter converter = this.converters.getObject();
 		if (listener.isEncrypted()) {
-			client.encryption().requireSecret();
+			parts.encryption().requireSecret();
 		}
 		synchronized (this) {
 			if (isRunning()) {
 				// Each call of the method has a span, so the listener of the watch needs
 				// none.
-				KvWatchListener calls = listener.listener(this.stopped, converter, client.tracer());
-				this.watches.add(client.background()
-					.watch(listener.request(), listener.isEncrypted() ? client.encryption().decrypting(calls) : calls));
+				KvWatchListener calls = listener.listener(this.stopped, converter, parts.tracing().tracer());
+				this.watches.add(parts.watcher()
+					.background()
+					.watch(listener.request(), listener.isEncrypted() ? parts.encryption().decrypting(calls) : calls));
 			}
 		}
 	}

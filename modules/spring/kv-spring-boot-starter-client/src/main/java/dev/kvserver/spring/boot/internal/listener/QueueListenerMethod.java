@@ -13,9 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
@@ -23,7 +22,6 @@ import dev.kvserver.client.queue.KvRetryPolicy;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.listener.KvQueueListener;
-
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.convert.DurationStyle;
@@ -137,9 +135,10 @@ final class QueueListenerMethod {
 			// A test has replaced one of the beans by a mock.
 			return List.of();
 		}
-		ClientContext client = KvClient.contextOf(template.client());
+		ClientParts parts = ClientParts.of(template.client());
 		List<QueueWorker> workers = IntStream.rangeClosed(1, this.concurrency)
-			.mapToObj((number) -> new QueueWorker(client, items, this.invoker, this.takesClaim, number))
+			.mapToObj((number) -> new QueueWorker(parts.scheduler(), parts.tracing(), items, this.invoker,
+					this.takesClaim, number))
 			.toList();
 		this.invoker.runsWhile(() -> workers.stream().anyMatch(QueueWorker::isRunning));
 		return workers;

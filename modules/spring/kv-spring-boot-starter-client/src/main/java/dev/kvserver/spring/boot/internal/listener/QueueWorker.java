@@ -12,7 +12,8 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.internal.call.Backoff;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.ClientTracing;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.watch.KvEvent;
@@ -25,7 +26,9 @@ final class QueueWorker {
 
 	private static final Log logger = LogFactory.getLog(QueueWorker.class);
 
-	private final ClientContext client;
+	private final ClientScheduler scheduler;
+
+	private final ClientTracing tracing;
 
 	private final KvQueue<Object> queue;
 
@@ -46,8 +49,10 @@ final class QueueWorker {
 	/** Whether the last request for an item has failed. */
 	private volatile boolean failing;
 
-	QueueWorker(ClientContext client, KvQueue<Object> queue, ListenerInvoker invoker, boolean takesClaim, int number) {
-		this.client = client;
+	QueueWorker(ClientScheduler scheduler, ClientTracing tracing, KvQueue<Object> queue, ListenerInvoker invoker,
+			boolean takesClaim, int number) {
+		this.scheduler = scheduler;
+		this.tracing = tracing;
 		this.queue = queue;
 		this.invoker = invoker;
 		this.takesClaim = takesClaim;
@@ -78,8 +83,8 @@ final class QueueWorker {
 	}
 
 	private void run() {
-		Backoff backoff = this.client.newBackoff();
-		while (!this.stopped && !this.client.isClosed()) {
+		Backoff backoff = this.scheduler.newBackoff();
+		while (!this.stopped && !this.scheduler.isClosed()) {
 			try {
 				KvClaim<Object> claim = this.failing ? pollAfter(backoff.next()) : this.queue.take();
 				this.failing = false;
@@ -104,7 +109,7 @@ final class QueueWorker {
 
 	private @Nullable KvClaim<Object> pollAfter(Duration delay) throws InterruptedException {
 		CountDownLatch passed = new CountDownLatch(1);
-		this.client.timer().schedule(passed::countDown, delay);
+		this.scheduler.timer().schedule(passed::countDown, delay);
 		// The timer of a closed client runs no tasks.
 		passed.await(delay.toNanos(), TimeUnit.NANOSECONDS);
 		return this.queue.poll(Duration.ZERO);
@@ -122,7 +127,7 @@ final class QueueWorker {
 			Object[] arguments = this.takesClaim ? new Object[] { claim.value(), claim }
 					: new Object[] { claim.value() };
 			List<KvEvent> events = List.of(KvEvent.of(KvEvent.Type.PUT, claim.entry(), null));
-			Throwable failure = this.invoker.invoke(this.client.tracer(), events, cancelled, arguments);
+			Throwable failure = this.invoker.invoke(this.tracing.tracer(), events, cancelled, arguments);
 			synchronized (this) {
 				cancelled.complete(null);
 				Thread.interrupted();

@@ -10,19 +10,6 @@ import java.util.function.Supplier;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.budget.Budgets;
-import dev.kvserver.client.internal.budget.OverBudgetException;
-import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.call.Throttle;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.client.internal.update.Change;
-import dev.kvserver.client.internal.update.KeyUpdates;
-import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
@@ -35,6 +22,20 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.call.Throttle;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.FeatureRegistry;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.update.Change;
+import dev.kvserver.client.internal.update.KeyUpdates;
+import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -50,7 +51,11 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	private static final Log logger = LogFactory.getLog(KvProxyManager.class);
 
-	private final ClientContext client;
+	private final KeyUpdates updates;
+
+	private final ClientScheduler scheduler;
+
+	private final FeatureRegistry features;
 
 	/** Applications that have Bucket4j and do not use it get no budget. */
 	private final Supplier<Budget> budget;
@@ -76,9 +81,12 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 			throw new InvalidConfigurationPropertyValueException("kv.rate-limit.slots", properties.getSlots(),
 					"Set it to 1 or more.");
 		}
-		this.client = KvClient.contextOf(client);
+		ClientParts parts = ClientParts.of(client);
+		this.updates = parts.updates();
+		this.scheduler = parts.scheduler();
+		this.features = parts.features();
 		this.prefix = properties.getPrefix();
-		this.budget = SingletonSupplier.of(() -> Budgets.of(this.client).get(BudgetKind.RATE_LIMITS, this.prefix));
+		this.budget = SingletonSupplier.of(() -> parts.budgets().get(BudgetKind.RATE_LIMITS, this.prefix));
 		this.slots = properties.getSlots();
 		this.secret = Objects.requireNonNullElse(properties.getSecret(), "").strip();
 		this.timeout = config.getRequestTimeoutNanos()
@@ -103,7 +111,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 
 	@Override
 	protected <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
-		this.client.features().use(FEATURE);
+		this.features.use(FEATURE);
 		ByteString id = hash(key);
 		return update(id, (slot, now) -> apply(request, id, slot, now));
 	}
@@ -182,8 +190,8 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 	private <R> CompletableFuture<R> update(ByteString id, BiFunction<Slot, Long, Change<R>> function) {
 		ByteString key = ByteString
 			.copyFromUtf8(this.prefix + Math.floorMod(id.asReadOnlyByteBuffer().getLong(), this.slots));
-		CompletableFuture<R> update = KeyUpdates.of(this.client).submit(key, this.client.requestTimeout(), (entry) -> {
-			long now = this.client.timer().now().toEpochMilli();
+		CompletableFuture<R> update = this.updates.submit(key, this.scheduler.requestTimeout(), (entry) -> {
+			long now = this.scheduler.timer().now().toEpochMilli();
 			return function.apply(decode(entry, now), now);
 		});
 		CompletableFuture<R> result = (this.timeout != null) ? this.timeout.withTimeout(update) : update;

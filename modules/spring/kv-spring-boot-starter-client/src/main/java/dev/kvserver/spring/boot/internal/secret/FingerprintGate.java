@@ -9,6 +9,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
@@ -16,18 +20,18 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.client.internal.encryption.SecretGate;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
-import io.grpc.Status;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 
 /**
  * Compares the secrets of a client with the fingerprints in the store. An instance stores
@@ -61,7 +65,13 @@ final class FingerprintGate implements SecretGate {
 
 	private static final long REFUSAL_PAUSE_MILLIS = 1000;
 
-	private final ClientContext client;
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final ClientScheduler scheduler;
+
+	private final ValueEncryption encryption;
 
 	private final ByteString key;
 
@@ -78,8 +88,12 @@ final class FingerprintGate implements SecretGate {
 	/** Done after the first attempt or a few seconds, however many features wait. */
 	private final CompletableFuture<Boolean> prepared = this.attempted.copy();
 
-	FingerprintGate(ClientContext client, String name, List<String> discarded, Consumer<RuntimeException> onRefusal) {
-		this.client = client;
+	FingerprintGate(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ValueEncryption encryption,
+			String name, List<String> discarded, Consumer<RuntimeException> onRefusal) {
+		this.reader = reader.background();
+		this.writer = writer.background();
+		this.scheduler = scheduler;
+		this.encryption = encryption;
 		this.key = ValueEncryption.FINGERPRINTS.concat(Keys.of(KeyNames.escape(name)));
 		this.discarded = List.copyOf(discarded);
 		this.onRefusal = onRefusal;
@@ -88,7 +102,7 @@ final class FingerprintGate implements SecretGate {
 	@Override
 	public CompletableFuture<Boolean> verdict() {
 		if (!this.begun.get()) {
-			List<String> own = this.client.encryption().fingerprints();
+			List<String> own = this.encryption.fingerprints();
 			if (this.begun.compareAndSet(false, true)) {
 				DaemonThreads.ASYNC.execute(() -> attempt(own));
 			}
@@ -104,7 +118,7 @@ final class FingerprintGate implements SecretGate {
 	/** Also waits for a slow response, but not for minutes until there is a majority. */
 	void awaitFirstAttempt() {
 		prepare();
-		if (this.client.settings().timeouts().start().isDone()) {
+		if (this.scheduler.started().isDone()) {
 			waitFor(this.attempted);
 		}
 	}
@@ -116,13 +130,13 @@ final class FingerprintGate implements SecretGate {
 	@Override
 	public CompletableFuture<Boolean> verdictInTime() {
 		return verdict().isDone() ? this.verdict
-				: new RequestTimeout(this.client.requestTimeout(), false, this.client.settings().timeouts().start())
+				: new RequestTimeout(this.scheduler.requestTimeout(), false, this.scheduler.started())
 					.withTimeout(this.verdict.copy());
 	}
 
 	private void attempt(List<String> own) {
 		try {
-			this.client.checkOpen();
+			this.scheduler.checkOpen();
 			compareAndRecord(own);
 			this.verdict.complete(true);
 		}
@@ -130,7 +144,7 @@ final class FingerprintGate implements SecretGate {
 			failed(own, ex);
 		}
 		catch (RuntimeException ex) {
-			if (!this.client.isClosed()) {
+			if (!this.scheduler.isClosed()) {
 				logger.error("This instance refuses traffic. " + ex.getMessage());
 				this.onRefusal.accept(ex);
 			}
@@ -151,7 +165,7 @@ final class FingerprintGate implements SecretGate {
 			this.verdict.complete(true);
 			return;
 		}
-		if (!this.attempted.isDone() && !this.client.isClosed()) {
+		if (!this.attempted.isDone() && !this.scheduler.isClosed()) {
 			logger.warn("The check of the secret continues in the background: " + cause.getMessage());
 		}
 		long pause = CallFailures.isUnavailable(cause) ? OUTAGE_PAUSE_MILLIS : REFUSAL_PAUSE_MILLIS;
@@ -162,9 +176,9 @@ final class FingerprintGate implements SecretGate {
 	private void compareAndRecord(List<String> own) {
 		// No later start could have a secret that ends with this process.
 		boolean temporary = own.get(0).equals(ValueEncryption.fingerprint(GeneratedSecrets.ofProcess()));
-		List<String> recorded = this.client.encryption().fingerprintsToRecord();
+		List<String> recorded = this.encryption.fingerprintsToRecord();
 		while (true) {
-			RangeResponse response = this.client.range(Requests.range(this.key));
+			RangeResponse response = this.reader.range(Requests.range(this.key));
 			KeyValue found = (response.getKvsCount() > 0) ? response.getKvs(0) : KeyValue.getDefaultInstance();
 			List<String> stored = FINGERPRINT.matcher(found.getValue().toStringUtf8())
 				.results()
@@ -192,12 +206,11 @@ final class FingerprintGate implements SecretGate {
 
 	private boolean replace(KeyValue found, List<String> own) {
 		try {
-			return this.client
-				.txn(TxnRequest.newBuilder()
-					.addCompare(Requests.modifiedAt(this.key, found.getModRevision()))
-					.addSuccess(Requests.putOp(this.key, ByteString.copyFromUtf8(String.join(" ", own)), 0))
-					.build())
-				.getSucceeded();
+			TxnRequest replace = TxnRequest.newBuilder()
+				.addCompare(Requests.modifiedAt(this.key, found.getModRevision()))
+				.addSuccess(Requests.putOp(this.key, ByteString.copyFromUtf8(String.join(" ", own)), 0))
+				.build();
+			return this.writer.execute(Write.of(replace).idempotent()).getSucceeded();
 		}
 		catch (KvException ex) {
 			if (!CallFailures.isUnavailable(ex)) {

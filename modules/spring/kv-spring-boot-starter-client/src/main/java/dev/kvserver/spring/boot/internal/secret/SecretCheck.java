@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
-
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -38,7 +38,7 @@ public final class SecretCheck extends PhasedLifecycle
 
 	private final ConfigurableApplicationContext application;
 
-	private final Map<ClientContext, FingerprintGate> gates = new ConcurrentHashMap<>();
+	private final Map<ValueEncryption, FingerprintGate> gates = new ConcurrentHashMap<>();
 
 	private volatile @Nullable RuntimeException failure;
 
@@ -50,29 +50,31 @@ public final class SecretCheck extends PhasedLifecycle
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String name) {
 		if (bean instanceof KvClient client && this.application.containsBeanDefinition(name)
-				&& this.application.isSingleton(name) && KvClient.contextOf(client) != ClientContext.ofMocks()) {
-			this.gates.computeIfAbsent(KvClient.contextOf(client), (context) -> install(context, name));
+				&& this.application.isSingleton(name) && !ClientParts.isMock(client)) {
+			this.gates.computeIfAbsent(ClientParts.of(client).encryption(), (encryption) -> install(client, name));
 		}
 		return bean;
 	}
 
 	/** Further clients can have other secrets, so each has a key of its own. */
-	private FingerprintGate install(ClientContext client, String bean) {
+	private FingerprintGate install(KvClient client, String bean) {
+		ClientParts parts = ClientParts.of(client);
 		ConfigurableEnvironment environment = this.application.getEnvironment();
 		String name = environment.getProperty("spring.application.name", "application");
 		boolean primary = this.application.getBeanNamesForType(KvClient.class, true, false).length <= 1
 				|| this.application.getBeanFactory().getMergedBeanDefinition(bean).isPrimary();
-		FingerprintGate gate = new FingerprintGate(client.background(), primary ? name : name + "." + bean,
+		FingerprintGate gate = new FingerprintGate(parts.reader(), parts.writer(), parts.scheduler(),
+				parts.encryption(), primary ? name : name + "." + bean,
 				EncryptionSecrets.properties(environment).getDiscardFingerprints(), this::refused);
-		client.encryption().setGate(gate);
+		parts.encryption().setGate(gate);
 		return gate;
 	}
 
 	@Override
 	public void start() {
 		setRunning(true);
-		this.gates.forEach((client, gate) -> {
-			if (client.encryption().isUsed()) {
+		this.gates.forEach((encryption, gate) -> {
+			if (encryption.isUsed()) {
 				gate.awaitFirstAttempt();
 			}
 		});

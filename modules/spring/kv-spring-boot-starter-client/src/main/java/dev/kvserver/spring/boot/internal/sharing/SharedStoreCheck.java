@@ -6,20 +6,20 @@ import java.util.stream.Collectors;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.ServerMode;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
-
-import dev.kvserver.api.KvStore;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientContext;
-import dev.kvserver.spring.boot.connection.KvConnectionDetails;
-import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
-import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
-import dev.kvserver.spring.boot.internal.support.ServerMode;
 
 /**
  * Checks that features which instances must share do not use a private store. On a
@@ -98,8 +98,8 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		if (bean == null) {
 			return;
 		}
-		ClientContext client = KvClient.contextOf(bean);
-		Sharing sharing = sharing(client);
+		ClientParts parts = ClientParts.of(bean);
+		Sharing sharing = sharing(parts.store().external() != null);
 		if (sharing == Sharing.SHARED) {
 			return;
 		}
@@ -112,11 +112,11 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 			reject(declared, platform);
 		}
 		if (!declared.isEmpty()) {
-			client.features().use(declared);
+			parts.features().use(declared);
 		}
 		// In a hierarchy, the context of the client warns for all.
 		if (this.beans.has(KvClient.class)) {
-			client.features().onFirstUse((used) -> warn(sharing, declared.isEmpty() ? used : declared));
+			parts.features().onFirstUse((used) -> warn(sharing, declared.isEmpty() ? used : declared));
 		}
 	}
 
@@ -128,8 +128,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		return this.beans.isAutoConfigured(KvClient.class) && this.beans.isAutoConfigured(KvStore.class);
 	}
 
-	private Sharing sharing(ClientContext client) {
-		boolean remote = client.settings().external() != null;
+	private Sharing sharing(boolean remote) {
 		if (remote && !(usesConnectionDetails()
 				&& areLocal(this.factory.getBean(KvConnectionDetails.class).getEndpoints()))) {
 			return Sharing.SHARED;

@@ -4,10 +4,16 @@ import java.time.Duration;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.autoconfigure.JetcdAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
@@ -24,10 +30,6 @@ import dev.kvserver.spring.boot.fixture.RemoteServer;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import dev.kvserver.testing.Certificates;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -63,7 +65,7 @@ class KvClientAutoConfigurationTests {
 		this.contextRunner.run((context) -> {
 			KvClient client = context.getBean(KvClient.class);
 			client.put("a", "1");
-			assertThat(KvClient.contextOf(client).settings().store()).isSameAs(context.getBean(KvStore.class));
+			assertThat(ClientParts.of(client).store().target()).isSameAs(context.getBean(KvStore.class));
 			assertThat(context.getBean(KvStore.class).get("a", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("1"));
 		});
 	}

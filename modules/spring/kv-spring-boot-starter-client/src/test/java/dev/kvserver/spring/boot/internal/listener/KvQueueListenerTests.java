@@ -10,13 +10,24 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.context.SystemTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
@@ -32,14 +43,6 @@ import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
 import dev.kvserver.spring.boot.listener.KvListener;
 import dev.kvserver.spring.boot.listener.KvQueueListener;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -139,9 +142,9 @@ class KvQueueListenerTests {
 		List<Long> delays = new CopyOnWriteArrayList<>();
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
 				SystemTimer timer = new SystemTimer()) {
-			KvClientBuilder client = KvClient.builder(withoutWatches(server.store()))
-				.backoff(Duration.ofMillis(1), Duration.ofMillis(32))
-				.timer(new WorkerTimer(timer, delays));
+			KvClientBuilder client = ClientInternals
+				.withTimer(KvClient.builder(withoutWatches(server.store())), new WorkerTimer(timer, delays))
+				.backoff(Duration.ofMillis(1), Duration.ofMillis(32));
 			this.runner.withBean(KvClient.class, client::build)
 				.run((context) -> await("the longest delay")
 					.until(() -> delays.stream().anyMatch((millis) -> millis >= 16 && millis <= 32)));

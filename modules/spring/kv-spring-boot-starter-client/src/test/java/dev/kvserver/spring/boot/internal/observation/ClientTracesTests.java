@@ -7,10 +7,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import brave.handler.MutableSpan;
+import io.micrometer.common.KeyValues;
+import io.micrometer.observation.ObservationPredicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
@@ -19,11 +27,6 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.observation.DefaultKvClientObservationConvention;
 import dev.kvserver.spring.boot.observation.KvClientObservationContext;
 import dev.kvserver.spring.boot.observation.KvClientObservationConvention;
-import io.micrometer.common.KeyValues;
-import io.micrometer.observation.ObservationPredicate;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -100,7 +103,7 @@ class ClientTracesTests {
 	static class OwnConvention {
 
 		OwnConvention(KvClient client) {
-			KvClient.contextOf(client).background().getAsync("early").join();
+			ClientParts.of(client).reader().background().rangeAsync(Requests.range(Keys.of("early"))).join();
 		}
 
 		@Bean

@@ -16,33 +16,6 @@ import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.kvserver.api.Clock;
-import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvStore;
-import dev.kvserver.api.KvStore.Watch;
-import dev.kvserver.api.KvStore.WatchListener;
-import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.api.internal.ForwardingKvStore;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.budget.Budgets;
-import dev.kvserver.client.internal.budget.OverBudgetException;
-import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.context.SystemTimer;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
-import dev.kvserver.spring.boot.fixture.MovedClock;
-import dev.kvserver.spring.boot.internal.actuator.BudgetMeters;
-import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
-import dev.kvserver.testing.FormatFixtures;
-import dev.kvserver.testing.KeyLayoutPage;
-import dev.kvserver.testing.Waiting;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.TimeMeter;
@@ -60,6 +33,34 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.context.SystemTimer;
+import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
+import dev.kvserver.spring.boot.fixture.MovedClock;
+import dev.kvserver.spring.boot.internal.actuator.BudgetMeters;
+import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+import dev.kvserver.testing.FormatFixtures;
+import dev.kvserver.testing.KeyLayoutPage;
+import dev.kvserver.testing.Waiting;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -99,7 +100,7 @@ class BucketTests {
 			.build();
 		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
 			ProxyManager<String> manager = manager(own, 8192);
-			Budget budget = Budgets.of(KvClient.contextOf(own)).get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			Budget budget = ClientParts.of(own).budgets().get(BudgetKind.RATE_LIMITS, "rate-limits/");
 			MeterRegistry registry = new SimpleMeterRegistry();
 			BudgetMeters meters = new BudgetMeters(
 					new StaticListableBeanFactory(Map.of("client", own)).getBeanProvider(KvClient.class));
@@ -153,9 +154,8 @@ class BucketTests {
 	}
 
 	private KvClient instance(KvStore store, Duration skew) {
-		return KvClient.builder(store)
+		return ClientInternals.withTimer(KvClient.builder(store), new SkewedTimer(this.timer, this.clock, skew))
 			.requestTimeout(Duration.ofMinutes(1))
-			.timer(new SkewedTimer(this.timer, this.clock, skew))
 			.build();
 	}
 
@@ -311,7 +311,7 @@ class BucketTests {
 			ProxyManager<String> manager = builder(own, 64).clientClock(meter)
 				.expirationAfterWrite(ExpirationAfterWriteStrategy.none())
 				.build();
-			Budget budget = Budgets.of(KvClient.contextOf(own)).get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			Budget budget = ClientParts.of(own).budgets().get(BudgetKind.RATE_LIMITS, "rate-limits/");
 			await("a measurement").until(() -> budget.figures() != null);
 			int name = 0;
 			while (!isRefusedByTheBudget(bucket(manager, "stranger" + name))) {
@@ -334,7 +334,7 @@ class BucketTests {
 			.build();
 		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
 			ProxyManager<String> manager = manager(own, 8192);
-			Budget budget = Budgets.of(KvClient.contextOf(own)).get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			Budget budget = ClientParts.of(own).budgets().get(BudgetKind.RATE_LIMITS, "rate-limits/");
 			await("a measurement").until(() -> budget.figures() != null);
 			int names = 0;
 			while (!isRefusedByTheBudget(manager.getProxy("stranger" + names, () -> halfFull))) {

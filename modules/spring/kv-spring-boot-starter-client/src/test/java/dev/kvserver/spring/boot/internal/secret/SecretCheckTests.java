@@ -9,6 +9,13 @@ import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.KvStore.WatchListener;
@@ -18,6 +25,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvTypedEntry;
@@ -35,13 +43,6 @@ import dev.kvserver.spring.boot.internal.embedded.DefaultSecret;
 import dev.kvserver.spring.boot.internal.secret.EncryptionSecretsTests.Cards;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.testing.KeyLayoutPage;
-import io.grpc.MethodDescriptor;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -343,7 +344,7 @@ class SecretCheckTests {
 				HealthIndicator indicator = context.getBean(HealthIndicator.class);
 				AvailabilityChangeEvent.publish(source, ReadinessState.ACCEPTING_TRAFFIC);
 				// Sessions and caches call this on event loops.
-				ValueEncryption encryption = KvClient.contextOf(context.getBean(KvClient.class)).encryption();
+				ValueEncryption encryption = ClientParts.of(context.getBean(KvClient.class)).encryption();
 				assertThatExceptionOfType(KvUnavailableException.class)
 					.isThrownBy(() -> encryption.encrypt(ByteString.EMPTY, ByteString.EMPTY));
 				majority.complete(true);

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
@@ -61,7 +61,7 @@ class StoreDivisionTests {
 	}
 
 	private static long limit(ApplicationContext context, BudgetKind kind) {
-		Budget budget = Budgets.of(KvClient.contextOf(context.getBean(KvClient.class))).get(kind, "empty/");
+		Budget budget = ClientParts.of(context.getBean(KvClient.class)).budgets().get(kind, "empty/");
 		await("a measurement").until(() -> budget.figures() != null);
 		return requireNonNull(budget.figures()).limitBytes();
 	}

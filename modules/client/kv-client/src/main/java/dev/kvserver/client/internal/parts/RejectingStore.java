@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.parts;
 
 import java.util.List;
 import java.util.UUID;
@@ -11,10 +11,17 @@ import io.grpc.Status;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.ClientStore;
+import dev.kvserver.client.internal.context.ClientTracing;
+import dev.kvserver.client.internal.context.ListenerExecutor;
+import dev.kvserver.client.internal.context.SystemTimer;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 
@@ -25,18 +32,19 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 final class RejectingStore extends ForwardingKvStore {
 
 	/** Shared by all mocks. It is never closed, and only has daemon threads. */
-	static final ClientContext CONTEXT = context();
+	static final ClientParts PARTS = parts();
 
-	private static ClientContext context() {
+	private static ClientParts parts() {
 		SystemTimer timer = new SystemTimer();
 		ListenerExecutor listeners = new ListenerExecutor(DaemonThreads.cachedPool("kv-client-listener"), timer,
 				Backoff.DEFAULT_INITIAL, Backoff.DEFAULT_MAX);
 		RequestTimeout timeouts = new RequestTimeout(RequestTimeout.DEFAULT, false);
 		ValueEncryption encryption = new ValueEncryption("",
 				() -> List.of(UUID.randomUUID() + "/" + UUID.randomUUID()));
-		return new ClientContext(new ClientContext.Settings(new RejectingStore(), timeouts, timer, listeners,
-				Backoff.DEFAULT_INITIAL, Backoff.DEFAULT_MAX, encryption, new FeatureRegistry(""), null, ""), null,
-				List.of());
+		ClientScheduler scheduler = new ClientScheduler(timer, listeners, timeouts, Backoff.DEFAULT_INITIAL,
+				Backoff.DEFAULT_MAX);
+		ClientStore store = new ClientStore(new RejectingStore(), "", new ClientTracing(null, false));
+		return new ClientParts(store, timeouts, scheduler, encryption, List.of());
 	}
 
 	@Override

@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.write;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.internal.call.Failovers;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -31,7 +30,7 @@ final class KeyHistory {
 	/** Well below the default of {@code max-txn-ops}. */
 	private static final int READS_MAX = 64;
 
-	private final ClientContext client;
+	private final Sender sender;
 
 	private final Failovers.Attempts attempts;
 
@@ -39,8 +38,8 @@ final class KeyHistory {
 
 	private final WriteEvidence evidence;
 
-	KeyHistory(ClientContext client, Failovers.Attempts attempts, RequestOp write, WriteEvidence evidence) {
-		this.client = client;
+	KeyHistory(Sender sender, Failovers.Attempts attempts, RequestOp write, WriteEvidence evidence) {
+		this.sender = sender;
 		this.attempts = attempts;
 		this.write = write;
 		this.evidence = evidence;
@@ -129,7 +128,7 @@ final class KeyHistory {
 		if (this.attempts.isOver()) {
 			throw new KvTimeoutException("The history of the key was not read in time");
 		}
-		return this.attempts.repeat(() -> this.client.txnAsync(reads))
+		return this.attempts.repeat(() -> this.sender.txn(reads))
 			.thenApplyAsync(Function.identity(), DaemonThreads.ASYNC);
 	}
 

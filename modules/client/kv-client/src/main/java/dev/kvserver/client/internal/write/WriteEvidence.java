@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.write;
 
 /**
  * What the history of a key can tell about a write whose response is lost. The key is

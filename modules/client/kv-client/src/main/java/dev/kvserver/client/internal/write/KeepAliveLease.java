@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.write;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -6,14 +6,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.SystemTimer;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A lease that is renewed three times within its time to live. It counts as lost when
@@ -32,7 +35,7 @@ public final class KeepAliveLease implements KvLease {
 
 	private static final int MARGINS_PER_TTL = 10;
 
-	private final ClientContext client;
+	private final WriteExecutor executor;
 
 	private final KvTimer timer;
 
@@ -63,17 +66,18 @@ public final class KeepAliveLease implements KvLease {
 
 	/**
 	 * Creates a lease that is not renewed yet.
-	 * @param client the client
+	 * @param executor sends the requests
+	 * @param scheduler times the renewals
 	 * @param listener notified when the lease is lost
 	 * @param granted the response of the server
 	 * @param sent when the request was sent
 	 * @param onEnd called when the lease was revoked or is lost
 	 */
-	KeepAliveLease(ClientContext client, Consumer<KvLease> listener, LeaseGrantResponse granted, long sent,
-			Consumer<KeepAliveLease> onEnd) {
-		this.client = client;
-		this.timer = client.timer();
-		this.listeners = client.listeners();
+	KeepAliveLease(WriteExecutor executor, ClientScheduler scheduler, Consumer<KvLease> listener,
+			LeaseGrantResponse granted, long sent, Consumer<KeepAliveLease> onEnd) {
+		this.executor = executor;
+		this.timer = scheduler.timer();
+		this.listeners = scheduler.listeners();
 		this.listener = listener;
 		this.onEnd = onEnd;
 		this.id = granted.getID();
@@ -123,13 +127,12 @@ public final class KeepAliveLease implements KvLease {
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	public CompletableFuture<?> release() {
 		if (end()) {
-			Futures.detached(() -> this.client.repeat(() -> this.client.revokeAsync(this.id)))
-				.whenComplete((response, failure) -> {
-					if (failure != null) {
-						logger.debug("Lease {} could not be revoked, it ends by itself", this.id, failure);
-					}
-					finish();
-				});
+			Futures.detached(() -> this.executor.revoke(this.id)).whenComplete((response, failure) -> {
+				if (failure != null) {
+					logger.debug("Lease {} could not be revoked, it ends by itself", this.id, failure);
+				}
+				finish();
+			});
 		}
 		return this.finished;
 	}
@@ -158,7 +161,7 @@ public final class KeepAliveLease implements KvLease {
 	/** Completes when the response was processed. */
 	CompletableFuture<?> sendRenewal() {
 		long sent = this.timer.nanoTime();
-		return this.client.store().leaseKeepAlive(this.id).whenComplete((response, failure) -> {
+		return this.executor.sender().renew(this.id).whenComplete((response, failure) -> {
 			if (response != null) {
 				renewed(response, sent);
 			}

@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.call;
+package dev.kvserver.client.internal.write;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -6,17 +6,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import dev.kvserver.api.EtcdError;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the calls of a client outlast the loss of the server that had them.
@@ -31,10 +34,7 @@ import org.jspecify.annotations.Nullable;
  * lost. A fixed time instead would multiply the writes to a store that is merely
  * overloaded. Thread-safe.
  */
-public final class Failovers {
-
-	/** How often one call continues after a lost response. */
-	public static final int LOSSES_MAX = 5;
+final class Failovers {
 
 	private static final Duration FIRST_DELAY = Duration.ofMillis(10);
 
@@ -59,27 +59,21 @@ public final class Failovers {
 	 * @param timeouts limits all attempts of a call together
 	 * @param external the store, if it is on external servers
 	 */
-	public Failovers(RequestTimeout timeouts, @Nullable KvStore external) {
+	Failovers(RequestTimeout timeouts, @Nullable KvStore external) {
 		this.timeouts = timeouts;
 		this.external = external;
 	}
 
-	/** Whether a call has failed because its connection or its server has ended. */
-	public static boolean isLoss(Throwable failure) {
-		RuntimeException cause = Futures.unwrap(failure);
-		return (cause instanceof KvUnavailableException && !(cause instanceof KvOutageException))
-				|| Futures.failedWith(cause, EtcdError.STOPPED) || Futures.failedWith(cause, EtcdError.LEADER_CHANGED);
-	}
-
 	/** Begins a call, and with it its timeout. */
-	public Attempts begin() {
+	Attempts begin() {
 		return new Attempts();
 	}
 
 	/**
-	 * Returns the response, or a {@link #isLoss loss} if the leader changes before it.
+	 * Returns the response, or a {@link CallFailures#isLoss loss} if the leader changes
+	 * before it.
 	 */
-	public <T> CompletableFuture<T> untilFailover(CompletableFuture<T> response) {
+	<T> CompletableFuture<T> untilFailover(CompletableFuture<T> response) {
 		KvStore store = this.external;
 		if (store == null) {
 			return response;
@@ -131,7 +125,7 @@ public final class Failovers {
 	}
 
 	/** The requests of one call, of which one follows the other. */
-	public final class Attempts {
+	final class Attempts {
 
 		private final long beginNanos = System.nanoTime();
 
@@ -143,7 +137,7 @@ public final class Failovers {
 		}
 
 		/** Sends a request until it has a response. It must be safe to apply it twice. */
-		public <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> request) {
+		<T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> request) {
 			return send(request.get(), (loss) -> repeat(request).exceptionally((failure) -> {
 				// The refusal of a later request says nothing about the first one.
 				RuntimeException cause = Futures.unwrap(failure);
@@ -156,7 +150,7 @@ public final class Failovers {
 		 * Returns a response. If it is lost and there is time left, the outcome is that
 		 * of the function, which gets the failure.
 		 */
-		public <T> CompletableFuture<T> send(CompletableFuture<T> response,
+		<T> CompletableFuture<T> send(CompletableFuture<T> response,
 				Function<RuntimeException, CompletableFuture<T>> afterLoss) {
 			long sentNanos = System.nanoTime();
 			// The store knows that it is away, so a delay would not help.
@@ -165,7 +159,7 @@ public final class Failovers {
 				RuntimeException cause = Futures.unwrap(failure);
 				boolean timedOut = cause instanceof KvTimeoutException
 						&& System.nanoTime() - sentNanos >= SERVER_TIMEOUT_NANOS_MIN;
-				if (!(timedOut || isLoss(cause)) || ++this.losses > LOSSES_MAX || isOver()) {
+				if (!(timedOut || CallFailures.isLoss(cause)) || ++this.losses > CallFailures.LOSSES_MAX || isOver()) {
 					return CompletableFuture.failedFuture(cause);
 				}
 				CompletableFuture<?> paused = failedAtOnce ? CompletableFuture.completedFuture(true) : pause();
@@ -184,7 +178,7 @@ public final class Failovers {
 		}
 
 		/** Whether the request timeout has passed. */
-		public boolean isOver() {
+		boolean isOver() {
 			return remainingNanos() <= 0;
 		}
 

@@ -1,0 +1,33 @@
+package dev.kvserver.client.internal.context;
+
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.proto.extensionpb.UnusedValues;
+
+/**
+ * Opens watches that resume after a lost connection, and end with their client.
+ * Thread-safe; no method blocks. A closed client throws an {@link IllegalStateException}.
+ */
+public interface Watcher {
+
+	/** Opens a watch. */
+	default KvWatch watch(KvWatchRequest request, KvWatchListener listener) {
+		return watch(request, UnusedValues.NONE, listener);
+	}
+
+	/**
+	 * The same for a listener that does not use some values, which may then be empty.
+	 */
+	KvWatch watch(KvWatchRequest request, UnusedValues unused, KvWatchListener listener);
+
+	/**
+	 * Watches a prefix with its initial values, for a listener that keeps them. The watch
+	 * fails when they exceed the limit of the heap.
+	 */
+	KvWatch copy(String prefix, KvWatchListener listener);
+
+	/** Returns a watcher whose listeners have no spans. */
+	Watcher background();
+
+}

@@ -1,0 +1,158 @@
+package dev.kvserver.client.internal.parts;
+
+import java.util.List;
+
+import dev.kvserver.client.internal.budget.Budgets;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.context.ClientLifecycle;
+import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.context.ClientStore;
+import dev.kvserver.client.internal.context.ClientTracing;
+import dev.kvserver.client.internal.context.DirectReader;
+import dev.kvserver.client.internal.context.FeatureRegistry;
+import dev.kvserver.client.internal.context.OpenWatches;
+import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.update.KeyQueues;
+import dev.kvserver.client.internal.update.KeyUpdates;
+import dev.kvserver.client.internal.write.LeaseKeeper;
+import dev.kvserver.client.internal.write.Leases;
+import dev.kvserver.client.internal.write.StoreWriter;
+import dev.kvserver.client.internal.write.WriteExecutor;
+
+/**
+ * Creates and connects the parts of a client. A class that gets a {@code KvClient} takes
+ * the parts that it needs from here, and passes on only those. Nothing else keeps or
+ * receives this object. Thread-safe.
+ */
+public final class ClientParts {
+
+	private final ClientStore store;
+
+	private final StoreReader reader;
+
+	private final StoreWriter writer;
+
+	private final LeaseKeeper leases;
+
+	private final OpenWatches watcher;
+
+	private final KeyQueues keyQueues;
+
+	private final KeyUpdates updates;
+
+	private final ClientScheduler scheduler;
+
+	private final ClientLifecycle lifecycle;
+
+	private final ValueEncryption encryption;
+
+	private final Budgets budgets;
+
+	private final FeatureRegistry features;
+
+	private final List<Runnable> onClose;
+
+	/** Creates the parts of a new client, with the actions to run after its close. */
+	public ClientParts(ClientStore store, RequestTimeout timeouts, ClientScheduler scheduler,
+			ValueEncryption encryption, List<Runnable> onClose) {
+		this.store = store;
+		this.scheduler = scheduler;
+		this.encryption = encryption;
+		this.onClose = List.copyOf(onClose);
+		this.lifecycle = new ClientLifecycle(scheduler);
+		this.reader = new DirectReader(store, timeouts);
+		WriteExecutor executor = new WriteExecutor(store, timeouts, scheduler.timer());
+		this.writer = executor;
+		this.leases = new LeaseKeeper(executor, scheduler);
+		this.watcher = new OpenWatches(this.reader, scheduler, this.lifecycle, store.tracing());
+		this.keyQueues = new KeyQueues(scheduler.requestTimeout(), store.tracing());
+		this.updates = new KeyUpdates(this.reader, this.writer, this.leases, this.keyQueues, scheduler,
+				store.namespace(), store.external() != null);
+		this.budgets = new Budgets(this.reader, scheduler);
+		this.features = new FeatureRegistry(store.namespace());
+	}
+
+	/**
+	 * Returns the parts of a {@code KvClient}. Those of a mock reject all requests.
+	 */
+	public static ClientParts of(ClientAccess client) {
+		return isMock(client) ? RejectingStore.PARTS : client.parts;
+	}
+
+	/** Whether a test has mocked a client, so that its fields are not set. */
+	public static boolean isMock(ClientAccess client) {
+		return client.parts == null;
+	}
+
+	public StoreReader reader() {
+		return this.reader;
+	}
+
+	public StoreWriter writer() {
+		return this.writer;
+	}
+
+	public Leases leases() {
+		return this.leases;
+	}
+
+	public Watcher watcher() {
+		return this.watcher;
+	}
+
+	public KeyQueues keyQueues() {
+		return this.keyQueues;
+	}
+
+	public KeyUpdates updates() {
+		return this.updates;
+	}
+
+	public ClientScheduler scheduler() {
+		return this.scheduler;
+	}
+
+	public ClientLifecycle lifecycle() {
+		return this.lifecycle;
+	}
+
+	public ClientTracing tracing() {
+		return this.store.tracing();
+	}
+
+	public ValueEncryption encryption() {
+		return this.encryption;
+	}
+
+	public Budgets budgets() {
+		return this.budgets;
+	}
+
+	/** The prefix of all keys, which may be empty. */
+	public String namespace() {
+		return this.store.namespace();
+	}
+
+	public FeatureRegistry features() {
+		return this.features;
+	}
+
+	/**
+	 * The store that the client hands to the application. Features do not write to it.
+	 */
+	public ClientStore store() {
+		return this.store;
+	}
+
+	/** Stops the features, the watches and the leases, in this order. Blocks. */
+	public void close() {
+		if (this.lifecycle.stop()) {
+			this.watcher.close();
+			this.leases.close();
+			this.onClose.forEach(Runnable::run);
+		}
+	}
+
+}

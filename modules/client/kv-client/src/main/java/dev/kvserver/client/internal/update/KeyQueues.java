@@ -1,0 +1,405 @@
+package dev.kvserver.client.internal.update;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.BlockingCall;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.context.ClientTracing;
+
+/**
+ * One queue for each key, in which the conditional writes of a client take turns. All but
+ * one of them would otherwise lose each round, and a conflict costs as much as a write.
+ * Only the comparison in each write makes it correct. Thread-safe.
+ * <p>
+ * A limit on the whole wait would let a long queue break up, and all its writes would
+ * then conflict with each other. So a write waits for as long as the queue moves.
+ * Requests have timeouts, which leaves two ways in which it can stand still:
+ * <ul>
+ * <li>A function of the application does not return, perhaps because it waits for a write
+ * in the queue. The first in the queue then passes it.
+ * <li>The store is unavailable. The queue then fails as a whole, since each of its writes
+ * would add a timeout to the wait of all the others.
+ * </ul>
+ */
+public final class KeyQueues {
+
+	/** A single failure may only be a change of the leader. */
+	private static final int FAILURES_MAX = 2;
+
+	private static final int IDLE_MAX = 4_096;
+
+	private static final int IDLE_KEY_BYTES_MAX = 1_024;
+
+	/** Has a value while the thread is in {@link #run}. */
+	private static final ThreadLocal<Boolean> RUNNING = new ThreadLocal<>();
+
+	/** Guards both maps, and all queues and turns. No future is completed under it. */
+	private final Object lock = new Object();
+
+	private final Map<ByteString, KeyQueue> active = new HashMap<>();
+
+	/** What is remembered of the keys that were written last. */
+	private final Map<ByteString, Memory> idle = new LinkedHashMap<>();
+
+	private final long patienceNanos;
+
+	private final ClientTracing tracing;
+
+	/**
+	 * Creates the queues of a client.
+	 * @param patience how long a function of the application may hold up a queue
+	 * @param tracing keeps combined writes in the traces of their callers
+	 */
+	public KeyQueues(Duration patience, ClientTracing tracing) {
+		this.patienceNanos = TimeUnit.NANOSECONDS.convert(patience);
+		this.tracing = tracing;
+	}
+
+	/**
+	 * Starts a write in its turn, which lasts until its future is done. Neither this
+	 * method nor the write may block.
+	 */
+	public <T extends @Nullable Object> CompletableFuture<T> submit(ByteString key,
+			Supplier<CompletableFuture<T>> write) {
+		Turn turn = join(key, this.patienceNanos, null);
+		// The caller gets a copy, whose cancellation cannot skip the end of the turn.
+		return turn.start(write).whenComplete((result, failure) -> turn.end(failure)).copy();
+	}
+
+	/** The same for a write that may share the turn of an earlier one. */
+	public <T extends @Nullable Object> CompletableFuture<T> combine(ByteString key, CombinableWrite<T> write) {
+		write.joinTrace(this.tracing);
+		Turn turn = join(key, this.patienceNanos, write);
+		Futures.onDone(turn.start(() -> write.start(turn)), (ended, failure) -> {
+			// The next write starts first, since dependent stages may wait for it.
+			turn.end(failure);
+			CombinableWrite.completeAll(turn.served, failure, this.tracing);
+		});
+		return write.future();
+	}
+
+	/** Waits for a turn, and runs a write on the calling thread. */
+	void run(ByteString key, long timeoutNanos, Consumer<Turn> write) {
+		boolean nested = RUNNING.get() != null;
+		// The holder might be waiting for the outer write of this thread.
+		Turn turn = nested ? joinOrPass(key) : join(key, Math.min(timeoutNanos, this.patienceNanos), null);
+		KvException failure = null;
+		try {
+			RUNNING.set(true);
+			turn.await();
+			write.accept(turn);
+		}
+		catch (KvException ex) {
+			failure = ex;
+			throw ex;
+		}
+		finally {
+			if (!nested) {
+				RUNNING.remove();
+			}
+			turn.end(failure);
+		}
+	}
+
+	private Turn join(ByteString key, long patienceNanos, @Nullable CombinableWrite<?> write) {
+		synchronized (this.lock) {
+			KeyQueue queue = this.active.computeIfAbsent(key, KeyQueue::new);
+			Turn turn = new Turn(queue, queue.holder != null, patienceNanos, write);
+			if (turn.waits) {
+				queue.waiting.add(turn);
+				queue.watchHolder();
+			}
+			else {
+				queue.holder = turn;
+				turn.memory = this.idle.remove(key);
+			}
+			return turn;
+		}
+	}
+
+	private Turn joinOrPass(ByteString key) {
+		synchronized (this.lock) {
+			KeyQueue busy = this.active.get(key);
+			return (busy != null) ? new Turn(busy, false, 0, null) : join(key, 0, null);
+		}
+	}
+
+	private void retire(ByteString key, @Nullable Memory memory) {
+		this.active.remove(key);
+		if (memory != null && key.size() <= IDLE_KEY_BYTES_MAX) {
+			this.idle.put(key, memory);
+		}
+		if (this.idle.size() > IDLE_MAX) {
+			this.idle.remove(this.idle.keySet().iterator().next());
+		}
+	}
+
+	/** What a turn leaves to the next one, such as the value that it has written. */
+	public interface Memory {
+
+		/** Called under a lock when no write waits. The result is run outside of it. */
+		default Runnable suspend() {
+			return () -> {
+			};
+		}
+
+	}
+
+	/** The writes of one key. */
+	private final class KeyQueue {
+
+		private final ByteString key;
+
+		private final Queue<Turn> waiting = new ArrayDeque<>(0);
+
+		private @Nullable Turn holder;
+
+		/** How many holders in a row have found the store unavailable. */
+		private int failures;
+
+		/** When {@link #passStuckHolder} runs next; {@code null} for never. */
+		private @Nullable Long checkNanos;
+
+		KeyQueue(ByteString key) {
+			this.key = key;
+		}
+
+		/** Fails all waiting turns if the outcome of the holder shows an outage. */
+		void countOutcome(@Nullable RuntimeException failure, List<Runnable> afterwards) {
+			if (failure == null || !CallFailures.isUnavailable(failure) || failure instanceof OverBudgetException) {
+				this.failures = 0;
+			}
+			else if (++this.failures >= FAILURES_MAX) {
+				for (Turn turn : this.waiting) {
+					afterwards.add(() -> turn.refuse(failure));
+				}
+				this.waiting.clear();
+			}
+		}
+
+		/** Gives the turn and the memory to the next write, if there is one. */
+		void handOver(Turn ended, List<Runnable> afterwards) {
+			Turn next = this.waiting.poll();
+			this.holder = next;
+			if (next != null) {
+				next.memory = ended.memory;
+				afterwards.add(next::begin);
+			}
+			else {
+				ended.suspend(afterwards);
+				retire(this.key, ended.memory);
+			}
+		}
+
+		/**
+		 * Returns {@code null} unless a write waits for a function of the application.
+		 */
+		private @Nullable Long remainingPatienceNanos() {
+			Turn first = this.waiting.peek();
+			Long calledNanos = (this.holder != null) ? this.holder.calledNanos : null;
+			if (first == null || calledNanos == null) {
+				return null;
+			}
+			return first.patienceNanos - (System.nanoTime() - calledNanos);
+		}
+
+		/**
+		 * Schedules a check for the end of the patience, unless an earlier one is due.
+		 */
+		void watchHolder() {
+			Long leftNanos = remainingPatienceNanos();
+			if (leftNanos != null && (this.checkNanos == null || leftNanos < this.checkNanos - System.nanoTime())) {
+				this.checkNanos = System.nanoTime() + leftNanos;
+				CompletableFuture.delayedExecutor(leftNanos, TimeUnit.NANOSECONDS, Step.EXECUTOR)
+					.execute(this::passStuckHolder);
+			}
+		}
+
+		/** A holder that is passed keeps its memory, and continues beside the queue. */
+		private void passStuckHolder() {
+			Turn next;
+			synchronized (KeyQueues.this.lock) {
+				this.checkNanos = null;
+				Long leftNanos = remainingPatienceNanos();
+				if (leftNanos == null || leftNanos > 0) {
+					watchHolder();
+					return;
+				}
+				next = this.waiting.remove();
+				this.holder = next;
+			}
+			next.begin();
+		}
+
+	}
+
+	/** A place in the queue of a key, and then the right to write it. */
+	public final class Turn {
+
+		private final KeyQueue queue;
+
+		private final boolean waits;
+
+		private final long patienceNanos;
+
+		private final CompletableFuture<Boolean> begun;
+
+		/**
+		 * Its own write if that can be combined, and then those that it has taken along.
+		 */
+		private final List<CombinableWrite<?>> served = new ArrayList<>(1);
+
+		/** From the beginning to the end of the turn, only its write uses this. */
+		private @Nullable Memory memory;
+
+		/** Since when a function of the application runs; {@code null} if none does. */
+		private @Nullable Long calledNanos;
+
+		private Turn(KeyQueue queue, boolean waits, long patienceNanos, @Nullable CombinableWrite<?> write) {
+			this.queue = queue;
+			this.waits = waits;
+			this.patienceNanos = patienceNanos;
+			this.begun = waits ? new CompletableFuture<>() : CompletableFuture.completedFuture(true);
+			if (write != null) {
+				this.served.add(write);
+			}
+		}
+
+		/**
+		 * Returns what the last turn has left if it has a type, and otherwise replaces
+		 * it.
+		 */
+		public <M extends Memory> M memory(Class<M> type, Supplier<M> factory) {
+			Memory left = this.memory;
+			if (left != null) {
+				if (type.isInstance(left)) {
+					return type.cast(left);
+				}
+				left.suspend().run();
+			}
+			M created = factory.get();
+			this.memory = created;
+			return created;
+		}
+
+		/**
+		 * Takes along the writes of a type that wait directly behind this one. They are
+		 * completed at the end of this turn.
+		 */
+		public <W> List<W> takeWaiting(Class<W> type) {
+			List<W> taken = new ArrayList<>();
+			synchronized (KeyQueues.this.lock) {
+				Queue<Turn> waiting = this.queue.waiting;
+				while (!waiting.isEmpty() && waiting.element().offers(type)) {
+					CombinableWrite<?> write = waiting.remove().served.get(0);
+					this.served.add(write);
+					taken.add(type.cast(write));
+				}
+			}
+			return taken;
+		}
+
+		/** Whether another write waits for the end of this turn. */
+		boolean isAwaited() {
+			synchronized (KeyQueues.this.lock) {
+				return equals(this.queue.holder) && !this.queue.waiting.isEmpty();
+			}
+		}
+
+		private boolean offers(Class<?> type) {
+			return !this.served.isEmpty() && type.isInstance(this.served.get(0));
+		}
+
+		/** Calls a function of the application. Only then can this turn be passed. */
+		<T> T call(Supplier<T> function) {
+			setCalled(System.nanoTime());
+			try {
+				return BlockingCall.outside(function);
+			}
+			finally {
+				setCalled(null);
+			}
+		}
+
+		private void setCalled(@Nullable Long nanos) {
+			synchronized (KeyQueues.this.lock) {
+				this.calledNanos = nanos;
+				this.queue.watchHolder();
+			}
+		}
+
+		/**
+		 * The previous turn ends on the thread of another caller, with its trace and
+		 * user.
+		 */
+		private <T extends @Nullable Object> CompletableFuture<T> start(Supplier<CompletableFuture<T>> write) {
+			return this.waits ? this.begun.thenComposeAsync((now) -> write.get(), Step.EXECUTOR)
+					: this.begun.thenCompose((now) -> write.get());
+		}
+
+		private void await() {
+			if (Thread.interrupted()) {
+				throw KvException.interrupted(new InterruptedException());
+			}
+			Futures.await(this.begun);
+		}
+
+		private void begin() {
+			this.begun.complete(true);
+		}
+
+		private void refuse(RuntimeException outage) {
+			this.begun.completeExceptionally(new KvUnavailableException(
+					"Nothing was written, since the store was unavailable for the updates before this one: "
+							+ outage.getMessage(),
+					outage));
+		}
+
+		/**
+		 * Leaves the queue, whether or not the turn has begun. A further call has no
+		 * effect.
+		 */
+		void end(@Nullable Throwable failure) {
+			List<Runnable> afterwards = new ArrayList<>(1);
+			synchronized (KeyQueues.this.lock) {
+				if (equals(this.queue.holder)) {
+					this.queue.countOutcome((failure != null) ? Futures.unwrap(failure) : null, afterwards);
+					this.queue.handOver(this, afterwards);
+				}
+				else {
+					this.queue.waiting.remove(this);
+					this.queue.watchHolder();
+					suspend(afterwards);
+				}
+				this.memory = null;
+			}
+			afterwards.forEach(Runnable::run);
+		}
+
+		private void suspend(List<Runnable> afterwards) {
+			if (this.memory != null) {
+				afterwards.add(this.memory.suspend());
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,178 @@
+package dev.kvserver.client.internal.write;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.WriteCost;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+
+/**
+ * Describes a change of the store, for a {@link StoreWriter}. Immutable.
+ *
+ * <pre>
+ * Write.of(txn).idempotent()
+ * Write.expiring(deadline, this::txnWithLease).atMostOnce(evidence).within(budget, cost)
+ * </pre>
+ */
+public final class Write {
+
+	private final Transaction transaction;
+
+	private final Delivery delivery;
+
+	private final WriteEvidence evidence;
+
+	private final @Nullable Budget budget;
+
+	private final WriteCost cost;
+
+	private final boolean usesReserve;
+
+	private Write(Transaction transaction, Delivery delivery, WriteEvidence evidence, @Nullable Budget budget,
+			WriteCost cost, boolean usesReserve) {
+		this.transaction = transaction;
+		this.delivery = delivery;
+		this.evidence = evidence;
+		this.budget = budget;
+		this.cost = cost;
+		this.usesReserve = usesReserve;
+	}
+
+	/** Begins a write that needs no new lease. */
+	public static Transaction of(TxnRequest request) {
+		return new Transaction(List.of(), (leases) -> request);
+	}
+
+	/** Begins a write of one operation without a condition. */
+	public static Transaction of(RequestOp operation) {
+		return of(TxnRequest.newBuilder().addSuccess(operation).build());
+	}
+
+	/**
+	 * Begins a write of keys that expire.
+	 * @param deadline their end, which is rounded up to a whole second
+	 * @param request gets the id of a lease with that end. It must not block, and is
+	 * called again if somebody has revoked the lease
+	 */
+	public static Transaction expiring(Instant deadline, LongFunction<TxnRequest> request) {
+		return new Transaction(List.of(deadline), (leases) -> request.apply(leases.getAsLong()));
+	}
+
+	/**
+	 * The same for any number of deadlines, whose leases are supplied in their order.
+	 */
+	public static Transaction expiring(List<Instant> deadlines, Function<LongSupplier, TxnRequest> request) {
+		return new Transaction(List.copyOf(deadlines), request);
+	}
+
+	/**
+	 * Returns a write that waits for room in a budget, and fails with an
+	 * {@code OverBudgetException} if there is none.
+	 */
+	public Write within(Budget budget, WriteCost cost) {
+		return new Write(this.transaction, this.delivery, this.evidence, budget, cost, this.usesReserve);
+	}
+
+	/** Returns a write of a lock, which a full store admits to its reserve. */
+	public Write usingReserve() {
+		return new Write(this.transaction, this.delivery, this.evidence, this.budget, this.cost, true);
+	}
+
+	List<Instant> deadlines() {
+		return this.transaction.deadlines;
+	}
+
+	TxnRequest request(List<Long> leases) {
+		return this.transaction.request.apply(leases.iterator()::next);
+	}
+
+	Delivery delivery() {
+		return this.delivery;
+	}
+
+	WriteEvidence evidence() {
+		return this.evidence;
+	}
+
+	@Nullable Budget budget() {
+		return this.budget;
+	}
+
+	WriteCost cost() {
+		return this.cost;
+	}
+
+	boolean usesReserve() {
+		return this.usesReserve;
+	}
+
+	/**
+	 * What follows a lost response. The methods of {@link Transaction} explain each.
+	 */
+	enum Delivery {
+
+		IDEMPOTENT, AT_MOST_ONCE, REVOCABLE, UNRECOVERABLE
+
+	}
+
+	/** What is written. It becomes a write by saying how often it may be applied. */
+	public static final class Transaction {
+
+		private final List<Instant> deadlines;
+
+		private final Function<LongSupplier, TxnRequest> request;
+
+		private Transaction(List<Instant> deadlines, Function<LongSupplier, TxnRequest> request) {
+			this.deadlines = deadlines;
+			this.request = request;
+		}
+
+		/**
+		 * It is safe to apply this twice, also after the call has returned. So it is sent
+		 * again if its response is lost.
+		 */
+		public Write idempotent() {
+			return toWrite(Delivery.IDEMPOTENT, WriteEvidence.NONE);
+		}
+
+		/**
+		 * This must succeed at most once. If its response is lost, the writer finds out
+		 * the outcome, and a success then comes without the responses of its operations.
+		 * The operations for a failed comparison must be idempotent.
+		 */
+		public Write atMostOnce(WriteEvidence evidence) {
+			return toWrite(Delivery.AT_MOST_ONCE, evidence);
+		}
+
+		/**
+		 * This only changes a key on a lease of its own, as that of a lock. It is sent
+		 * once, and fails as soon as its response counts as lost. The caller then revokes
+		 * the lease, which makes the outcome irrelevant.
+		 */
+		public Write revocable() {
+			return toWrite(Delivery.REVOCABLE, WriteEvidence.NONE);
+		}
+
+		/**
+		 * This is a transaction of the application that does not meet the conditions of
+		 * {@link #atMostOnce}. It is sent once, and a lost response leaves its outcome
+		 * unknown.
+		 */
+		public Write unrecoverable() {
+			return toWrite(Delivery.UNRECOVERABLE, WriteEvidence.NONE);
+		}
+
+		private Write toWrite(Delivery delivery, WriteEvidence evidence) {
+			return new Write(this, delivery, evidence, null, WriteCost.NONE, false);
+		}
+
+	}
+
+}
