@@ -7,8 +7,6 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
@@ -19,9 +17,9 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.PagedRead;
 import dev.kvserver.client.internal.parts.ClientAccess;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.read.PagedRead;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.watch.KvEvent;
@@ -34,6 +32,7 @@ import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for applications, which reads and writes keys as text or bytes. It works on a

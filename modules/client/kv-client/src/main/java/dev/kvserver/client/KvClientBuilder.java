@@ -11,8 +11,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.DaemonThreads;
@@ -20,18 +18,19 @@ import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.ClientStore;
-import dev.kvserver.client.internal.context.ClientTracing;
-import dev.kvserver.client.internal.context.DelayedKvStore;
-import dev.kvserver.client.internal.context.ListenerExecutor;
-import dev.kvserver.client.internal.context.SystemTimer;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.parts.BuilderAccess;
 import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.ClientStore;
+import dev.kvserver.client.internal.runtime.ClientTracing;
+import dev.kvserver.client.internal.runtime.DelayedKvStore;
+import dev.kvserver.client.internal.runtime.ListenerExecutor;
+import dev.kvserver.client.internal.runtime.SystemTimer;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.transport.GrpcKvStore;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link KvClient}. Not thread-safe. */
 public final class KvClientBuilder extends BuilderAccess {

@@ -6,27 +6,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.client.internal.context.ClientLifecycle;
-import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientLifecycle;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
 /** Opens a watch for each subscriber. */
 final class KvWatchPublisher implements Flow.Publisher<KvEvent> {
 
-	private final Watcher watcher;
+	private final StoreWatcher watcher;
 
 	private final ClientLifecycle lifecycle;
 
 	private final KvWatchRequest request;
 
-	KvWatchPublisher(Watcher watcher, ClientLifecycle lifecycle, KvWatchRequest request) {
+	KvWatchPublisher(StoreWatcher watcher, ClientLifecycle lifecycle, KvWatchRequest request) {
 		this.watcher = watcher;
 		this.lifecycle = lifecycle;
 		this.request = request;

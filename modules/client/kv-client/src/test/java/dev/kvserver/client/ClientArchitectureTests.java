@@ -39,9 +39,9 @@ class ClientArchitectureTests {
 	@Test
 	void packagesOnlyDependOnLowerLayers() {
 		List<String> layers = List.of(".internal.naming", ".concurrency .queue .naming", ".value .internal.session", "",
-				".internal.parts", ".internal.update", ".internal.write", ".internal.budget", ".internal.context",
-				".transport .internal.namespace", ".internal.endpoint .internal.encryption", ".internal.call", ".spi",
-				".watch .lease", ".data .internal.key");
+				".internal.parts", ".internal.update", ".internal.write", ".internal.budget", ".internal.read",
+				".internal.runtime", ".transport .internal.namespace", ".internal.endpoint .internal.encryption",
+				".internal.call", ".spi", ".watch .lease", ".data .internal.key");
 		Map<String, Integer> depths = new HashMap<>();
 		layers.forEach((layer) -> Stream.of(layer.split(" "))
 			.forEach((name) -> depths.put("dev.kvserver.client" + name, layers.indexOf(layer))));

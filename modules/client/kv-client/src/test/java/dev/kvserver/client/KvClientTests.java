@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.internal.read.PagedRead;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;

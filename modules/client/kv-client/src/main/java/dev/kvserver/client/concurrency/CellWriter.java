@@ -9,17 +9,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.update.CombinableWrite;
 import dev.kvserver.client.internal.update.Conflicts;
 import dev.kvserver.client.internal.update.KeyQueues;
@@ -33,6 +30,8 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds to a counter. Each transaction compares and sets one of its {@link Cells}, and

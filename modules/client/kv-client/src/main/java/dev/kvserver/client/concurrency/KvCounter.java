@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.DeadlineLeases;
@@ -16,8 +15,8 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.update.Conflicts;
 import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.write.Expiry;

@@ -1,11 +1,11 @@
 package dev.kvserver.client.concurrency;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.FeatureRegistry;
-import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.write.StoreWriter;
 

@@ -11,25 +11,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.context.ClientLifecycle;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.ClientTracing;
-import dev.kvserver.client.internal.context.FeatureRegistry;
-import dev.kvserver.client.internal.context.Recoverable;
-import dev.kvserver.client.internal.context.Recoverable.Progress;
-import dev.kvserver.client.internal.context.StoreReader;
-import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientLifecycle;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.ClientTracing;
+import dev.kvserver.client.internal.runtime.FeatureRegistry;
+import dev.kvserver.client.internal.runtime.Recoverable;
+import dev.kvserver.client.internal.runtime.Recoverable.Progress;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.internal.write.Leases;
@@ -38,6 +34,9 @@ import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A candidate in an election, which chooses one leader among the instances. Candidates
@@ -67,7 +66,7 @@ public final class KvElection implements AutoCloseable {
 
 	private final Leases leases;
 
-	private final Watcher watcher;
+	private final StoreWatcher watcher;
 
 	private final ClientScheduler scheduler;
 

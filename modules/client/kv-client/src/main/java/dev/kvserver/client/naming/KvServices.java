@@ -7,21 +7,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-import io.grpc.NameResolver;
-
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientLifecycle;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.FeatureRegistry;
-import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.endpoint.DiscoveryLibraries;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientLifecycle;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.internal.write.Leases;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.watch.KvWatch;
+import io.grpc.NameResolver;
 
 /**
  * Registration and discovery of services. The keys and values are those of the package
@@ -61,7 +60,7 @@ public final class KvServices {
 
 	private final Leases leases;
 
-	private final Watcher watcher;
+	private final StoreWatcher watcher;
 
 	private final ClientScheduler scheduler;
 

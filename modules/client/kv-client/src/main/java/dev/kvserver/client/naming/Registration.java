@@ -5,27 +5,26 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
-import dev.kvserver.client.internal.context.ClientLifecycle;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.Recoverable;
-import dev.kvserver.client.internal.context.Recoverable.Progress;
-import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientLifecycle;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.Recoverable;
+import dev.kvserver.client.internal.runtime.Recoverable.Progress;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.internal.write.Leases;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.proto.etcdserverpb.Compare;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -44,7 +43,7 @@ final class Registration implements KvRegistration, Recoverable {
 
 	private final Leases leases;
 
-	private final Watcher watcher;
+	private final StoreWatcher watcher;
 
 	private final ClientScheduler scheduler;
 
@@ -74,7 +73,7 @@ final class Registration implements KvRegistration, Recoverable {
 
 	private volatile boolean closed;
 
-	Registration(StoreWriter writer, Leases leases, Watcher watcher, ClientScheduler scheduler,
+	Registration(StoreWriter writer, Leases leases, StoreWatcher watcher, ClientScheduler scheduler,
 			ClientLifecycle lifecycle, Duration timeToLive, String service, KvServiceInstance instance) {
 		this.writer = writer;
 		this.leases = leases;

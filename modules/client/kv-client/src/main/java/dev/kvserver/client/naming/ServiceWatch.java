@@ -10,15 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.ListenerExecutor;
-import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.ListenerExecutor;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the instances of a service, for all its users in this process.
@@ -71,7 +70,7 @@ final class ServiceWatch implements KvWatchListener {
 	 * @param onFailure called when the server rejects the watch
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // failures are reported to the listener
-	ServiceWatch(Watcher watcher, ClientScheduler scheduler, String service, Duration timeToLive,
+	ServiceWatch(StoreWatcher watcher, ClientScheduler scheduler, String service, Duration timeToLive,
 			Consumer<ServiceWatch> onFailure) {
 		this.prefix = service + "/";
 		this.onFailure = onFailure;

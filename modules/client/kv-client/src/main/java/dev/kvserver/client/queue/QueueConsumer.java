@@ -8,12 +8,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.Futures;
-import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.session.OwnedKey;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A thread that takes an item from a {@link KvQueue}, from its call to the end of its

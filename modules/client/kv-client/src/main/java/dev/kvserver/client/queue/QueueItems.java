@@ -16,10 +16,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
@@ -31,9 +27,9 @@ import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.StoreReader;
-import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.Session;
 import dev.kvserver.client.internal.session.SessionPool;
@@ -54,6 +50,9 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.extensionpb.UnusedValues;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The keys of a {@link KvQueue}. Thread-safe.
@@ -102,7 +101,7 @@ final class QueueItems {
 
 	private final StoreWriter writer;
 
-	private final Watcher watcher;
+	private final StoreWatcher watcher;
 
 	private final ClientScheduler scheduler;
 
@@ -141,7 +140,7 @@ final class QueueItems {
 	 */
 	private volatile boolean hasDueItems;
 
-	QueueItems(StoreReader reader, StoreWriter writer, Watcher watcher, ClientScheduler scheduler, Budget budget,
+	QueueItems(StoreReader reader, StoreWriter writer, StoreWatcher watcher, ClientScheduler scheduler, Budget budget,
 			SessionPool sessions, Map<ItemKey, Long> unreadableSince, String name, String prefix) {
 		this.unreadableSince = unreadableSince;
 		this.reader = reader;

@@ -16,18 +16,16 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.Backoff;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.PagedRead;
-import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.read.PagedRead;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.update.BufferedWrite;
 import dev.kvserver.client.internal.update.Change;
 import dev.kvserver.client.internal.write.Expiry;
@@ -40,6 +38,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes values within a transaction. The function that you pass to

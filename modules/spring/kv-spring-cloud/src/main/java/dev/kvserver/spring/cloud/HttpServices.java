@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.PagedRead;
-import dev.kvserver.client.internal.context.StoreReader;
-import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.read.PagedRead;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.read.StoreWatcher;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServiceListener;
 import dev.kvserver.client.naming.KvServices;
@@ -23,6 +23,7 @@ import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.extensionpb.UnusedValues;
+
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -37,7 +38,7 @@ final class HttpServices {
 
 	private final StoreReader reader;
 
-	private final Watcher watcher;
+	private final StoreWatcher watcher;
 
 	private final KvServices services;
 

@@ -12,15 +12,14 @@ import java.util.stream.Stream;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;

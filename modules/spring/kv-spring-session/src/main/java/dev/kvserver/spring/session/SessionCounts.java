@@ -4,13 +4,12 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import dev.kvserver.client.internal.context.RevisionPartListener;
+import dev.kvserver.client.internal.runtime.RevisionPartListener;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Counts the sessions of all instances that were created, deleted or have expired, by the

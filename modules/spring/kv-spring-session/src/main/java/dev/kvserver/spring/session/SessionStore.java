@@ -14,10 +14,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
@@ -29,13 +25,13 @@ import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.Throttle;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.FeatureRegistry;
-import dev.kvserver.client.internal.context.PagedRead;
-import dev.kvserver.client.internal.context.StoreReader;
-import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.read.PagedRead;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.update.Conflicts;
 import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.write.StoreWriter;
@@ -45,6 +41,9 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.spring.session.SessionRecord.Assigned;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes sessions for both repositories. Thread-safe; no method blocks.
@@ -64,7 +63,7 @@ final class SessionStore {
 
 	private final StoreWriter writer;
 
-	private final Watcher watcher;
+	private final StoreWatcher watcher;
 
 	private final KeyQueues keyQueues;
 
@@ -113,7 +112,7 @@ final class SessionStore {
 		return this.writer;
 	}
 
-	Watcher watcher() {
+	StoreWatcher watcher() {
 		return this.watcher;
 	}
 

@@ -16,17 +16,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.runtime.Recoverable;
+import dev.kvserver.client.internal.runtime.Recoverable.Progress;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.access.ServerInternals;
+import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.context.Recoverable;
-import dev.kvserver.client.internal.context.Recoverable.Progress;
-import dev.kvserver.client.internal.parts.ClientParts;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.internal.access.ServerInternals;
-import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**

@@ -5,17 +5,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
 
 import com.google.protobuf.ByteString;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.internal.context.PagedRead;
-import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.read.PagedRead;
+import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.extensionpb.SpaceLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Measures the keys with a prefix, and the limits of the store. Our server reports both

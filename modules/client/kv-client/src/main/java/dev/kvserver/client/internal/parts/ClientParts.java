@@ -4,16 +4,16 @@ import java.util.List;
 
 import dev.kvserver.client.internal.budget.Budgets;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientLifecycle;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.ClientStore;
-import dev.kvserver.client.internal.context.ClientTracing;
-import dev.kvserver.client.internal.context.DirectReader;
-import dev.kvserver.client.internal.context.FeatureRegistry;
-import dev.kvserver.client.internal.context.OpenWatches;
-import dev.kvserver.client.internal.context.StoreReader;
-import dev.kvserver.client.internal.context.Watcher;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.read.DirectReader;
+import dev.kvserver.client.internal.read.ResumingWatcher;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientLifecycle;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.ClientStore;
+import dev.kvserver.client.internal.runtime.ClientTracing;
+import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.update.KeyUpdates;
 import dev.kvserver.client.internal.write.LeaseKeeper;
@@ -36,7 +36,7 @@ public final class ClientParts {
 
 	private final LeaseKeeper leases;
 
-	private final OpenWatches watcher;
+	private final ResumingWatcher watcher;
 
 	private final KeyQueues keyQueues;
 
@@ -66,7 +66,7 @@ public final class ClientParts {
 		WriteExecutor executor = new WriteExecutor(store, timeouts, scheduler.timer());
 		this.writer = executor;
 		this.leases = new LeaseKeeper(executor, scheduler);
-		this.watcher = new OpenWatches(this.reader, scheduler, this.lifecycle, store.tracing());
+		this.watcher = new ResumingWatcher(this.reader, scheduler, this.lifecycle, store.tracing());
 		this.keyQueues = new KeyQueues(scheduler.requestTimeout(), store.tracing());
 		this.updates = new KeyUpdates(this.reader, this.writer, this.leases, this.keyQueues, scheduler,
 				store.namespace(), store.external() != null);
@@ -98,7 +98,7 @@ public final class ClientParts {
 		return this.leases;
 	}
 
-	public Watcher watcher() {
+	public StoreWatcher watcher() {
 		return this.watcher;
 	}
 

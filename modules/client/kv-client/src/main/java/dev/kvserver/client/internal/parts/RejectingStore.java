@@ -6,9 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
@@ -17,13 +14,15 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.ClientStore;
-import dev.kvserver.client.internal.context.ClientTracing;
-import dev.kvserver.client.internal.context.ListenerExecutor;
-import dev.kvserver.client.internal.context.SystemTimer;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.ClientStore;
+import dev.kvserver.client.internal.runtime.ClientTracing;
+import dev.kvserver.client.internal.runtime.ListenerExecutor;
+import dev.kvserver.client.internal.runtime.SystemTimer;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 
 /**
  * Rejects all requests. It replaces the store of a client that a test has mocked, so that

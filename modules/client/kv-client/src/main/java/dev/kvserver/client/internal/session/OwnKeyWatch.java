@@ -5,18 +5,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports what the server has under a key that the client has written and relies on. A
@@ -32,7 +31,7 @@ public final class OwnKeyWatch {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnKeyWatch.class);
 
-	private final Watcher watcher;
+	private final StoreWatcher watcher;
 
 	private final ClientScheduler scheduler;
 
@@ -55,7 +54,7 @@ public final class OwnKeyWatch {
 	 * @param listener receives the current entry and each later one, {@code null} if the
 	 * key does not exist; on a thread of the client's listeners
 	 */
-	public OwnKeyWatch(Watcher watcher, ClientScheduler scheduler, ByteString key,
+	public OwnKeyWatch(StoreWatcher watcher, ClientScheduler scheduler, ByteString key,
 			Consumer<@Nullable KvEntry> listener) {
 		this.watcher = watcher;
 		this.scheduler = scheduler;

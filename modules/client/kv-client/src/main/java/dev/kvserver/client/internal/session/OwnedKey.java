@@ -5,16 +5,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.internal.write.WriteEvidence;
@@ -24,6 +20,9 @@ import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A key in the queue of a lock or an election, or the claim of an item. It is lost with
@@ -63,7 +62,7 @@ public final class OwnedKey implements KvOwnership {
 	/** Written with the lock of this. */
 	private volatile State state = State.HELD;
 
-	OwnedKey(StoreWriter writer, Watcher watcher, ClientScheduler scheduler, SessionPool sessions, Session session,
+	OwnedKey(StoreWriter writer, StoreWatcher watcher, ClientScheduler scheduler, SessionPool sessions, Session session,
 			String name, ByteString key, long token, Runnable onEnd) {
 		this.writer = writer;
 		this.scheduler = scheduler;

@@ -8,13 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.internal.Checks;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.Watcher;
+import dev.kvserver.client.internal.read.StoreWatcher;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.write.Leases;
 import dev.kvserver.client.internal.write.StoreWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides a lease for each ownership. If a request has no response, it may have created
@@ -35,7 +34,7 @@ public final class SessionPool {
 
 	private final Leases leases;
 
-	private final Watcher watcher;
+	private final StoreWatcher watcher;
 
 	private final ClientScheduler scheduler;
 
@@ -55,7 +54,7 @@ public final class SessionPool {
 	 * @param timeToLive the time to live of each lease, above 0
 	 * @param idleMax the maximum number of unused leases that are kept
 	 */
-	public SessionPool(StoreWriter writer, Leases leases, Watcher watcher, ClientScheduler scheduler,
+	public SessionPool(StoreWriter writer, Leases leases, StoreWatcher watcher, ClientScheduler scheduler,
 			Duration timeToLive, int idleMax) {
 		Checks.require(timeToLive.compareTo(Duration.ZERO) > 0, "timeToLive", timeToLive, "above 0");
 		this.writer = writer.background();

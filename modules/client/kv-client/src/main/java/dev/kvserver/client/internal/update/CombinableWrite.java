@@ -5,12 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.runtime.ClientTracing;
+import dev.kvserver.client.spi.KvTracer;
 import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
-
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.client.internal.context.ClientTracing;
-import dev.kvserver.client.spi.KvTracer;
 
 /**
  * A change that can share one transaction with those behind it in {@link KeyQueues}. So

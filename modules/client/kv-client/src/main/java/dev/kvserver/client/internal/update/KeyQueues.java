@@ -14,15 +14,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.context.ClientTracing;
+import dev.kvserver.client.internal.runtime.ClientTracing;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One queue for each key, in which the conditional writes of a client take turns. All but

@@ -8,14 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.write.Expiry;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
@@ -24,6 +22,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares and sets one key, and remembers its value for the next write. Not thread-safe:

@@ -4,13 +4,11 @@ import java.time.Instant;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.StoreReader;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.write.Expiry;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
@@ -19,6 +17,7 @@ import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import io.grpc.Status;
 
 /**
  * Puts and deletions that survive a lost response. Simply sending one again could undo

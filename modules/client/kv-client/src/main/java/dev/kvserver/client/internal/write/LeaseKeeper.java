@@ -12,7 +12,7 @@ import java.util.function.LongPredicate;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.context.ClientScheduler;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientStore;
+import dev.kvserver.client.internal.runtime.ClientStore;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;

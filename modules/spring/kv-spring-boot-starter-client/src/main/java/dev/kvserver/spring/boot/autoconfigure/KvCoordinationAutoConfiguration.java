@@ -8,7 +8,7 @@ import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLockListener;
 import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.context.ProcessIdentity;
+import dev.kvserver.client.internal.runtime.ProcessIdentity;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
 import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;

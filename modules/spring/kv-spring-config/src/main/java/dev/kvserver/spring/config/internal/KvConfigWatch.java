@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.internal.call.Backoff;
-import dev.kvserver.client.internal.context.Recoverable;
+import dev.kvserver.client.internal.runtime.Recoverable;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;

@@ -9,10 +9,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Futures;
@@ -20,11 +16,11 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.context.ClientScheduler;
-import dev.kvserver.client.internal.context.StoreReader;
 import dev.kvserver.client.internal.encryption.SecretGate;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.key.KeyNames;
+import dev.kvserver.client.internal.read.StoreReader;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -32,6 +28,9 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.spring.boot.internal.support.GeneratedSecrets;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import io.grpc.Status;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 
 /**
  * Compares the secrets of a client with the fingerprints in the store. An instance stores

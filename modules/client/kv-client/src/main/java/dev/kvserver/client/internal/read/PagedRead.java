@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.read;
 
 import java.util.ArrayList;
 import java.util.List;

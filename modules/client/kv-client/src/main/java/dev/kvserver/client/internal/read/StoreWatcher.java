@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.read;
 
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -9,7 +9,7 @@ import dev.kvserver.proto.extensionpb.UnusedValues;
  * Opens watches that resume after a lost connection, and end with their client.
  * Thread-safe; no method blocks. A closed client throws an {@link IllegalStateException}.
  */
-public interface Watcher {
+public interface StoreWatcher {
 
 	/** Opens a watch. */
 	default KvWatch watch(KvWatchRequest request, KvWatchListener listener) {
@@ -28,6 +28,6 @@ public interface Watcher {
 	KvWatch copy(String prefix, KvWatchListener listener);
 
 	/** Returns a watcher whose listeners have no spans. */
-	Watcher background();
+	StoreWatcher background();
 
 }

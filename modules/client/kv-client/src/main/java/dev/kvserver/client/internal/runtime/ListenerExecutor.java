@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -7,11 +7,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.KvTimer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the tasks of listeners on an executor that may reject them, for example because
@@ -61,7 +62,7 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
 	/**
 	 * Creates an executor like {@link #sequential()} that runs nothing before a start.
 	 */
-	Executor sequentialAfter(CompletableFuture<?> start) {
+	public Executor sequentialAfter(CompletableFuture<?> start) {
 		Executor serial = MoreExecutors
 			.newSequentialExecutor((worker) -> Futures.onDone(start, (result, failure) -> execute(worker)));
 		return (task) -> serial.execute(() -> SystemTimer.runLogged(task));

@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.runtime;
 
 import java.util.List;
 
@@ -7,7 +7,7 @@ import dev.kvserver.client.watch.KvWatchListener;
 
 /**
  * A listener that accepts partial revisions, and has to know where they end. Only for
- * watches of {@code Watcher.background()}, which calls a listener directly.
+ * watches of {@code StoreWatcher.background()}, which calls a listener directly.
  */
 public interface RevisionPartListener extends KvWatchListener {
 

@@ -1,7 +1,6 @@
 /**
- * Internal: the implementation of the client, with its watches and leases.
- * <p>
- * Recipes and Spring modules use {@code ClientContext}.
+ * Internal: reads and watches, which features use through {@code StoreReader} and
+ * {@code StoreWatcher}.
  * <p>
  * A watch ({@code ResumingWatch}) knows the next revision to deliver and continues there
  * when its stream ends. With initial values, or if it continues an earlier read, it also
@@ -16,14 +15,8 @@
  * <p>
  * Ranges of unknown size are read by {@code PagedRead}, and {@code InitialValues} builds
  * on it. Whatever has to be in memory at once is checked against {@code HeapLimit}.
- * <p>
- * The client knows no library for tracing, since the command uses it, too. With a
- * {@code KvTracer}, which the starter implements with observations
- * ({@code ObservationTracer}), its {@code ClientStore} adds spans. Work that the client
- * does by itself uses {@code ClientContext.background()}, which starts no traces. A
- * {@code Contender} uses a view whose requests belong to its own span.
  */
 @NullMarked
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.read;
 
 import org.jspecify.annotations.NullMarked;

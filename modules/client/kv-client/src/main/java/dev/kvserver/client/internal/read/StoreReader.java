@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.read;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -37,8 +37,8 @@ public interface StoreReader {
 	}
 
 	/**
-	 * Opens one stream of events, which ends with its connection. A {@code Watcher} has
-	 * watches that resume.
+	 * Opens one stream of events, which ends with its connection. A {@code StoreWatcher}
+	 * has watches that resume.
 	 */
 	KvStore.Watch stream(WatchCreateRequest request, KvStore.WatchListener listener);
 

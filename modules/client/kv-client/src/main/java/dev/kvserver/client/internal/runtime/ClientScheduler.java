@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

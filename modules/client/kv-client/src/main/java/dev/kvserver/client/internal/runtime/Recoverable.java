@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.runtime;
 
 /** Background work that restores itself after a failure. Test fixtures wait for it. */
 @FunctionalInterface

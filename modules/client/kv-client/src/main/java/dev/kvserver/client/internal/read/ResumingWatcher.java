@@ -1,15 +1,18 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.read;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import dev.kvserver.client.internal.runtime.ClientLifecycle;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.ClientTracing;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.extensionpb.UnusedValues;
 
 /** The watches of a client, from their start to their end. */
-public final class OpenWatches implements Watcher {
+public final class ResumingWatcher implements StoreWatcher {
 
 	private final StoreReader reader;
 
@@ -21,8 +24,8 @@ public final class OpenWatches implements Watcher {
 
 	private final Set<ResumingWatch> watches;
 
-	private OpenWatches(StoreReader reader, ClientScheduler scheduler, ClientLifecycle lifecycle, ClientTracing tracing,
-			Set<ResumingWatch> watches) {
+	private ResumingWatcher(StoreReader reader, ClientScheduler scheduler, ClientLifecycle lifecycle,
+			ClientTracing tracing, Set<ResumingWatch> watches) {
 		this.reader = reader;
 		this.scheduler = scheduler;
 		this.lifecycle = lifecycle;
@@ -30,7 +33,7 @@ public final class OpenWatches implements Watcher {
 		this.watches = watches;
 	}
 
-	public OpenWatches(StoreReader reader, ClientScheduler scheduler, ClientLifecycle lifecycle,
+	public ResumingWatcher(StoreReader reader, ClientScheduler scheduler, ClientLifecycle lifecycle,
 			ClientTracing tracing) {
 		this(reader.background(), scheduler, lifecycle, tracing, ConcurrentHashMap.newKeySet());
 	}
@@ -64,8 +67,9 @@ public final class OpenWatches implements Watcher {
 	}
 
 	@Override
-	public Watcher background() {
-		return new OpenWatches(this.reader, this.scheduler, this.lifecycle, this.tracing.background(), this.watches);
+	public StoreWatcher background() {
+		return new ResumingWatcher(this.reader, this.scheduler, this.lifecycle, this.tracing.background(),
+				this.watches);
 	}
 
 	/** Ends all watches. */

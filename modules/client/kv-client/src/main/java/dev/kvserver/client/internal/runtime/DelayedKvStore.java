@@ -1,4 +1,4 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.runtime;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -7,6 +7,8 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
 import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 

@@ -1,10 +1,11 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.read;
 
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.runtime.ClientStore;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;

@@ -1,7 +1,8 @@
-package dev.kvserver.client.internal.context;
+package dev.kvserver.client.internal.runtime;
 
 import java.util.List;
 
+import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.spi.KvTracer;
