@@ -172,7 +172,7 @@
 					<excludes>
 						<!-- They check sources and documentation, which are the same. -->
 						<exclude>dev/kvserver/docs/*.java</exclude>
-						<exclude>**/StarterArchitectureTests.java</exclude>
+						<exclude>**/*ArchitectureTests.java</exclude>
 						<!-- It does not use Spring Boot. -->
 						<exclude>**/FamilyMetersTests.java</exclude>
 					</excludes>

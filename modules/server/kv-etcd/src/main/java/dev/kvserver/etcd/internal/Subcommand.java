@@ -14,11 +14,22 @@ import dev.kvserver.server.internal.shared.flags.FlagException;
 /**
  * A call that starts no server. The result goes to the standard output, the progress and
  * errors to the standard error.
- *
- * @param name the word after {@code etcd}
- * @param help the text for {@code --help}
  */
-record Subcommand(String name, String help) {
+final class Subcommand {
+
+	private final String name;
+
+	private final String help;
+
+	/**
+	 * Creates an instance.
+	 * @param name the word after {@code etcd}
+	 * @param help the text for {@code --help}
+	 */
+	Subcommand(String name, String help) {
+		this.name = name;
+		this.help = help;
+	}
 
 	/** Takes the arguments after the name, and returns the exit code. */
 	int run(List<String> arguments, OutputStream output, OutputStream errors, Work work) {

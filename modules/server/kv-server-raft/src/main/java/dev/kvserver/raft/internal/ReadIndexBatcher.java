@@ -194,7 +194,16 @@ final class ReadIndexBatcher implements Agent {
 	/**
 	 * A waiting read. An exception of its callback does not affect other reads.
 	 */
-	private record Waiting(Reader reader, long startNanos) {
+	private static final class Waiting {
+
+		private final Reader reader;
+
+		private final long startNanos;
+
+		Waiting(Reader reader, long startNanos) {
+			this.reader = reader;
+			this.startNanos = startNanos;
+		}
 
 		void ready() {
 			try {

@@ -217,7 +217,16 @@ public final class ReplicaBackend implements PortBackend {
 	}
 
 	/** A replica is live by itself, and ready if it can read through a member. */
-	private record Health(Autopilot autopilot, BooleanSupplier starting) implements HealthCheck {
+	private static final class Health implements HealthCheck {
+
+		private final Autopilot autopilot;
+
+		private final BooleanSupplier starting;
+
+		Health(Autopilot autopilot, BooleanSupplier starting) {
+			this.autopilot = autopilot;
+			this.starting = starting;
+		}
 
 		@Override
 		public List<AlarmType> alarms() {
