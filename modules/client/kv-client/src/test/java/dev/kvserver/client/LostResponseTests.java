@@ -29,6 +29,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
@@ -147,7 +148,7 @@ class LostResponseTests {
 			this.store.dropReceipts();
 		}
 		AtomicLong taken = new AtomicLong();
-		Runnable take = () -> taken.addAndGet(this.far.deleteAll("queues/"));
+		Runnable take = () -> taken.addAndGet(this.far.deleteAll("queues/q/"));
 		this.store.loseWrite(applied, () -> {
 			take.run();
 			IntStream.range(0, 70).forEach((i) -> this.far.put("other", "x"));
@@ -168,7 +169,7 @@ class LostResponseTests {
 		KvClaim<String> claim = requireNonNull(queue.poll(Duration.ZERO));
 		this.store.loseWrite(applied);
 		assertThat(claim.acknowledge()).isTrue();
-		assertThat(this.far.getAll("queues/")).isEmpty();
+		assertThat(this.far.getAll("queues/q/")).isEmpty();
 	}
 
 	@ParameterizedTest
@@ -435,6 +436,9 @@ class LostResponseTests {
 		@Override
 		protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 				Function<KvStore, CompletableFuture<T>> send) {
+			if (request instanceof TxnRequest txn && PrefixMarker.isCreation(txn)) {
+				return send.apply(this.target);
+			}
 			KvException away = this.outage;
 			if (away != null) {
 				this.refused.incrementAndGet();

@@ -1,17 +1,15 @@
 package dev.kvserver.api.internal;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.SkipReason;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what happens to a key when a part of a running store is rolled back. Used by
@@ -19,10 +17,12 @@ import org.jspecify.annotations.Nullable;
  * if its arguments do.
  * <p>
  * Clients are not rolled back with the keys. Deleting the key of a lock's holder, or
- * restoring that of an earlier holder, would give the lock two holders. Lock queues are
- * recognized by their key names, but any single key with a lease can be a lock, too. So a
- * key is never detached from a lease that a client can renew. Likewise, an earlier state
- * of a counter or a queue would give out its ids or items a second time.
+ * restoring that of an earlier holder, would give the lock two holders. By etcd's recipe,
+ * the key of a contender ends with the id of its own lease. But any other key with a
+ * lease can be a lock, too. So a key is never detached from a lease that a client can
+ * renew. Likewise, an earlier state of a counter or a queue would give out its ids or
+ * items a second time. These features have recorded their prefixes with a
+ * {@link PrefixMarker}, which counts if either state has it.
  */
 public final class RestoreRule {
 
@@ -33,20 +33,6 @@ public final class RestoreRule {
 	public static final int OPAQUE_VALUE_BYTES = 32;
 
 	private static final ByteString SLASH = ByteString.copyFromUtf8("/");
-
-	private static final Pattern ENDS_WITH_LEASE = Pattern.compile("/[0-9a-f]{8,16}\\z");
-
-	private static final Pattern INSTANT = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}Z");
-
-	private static final Pattern COUNTER_NAME = Pattern.compile("(?<![a-z])counters/");
-
-	private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}");
-
-	private static final Pattern PADDED_NUMBER = Pattern.compile("[-0]0\\d{19}");
-
-	/** Any key of a queue with the default prefix, a waiting item, or a generated id. */
-	private static final Pattern QUEUE = Pattern.compile("queues/[^/]+/(format\\z|(queued|delayed|failed|reasons)/)"
-			+ "|/queued/[^/]+\\z|/(delayed/\\w{12}/\\d+|failed|reasons)/[0-9a-f]{16}-[0-9a-f]{12}-[0-9a-f]{16}\\z");
 
 	/** The v2 API has no deeper directories, even with the slashes of its prefix. */
 	private static final int DIRECTORIES_MAX = 100;
@@ -79,18 +65,6 @@ public final class RestoreRule {
 	}
 
 	/**
-	 * Returns the value of a counter. If its key does not show what it is, leading zeros
-	 * distinguish it from other numbers.
-	 * @param key the key, with the namespace of the client
-	 * @param value the number
-	 * @return a decimal number
-	 */
-	public static ByteString counterValue(ByteString key, long value) {
-		return ByteString.copyFromUtf8(
-				contains(key, COUNTER_NAME) ? Long.toString(value) : String.format(Locale.ROOT, "%021d", value));
-	}
-
-	/**
 	 * Decides about a key.
 	 * @param key the key
 	 * @param now the time of day
@@ -100,6 +74,10 @@ public final class RestoreRule {
 		ByteString owner = KeyWithMetadata.ownerOf(key);
 		if (owner != null && (this.earlier.get(owner) != null || this.current.get(owner) != null)) {
 			return Nothing.COMPANION;
+		}
+		if (PrefixMarker.isKey(key)) {
+			// The keys that a marker covers may stay, so it is never deleted.
+			return (this.current.get(key) != null) ? Nothing.COMPANION : new Write(0, null, List.of());
 		}
 		KeyWithMetadata wanted = KeyWithMetadata.read(this.earlier, key);
 		KeyWithMetadata found = KeyWithMetadata.read(this.current, key);
@@ -112,8 +90,7 @@ public final class RestoreRule {
 		if (this.onlyMissing && found.stored() != null) {
 			return new Skip(SkipReason.EXISTS);
 		}
-		if (!this.countersAndQueues
-				&& (isCounter(wanted.stored()) || isCounter(found.stored()) || contains(key, QUEUE))) {
+		if (!this.countersAndQueues && isCounterOrQueue(key)) {
 			return new Skip(SkipReason.COUNTER_OR_QUEUE);
 		}
 		if (isRenewable(found.lease()) && found.lease() != wanted.lease()) {
@@ -126,26 +103,18 @@ public final class RestoreRule {
 	}
 
 	private static boolean isContender(@Nullable KeyValue key) {
-		if (key == null || key.getLease() == 0) {
-			return false;
-		}
-		return key.getKey().endsWith(LockKeys.key(SLASH, key.getLease())) || isShedLock(key);
+		return key != null && key.getLease() != 0 && key.getKey().endsWith(LockKeys.key(SLASH, key.getLease()));
 	}
 
-	/** Matches a ShedLock key: a lease ID as suffix and an expiration time as value. */
-	private static boolean isShedLock(KeyValue key) {
-		return isRenewable(key.getLease()) && key.getValue().size() < OPAQUE_VALUE_BYTES
-				&& INSTANT.matcher(key.getValue().toStringUtf8()).matches() && contains(key.getKey(), ENDS_WITH_LEASE);
+	private boolean isCounterOrQueue(ByteString key) {
+		return PrefixMarker.keysCovering(key)
+			.anyMatch((marker) -> marksCountersOrQueues(this.current.get(marker))
+					|| marksCountersOrQueues(this.earlier.get(marker)));
 	}
 
-	private static boolean isCounter(@Nullable KeyValue key) {
-		String value = (key != null && key.getValue().size() < OPAQUE_VALUE_BYTES) ? key.getValue().toStringUtf8() : "";
-		return PADDED_NUMBER.matcher(value).matches()
-				|| (key != null && NUMBER.matcher(value).matches() && contains(key.getKey(), COUNTER_NAME));
-	}
-
-	private static boolean contains(ByteString key, Pattern pattern) {
-		return pattern.matcher(key.toString(StandardCharsets.ISO_8859_1)).find();
+	private static boolean marksCountersOrQueues(@Nullable KeyValue marker) {
+		return marker != null && (marker.getValue().equals(PrefixMarker.COUNTERS.value())
+				|| marker.getValue().equals(PrefixMarker.QUEUES.value()));
 	}
 
 	private static boolean isRenewable(long lease) {
@@ -201,7 +170,7 @@ public final class RestoreRule {
 		/** The key is as it was. */
 		UNCHANGED,
 
-		/** The key only describes another one, and is part of that one's step. */
+		/** The key only describes others, and needs no step of its own. */
 		COMPANION
 
 	}

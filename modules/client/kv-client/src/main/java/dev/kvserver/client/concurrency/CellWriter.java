@@ -54,8 +54,6 @@ final class CellWriter implements KeyQueues.Memory {
 
 	private final ClientScheduler scheduler;
 
-	private final String namespace;
-
 	private final ByteString key;
 
 	private ByteString cell;
@@ -65,11 +63,10 @@ final class CellWriter implements KeyQueues.Memory {
 
 	private @Nullable Long lastConflictNanos;
 
-	CellWriter(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, String namespace, ByteString key) {
+	CellWriter(StoreReader reader, StoreWriter writer, ClientScheduler scheduler, ByteString key) {
 		this.reader = reader.background();
 		this.writer = writer.background();
 		this.scheduler = scheduler;
-		this.namespace = namespace;
 		this.key = key;
 		this.cell = key;
 	}
@@ -243,9 +240,7 @@ final class CellWriter implements KeyQueues.Memory {
 				// Also needed beside the revision, which a restored store uses again.
 				txn.addCompare(Requests.hasValue(cell, own.value()));
 			}
-			PutRequest.Builder put = Requests
-				.put(cell, Cells.format(CellWriter.this.namespace, cell, before.part() + delta), 0)
-				.toBuilder();
+			PutRequest.Builder put = Requests.put(cell, Cells.format(before.part() + delta), 0).toBuilder();
 			if (first == null) {
 				txn.addSuccess(Cells.deleteFurther(this.key));
 			}

@@ -12,7 +12,6 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.write.Expiry;
@@ -113,8 +112,8 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 	}
 
 	/** Returns what a cell stores for a number. */
-	static ByteString format(String namespace, ByteString cell, long number) {
-		return RestoreRule.counterValue(Keys.of(namespace).concat(cell), number);
+	static ByteString format(long number) {
+		return Keys.of(Long.toString(number));
 	}
 
 	/** Returns the cells that count now; none if the counter is deleted or expired. */

@@ -50,17 +50,17 @@ public final class KvCounter {
 
 	private final ClientScheduler scheduler;
 
-	private final String namespace;
+	private final Runnable recordPrefix;
 
 	private final ByteString key;
 
-	KvCounter(StoreReader reader, StoreWriter writer, KeyQueues keyQueues, ClientScheduler scheduler, String namespace,
-			String key) {
+	KvCounter(StoreReader reader, StoreWriter writer, KeyQueues keyQueues, ClientScheduler scheduler,
+			Runnable recordPrefix, String key) {
 		this.reader = reader;
 		this.writer = writer;
 		this.keyQueues = keyQueues;
 		this.scheduler = scheduler;
-		this.namespace = namespace;
+		this.recordPrefix = recordPrefix;
 		this.key = Keys.of(key);
 	}
 
@@ -106,8 +106,9 @@ public final class KvCounter {
 	 * @return the new value; fails like {@link #addAndGet}
 	 */
 	public CompletableFuture<Long> addAndGetAsync(long delta) {
+		this.recordPrefix.run();
 		CellWriter.Addition addition = new CellWriter.Addition(delta,
-				() -> new CellWriter(this.reader, this.writer, this.scheduler, this.namespace, this.key));
+				() -> new CellWriter(this.reader, this.writer, this.scheduler, this.key));
 		return this.keyQueues.combine(this.key, addition);
 	}
 
@@ -182,12 +183,13 @@ public final class KvCounter {
 
 	private void replace(Write.Transaction txn) {
 		this.scheduler.checkOpen();
+		this.recordPrefix.run();
 		this.writer.execute(txn.atMostOnce(WriteEvidence.NONE));
 	}
 
 	private TxnRequest setting(long value, long lease) {
 		return TxnRequest.newBuilder()
-			.addSuccess(Requests.putOp(this.key, Cells.format(this.namespace, this.key, value), lease))
+			.addSuccess(Requests.putOp(this.key, Cells.format(value), lease))
 			.addSuccess(Cells.deleteFurther(this.key))
 			.build();
 	}

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.common.cache.CacheBuilder;
+import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
@@ -25,6 +26,7 @@ import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.runtime.ProcessIdentity;
 import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.internal.write.PrefixRecorder;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.value.KvCodec;
 
@@ -67,6 +69,8 @@ public final class KvQueues implements AutoCloseable {
 
 	private final String identity;
 
+	private final PrefixRecorder prefixes;
+
 	private final SessionPool sessions;
 
 	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
@@ -97,7 +101,8 @@ public final class KvQueues implements AutoCloseable {
 	 * Creates queues without sending a request.
 	 * @param client the client
 	 * @param prefix the prefix of the keys of all queues, such as {@code queues/}; may be
-	 * empty. All keys with it count against the limit of the queues
+	 * empty. All keys with it count against the limit of the queues. Unless it is empty,
+	 * the restore of a prefix skips them
 	 * @param timeToLive how long a claim remains valid after its process has died or was
 	 * disconnected from the server; rounded up to seconds, above 0
 	 */
@@ -126,6 +131,7 @@ public final class KvQueues implements AutoCloseable {
 		this.budgets = parts.budgets();
 		this.features = parts.features();
 		this.prefix = prefix;
+		this.prefixes = parts.prefixes();
 		this.sessions = new SessionPool(this.writer, parts.leases(), this.watcher, this.scheduler, timeToLive,
 				IDLE_LEASES_MAX);
 		this.lifecycle.closeActions().add(this.closeAction);
@@ -168,7 +174,8 @@ public final class KvQueues implements AutoCloseable {
 		this.features.add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
 		Budget budget = this.budgets.get(BudgetKind.QUEUES, this.prefix);
 		QueueItems items = new QueueItems(this.reader, this.writer, this.watcher, this.scheduler, budget, this.sessions,
-				this.unreadableSince, name, this.prefix + escaped + "/");
+				this.unreadableSince, name, this.prefix + escaped + "/",
+				() -> this.prefixes.record(this.prefix, PrefixMarker.QUEUES));
 		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy, this.identity);
 		synchronized (this.reported) {
 			if (this.reported.size() < REPORTED_MAX && this.reported.putIfAbsent(name, queue) == null) {

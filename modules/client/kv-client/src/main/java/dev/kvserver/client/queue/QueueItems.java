@@ -113,6 +113,8 @@ final class QueueItems {
 
 	private final String prefix;
 
+	private final Runnable recordPrefix;
+
 	private final ByteString items;
 
 	private final ByteString claims;
@@ -141,7 +143,9 @@ final class QueueItems {
 	private volatile boolean hasDueItems;
 
 	QueueItems(StoreReader reader, StoreWriter writer, StoreWatcher watcher, ClientScheduler scheduler, Budget budget,
-			SessionPool sessions, Map<ItemKey, Long> unreadableSince, String name, String prefix) {
+			SessionPool sessions, Map<ItemKey, Long> unreadableSince, String name, String prefix,
+			Runnable recordPrefix) {
+		this.recordPrefix = recordPrefix;
 		this.unreadableSince = unreadableSince;
 		this.reader = reader;
 		this.writer = writer;
@@ -215,6 +219,7 @@ final class QueueItems {
 
 	String add(ByteString value, Duration delay) {
 		long revision = checkFormat();
+		this.recordPrefix.run();
 		ByteString id = ItemKey.newId(revision, now());
 		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, ItemKey.after(now(), delay), 0)
 				: key(id);
@@ -430,6 +435,8 @@ final class QueueItems {
 
 	private @Nullable Claimed claimOneOf(QueueConsumer consumer, Page page) throws InterruptedException {
 		List<ItemKey> candidates = page.free().subList(0, Math.min(CANDIDATES_MAX, page.free().size()));
+		// The producers may be other clients of etcd.
+		this.recordPrefix.run();
 		Session session = takeSession(consumer);
 		TxnResponse response;
 		try {

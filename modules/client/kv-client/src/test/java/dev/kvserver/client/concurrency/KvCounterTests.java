@@ -16,6 +16,7 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
@@ -119,7 +120,7 @@ class KvCounterTests {
 			assertThat(counters.get(i % 2).incrementAndGet()).isEqualTo(i + 1);
 			timer.advance(Duration.ofSeconds(1));
 		}
-		assertThat(this.client.getAll("counters/")).extracting(KvEntry::text).containsExactly("6");
+		assertThat(this.client.getAll("counters/a")).extracting(KvEntry::text).containsExactly("6");
 	}
 
 	@Test
@@ -136,7 +137,7 @@ class KvCounterTests {
 			assertThat(counters.get(i % 3).addAndGet(2)).isEqualTo(2 * i + 2);
 		}
 		assertThat(requests).hasValue(30);
-		assertThat(this.client.getAll("counters/")).extracting(KvEntry::keyText)
+		assertThat(this.client.getAll("counters/a")).extracting(KvEntry::keyText)
 			.containsExactly("counters/a", "counters/a/cell-00", "counters/a/cell-01");
 		assertThat(this.far.get()).isEqualTo(120);
 	}
@@ -147,7 +148,7 @@ class KvCounterTests {
 		for (int restarts = 0; restarts < 10; restarts++) {
 			compete(lasting, counter(new VirtualTimer()));
 		}
-		assertThat(this.client.getAll("counters/")).hasSize(2);
+		assertThat(this.client.getAll("counters/a")).hasSize(2);
 		assertThat(this.far.get()).isEqualTo(100);
 	}
 
@@ -159,7 +160,8 @@ class KvCounterTests {
 
 			@Override
 			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-				if (request.getCompareCount() == 0 || losses.incrementAndGet() > 24) {
+				if (request.getCompareCount() == 0 || PrefixMarker.isCreation(request)
+						|| losses.incrementAndGet() > 24) {
 					return super.txn(request);
 				}
 				return put(Requests.put(request.getCompare(0).getKey(), Keys.of("0"), 0))
@@ -168,7 +170,7 @@ class KvCounterTests {
 
 		});
 		assertThat(new KvCounters(loser).counter("a").incrementAndGet()).isOne();
-		assertThat(this.client.getAll("counters/")).hasSizeGreaterThan(4);
+		assertThat(this.client.getAll("counters/a")).hasSizeGreaterThan(4);
 	}
 
 	/** These are the commands of the manual. */
@@ -191,11 +193,11 @@ class KvCounterTests {
 		List<KvCounter> counters = Stream.generate(() -> counter(new VirtualTimer())).limit(2).toList();
 		for (int next : new int[] { 0, 1, 1, 0 }) {
 			compete(counters.get(0), counters.get(1));
-			assertThat(this.client.getAll("counters/")).hasSize(2);
+			assertThat(this.client.getAll("counters/a")).hasSize(2);
 			this.client.delete("counters/a");
 			assertThat(this.far.get()).isZero();
 			assertThat(counters.get(next).incrementAndGet()).isOne();
-			assertThat(this.client.getAll("counters/")).hasSize(1);
+			assertThat(this.client.getAll("counters/a")).hasSize(1);
 			assertThat(counters.get(1 - next).incrementAndGet()).isEqualTo(2);
 		}
 	}
@@ -216,7 +218,7 @@ class KvCounterTests {
 			.isTrue();
 		assertThat(this.far.delete()).isFalse();
 		assertThat(this.far.expire(Duration.ofHours(1))).isFalse();
-		assertThat(this.client.getAll("counters/")).isEmpty();
+		assertThat(this.client.getAll("counters/a")).isEmpty();
 		assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(1L, 2L);
 	}
 
@@ -232,14 +234,14 @@ class KvCounterTests {
 			}
 		}, timer);
 		assertThat(new KvCounters(slow).counter("a").expire(Duration.ofHours(1))).isTrue();
-		assertThat(this.client.getAll("counters/")).hasSize(2)
+		assertThat(this.client.getAll("counters/a")).hasSize(2)
 			.extracting(KvEntry::lease)
 			.containsOnly(stored().lease());
 		assertThat(counters.get(0).incrementAndGet()).isEqualTo(10L * (requests.get() - 1) + 1);
 		timer.advance(Duration.ofMinutes(61));
 		assertThat(counters.get(0).expire(Duration.ofHours(1))).isFalse();
 		assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(1L, 2L);
-		assertThat(this.client.getAll("counters/")).extracting(KvEntry::lease).containsOnly(0L);
+		assertThat(this.client.getAll("counters/a")).extracting(KvEntry::lease).containsOnly(0L);
 	}
 
 	@Test
@@ -248,7 +250,7 @@ class KvCounterTests {
 		LongStream.range(100, 164)
 			.forEach((cell) -> this.client.put("counters/a/cell-" + Long.toString(cell).substring(1), "1"));
 		assertThat(this.far.expire(Duration.ofHours(1))).isTrue();
-		assertThat(this.client.getAll("counters/")).extracting(KvEntry::lease).doesNotContain(0L);
+		assertThat(this.client.getAll("counters/a")).extracting(KvEntry::lease).doesNotContain(0L);
 		assertThat(this.far.get()).isEqualTo(65);
 	}
 
@@ -258,7 +260,7 @@ class KvCounterTests {
 			assertThat(this.near.incrementAndGet()).isEqualTo(hours);
 			this.near.expire(Duration.ofHours(hours));
 		}
-		assertThat(this.client.getAll("counters/")).hasSize(1);
+		assertThat(this.client.getAll("counters/a")).hasSize(1);
 	}
 
 	@Test
@@ -273,11 +275,11 @@ class KvCounterTests {
 		}, timer)).counter("a");
 		for (int i = 1; i <= 10; i++) {
 			assertThat(slow.incrementAndGet()).isEqualTo(rounds.get() + i);
-			assertThat(this.client.getAll("counters/")).allMatch((cell) -> cell.lease() >= stored().lease());
+			assertThat(this.client.getAll("counters/a")).allMatch((cell) -> cell.lease() >= stored().lease());
 		}
 		assertThat(slow.expire(Duration.ofHours(1))).isTrue();
 		assertThat(slow.delete()).isTrue();
-		assertThat(this.client.getAll("counters/")).isEmpty();
+		assertThat(this.client.getAll("counters/a")).isEmpty();
 	}
 
 	@Test
@@ -299,7 +301,7 @@ class KvCounterTests {
 
 			@Override
 			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-				return (!Requests.isRead(request) && late.complete(request))
+				return (!Requests.isRead(request) && !PrefixMarker.isCreation(request) && late.complete(request))
 						? CompletableFuture.failedFuture(new KvUnavailableException("lost", null)) : super.txn(request);
 			}
 
@@ -332,7 +334,7 @@ class KvCounterTests {
 		List<KvCounter> counters = Stream.generate(() -> counter(timer)).limit(2).toList();
 		beginHour(timer);
 		compete(counters.get(0), counters.get(1));
-		assertThat(this.client.getAll("counters/")).hasSize(2);
+		assertThat(this.client.getAll("counters/a")).hasSize(2);
 		for (int hour = 0; hour < 2; hour++) {
 			timer.advance(Duration.ofHours(1));
 			assertThat(counters.get(0).get()).isZero();
@@ -414,6 +416,9 @@ class KvCounterTests {
 
 			@Override
 			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				if (PrefixMarker.isCreation(request)) {
+					return super.txn(request);
+				}
 				return CompletableFuture.runAsync(action, (task) -> new Thread(task).start())
 					.thenCompose((nothing) -> super.txn(request));
 			}

@@ -13,12 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.SkipReason;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
@@ -83,11 +85,12 @@ final class PrefixRestore {
 
 	RestoredPrefix restore(Path file, RestoredState state) {
 		KvSnapshotFiles.readKeys(file, (key) -> {
-			if (key.getKey().startsWith(this.prefix)) {
+			if (key.getKey().startsWith(this.prefix) || PrefixMarker.isKey(key.getKey())) {
 				this.earlier.put(key.getKey(), shrink(key));
 			}
 		});
 		readCurrent();
+		PrefixMarker.keysCovering(this.prefix).forEach(this::readMarker);
 		RestoreRule rule = new RestoreRule(this.earlier::get, this.current::get, this::leaseExists,
 				this.options.contains(PrefixOption.ONLY_MISSING),
 				this.options.contains(PrefixOption.COUNTERS_AND_QUEUES));
@@ -120,6 +123,14 @@ final class PrefixRestore {
 			}
 		}
 		while (page.getMore());
+	}
+
+	/** The restored prefix can be a part of that of a feature. */
+	private void readMarker(ByteString key) {
+		CompletableFuture<RangeResponse> read = Futures.recover(this.store.range(Requests.range(key)),
+				EtcdError.PERMISSION_DENIED,
+				() -> CompletableFuture.completedFuture(RangeResponse.getDefaultInstance()));
+		KvStore.await(read, TIMEOUT).getKvsList().forEach((marker) -> this.current.put(key, marker));
 	}
 
 	private RangeRequest.Builder range(ByteString from) {

@@ -10,6 +10,16 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.inspectpb.ChildrenRequest;
 import dev.kvserver.proto.inspectpb.ChildrenResponse;
@@ -29,15 +39,6 @@ import dev.kvserver.proto.inspectpb.QueuesResponse;
 import dev.kvserver.proto.inspectpb.SearchRequest;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.options.KvServerOptions;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.console.internal.InspectedServer.bytes;
 import static dev.kvserver.console.internal.InspectedServer.outcome;
@@ -69,7 +70,10 @@ class InspectServiceTests {
 	@Test
 	void anUndoSkipsCountersAndQueuesUnlessItNamesTheKey() {
 		try (InspectedServer server = open()) {
-			List.of("counters/ids", "number", "queues/mail/queued/1").forEach((key) -> server.put(key, "1", 0));
+			server.put("counters/.kv-feature", "counters", 0);
+			server.put("queues/.kv-feature", "queues", 0);
+			List.of("counters/ids", "orders/queued/42", "queues/mail/queued/1")
+				.forEach((key) -> server.put(key, "1", 0));
 			DifferenceRequest.Builder undo = SINCE_START.toBuilder().setUndo(true);
 			assertThat(server.anonymous().difference(undo.build()).getDifferencesList())
 				.extracting((each) -> each.getUndo().getSkipped())

@@ -13,9 +13,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
-import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
@@ -32,13 +39,6 @@ import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -102,27 +102,29 @@ class PrefixRestoreTests {
 
 	@Test
 	void contendersOfAllKindsAreNeitherDeletedNorWritten() throws Exception {
-		KvQueue<String> queue = new KvQueues(this.client, "/", HOUR).queue("queue", KvCodec.text());
+		KvQueue<String> queue = new KvQueues(this.client, "/queues/", HOUR).queue("queue", KvCodec.text());
 		queue.add("item");
 		long without = archive();
 		queue.take();
 		locks().semaphore("semaphore", 2).acquire();
 		locks().readWriteLock("read").acquireRead();
 		locks().readWriteLock("written").acquireWrite();
+		long extended = grant(0);
 		// This is how ShedLock's key looks after an extension.
-		put("/job/" + Long.toHexString(grant(0)), Instant.now().plus(HOUR).toString(), grant(0));
+		put("/job/" + Long.toHexString(grant(0)), Instant.now().plus(HOUR).toString(), extended);
 		long with;
 		try (KvElection election = KvElection.join(this.client, "/", "election", "one", Duration.ofSeconds(10),
 				Duration.ofSeconds(20), (leadership) -> {
 				})) {
 			await().until(() -> election.leadership() != null);
 			with = archive();
-			assertThat(restore(without, "")).contains("6 (lock or election)");
+			assertThat(restore(without, "")).contains("5 (lock or election)", "1 (held by a client)");
 			assertThat(this.server.status().revision()).isEqualTo(with);
 		}
 		this.client.deleteAll("/");
-		assertThat(restore(with, " --counters-and-queues")).contains("6 (lock or election)");
-		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("item");
+		this.client.revokeAsync(extended).join();
+		assertThat(restore(with, " --counters-and-queues")).contains("5 (lock or election)", "1 (expired)");
+		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("queues", "item");
 	}
 
 	@Test
@@ -142,7 +144,8 @@ class PrefixRestoreTests {
 	void countersAndQueuesOnlyReturnIfAsked(String counterPrefix, String queuePrefix) throws Exception {
 		KvCounters counters = new KvCounters(this.client, counterPrefix);
 		KvQueue<String> queue = new KvQueues(this.client, queuePrefix, HOUR).queue("mail", KvCodec.text());
-		List<String> others = List.of("/size", "/orders/failed/17", "/encounters/42", "/sheet/cell-01");
+		List<String> others = List.of("/size", "/orders/queued/42", "/shop/counters/7", "/orders/failed/17",
+				"/encounters/42", "/sheet/cell-01");
 		others.forEach((key) -> this.client.put(key, "10"));
 		counters.counter("order").idGenerator(1).next();
 		counters.counter("views").set(0);
@@ -151,8 +154,7 @@ class PrefixRestoreTests {
 		long revision = archive();
 		long id = counters.counter("order").idGenerator(1).next();
 		counters.counter("newer").addAndGet(-5);
-		this.client.put(counterPrefix + "views/cell-03",
-				RestoreRule.counterValue(ByteString.copyFromUtf8(counterPrefix), 1).toStringUtf8());
+		this.client.put(counterPrefix + "views/cell-03", "1");
 		queue.take().acknowledge();
 		this.client.delete(queuePrefix + "other/queued/order-17");
 		queue.add("waiting");
@@ -176,7 +178,24 @@ class PrefixRestoreTests {
 
 		assertThat(restore(revision, " --counters-and-queues")).doesNotContain("Left alone");
 		assertThat(counters.counter("order").get()).isOne();
-		assertThat(this.client.getAll(queuePrefix)).extracting(KvEntry::text).containsExactly("done", "done");
+		assertThat(this.client.getAll(queuePrefix)).extracting(KvEntry::text).containsExactly("queues", "done", "done");
+	}
+
+	@Test
+	void aMarkerCountsInEitherStateAndAboveTheRestoredPrefix() throws Exception {
+		long withoutMarker = archive();
+		new KvCounters(this.client, "/id:").counter("order").set(5);
+		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("counters", "5");
+		long withMarker = archive();
+		assertThat(report("/id:ord", withoutMarker, "")).contains("1 (counter or queue)");
+		assertThat(restore(withoutMarker, "")).contains("1 (counter or queue)");
+		assertThat(this.client.getAll("/")).hasSize(2);
+
+		this.client.deleteAll("/");
+		assertThat(report("/id:ord", withMarker, "")).contains("1 (counter or queue)");
+		assertThat(this.client.getAll("/")).isEmpty();
+		assertThat(restore(withMarker, "")).contains("1 (counter or queue)");
+		assertThat(this.client.getAll("/")).extracting(KvEntry::keyText).containsExactly("/id:.kv-feature");
 	}
 
 	@Test
@@ -279,16 +298,16 @@ class PrefixRestoreTests {
 	/** Also checks that a dry run changes no key, and reports the same. */
 	private String restore(long revision, String flags) throws IOException {
 		long before = this.server.status().revision();
-		String planned = report(revision, flags + " --dry-run");
+		String planned = report("/", revision, flags + " --dry-run");
 		assertThat(this.server.status().revision()).isEqualTo(before);
-		String done = report(revision, flags);
+		String done = report("/", revision, flags);
 		assertThat(planned.replace("To write:", "Written: ").replace("To delete:", "Deleted:  ")).isEqualTo(done);
 		return done;
 	}
 
-	private String report(long revision, String flags) throws IOException {
-		String line = "backup restore --prefix=/ --endpoints=127.0.0.1:" + this.server.port() + " --revision="
-				+ revision + flags;
+	private String report(String prefix, long revision, String flags) throws IOException {
+		String line = "backup restore --prefix=" + prefix + " --endpoints=127.0.0.1:" + this.server.port()
+				+ " --revision=" + revision + flags;
 		Call call = Call.of(this.directory, this.variables, line.split(" "));
 		assertThat(call.code()).as(call.err()).isZero();
 		int counts = call.out().indexOf('\n', call.out().indexOf("State:"));

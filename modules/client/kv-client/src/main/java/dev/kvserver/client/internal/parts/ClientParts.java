@@ -18,6 +18,7 @@ import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.update.KeyUpdates;
 import dev.kvserver.client.internal.write.LeaseKeeper;
 import dev.kvserver.client.internal.write.Leases;
+import dev.kvserver.client.internal.write.PrefixRecorder;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.WriteExecutor;
 
@@ -52,6 +53,8 @@ public final class ClientParts {
 
 	private final FeatureRegistry features;
 
+	private final PrefixRecorder prefixes;
+
 	private final List<Runnable> onClose;
 
 	/** Creates the parts of a new client, with the actions to run after its close. */
@@ -71,6 +74,7 @@ public final class ClientParts {
 		this.updates = new KeyUpdates(this.reader, this.writer, this.leases, this.keyQueues, scheduler,
 				store.namespace(), store.external() != null);
 		this.budgets = new Budgets(this.reader, scheduler);
+		this.prefixes = new PrefixRecorder(this.writer, scheduler.timer()::nanoTime);
 		this.features = new FeatureRegistry(store.namespace());
 	}
 
@@ -133,6 +137,10 @@ public final class ClientParts {
 	/** The prefix of all keys, which may be empty. */
 	public String namespace() {
 		return this.store.namespace();
+	}
+
+	public PrefixRecorder prefixes() {
+		return this.prefixes;
 	}
 
 	public FeatureRegistry features() {

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.internal.coordination;
 
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounters;
 import dev.kvserver.client.concurrency.KvLocks;
@@ -12,8 +14,6 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.fixture.InMemoryServer;
-import org.junit.jupiter.api.Test;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -37,7 +37,8 @@ class PrimitiveBeansTests {
 			KvClaim<String> claim = mails.take();
 			assertThat(context.getBean(KvClient.class).getAll("")).map(KvEntry::keyText)
 				.map((key) -> key.replaceAll("(/[0-9a-f-]+)+$", ""))
-				.containsExactly("counters/visits", "locks/exports", "queues/mails/claims", "queues/mails/queued");
+				.containsExactly("counters/.kv-feature", "counters/visits", "locks/exports", "queues/.kv-feature",
+						"queues/mails/claims", "queues/mails/queued");
 			context.stop();
 			assertThat(permit.isHeld()).isFalse();
 			assertThat(claim.isHeld()).isFalse();
