@@ -6,12 +6,12 @@ import java.util.function.Predicate;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.proto.inspectpb.DifferenceRequest;
 import dev.kvserver.proto.inspectpb.DifferenceResponse;
 import dev.kvserver.proto.inspectpb.KeyDifference;
 import dev.kvserver.proto.inspectpb.UndoStep;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.shared.backup.RestoreRule;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyPage;
 import dev.kvserver.server.internal.store.key.KeyRange;

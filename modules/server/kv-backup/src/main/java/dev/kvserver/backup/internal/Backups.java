@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.backup.BackupException;
@@ -19,7 +21,6 @@ import dev.kvserver.backup.BackupKeys;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.server.internal.shared.backup.StorePosition;
 import dev.kvserver.server.internal.shared.backup.TimedPosition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lists, verifies and restores backups. Needs no server, and never writes to the
@@ -164,10 +165,10 @@ public final class Backups implements AutoCloseable {
 	/**
 	 * Gives the keys with a prefix in a running store the values that they had in a
 	 * state, and deletes those that did not exist, except for the keys that
-	 * {@link dev.kvserver.api.internal.RestoreRule} leaves alone. These are ordinary
-	 * writes, one for each key that differs, so watchers receive them. They begin when
-	 * the whole state was read and checked. If they fail half-way, the call can be
-	 * repeated.
+	 * {@link dev.kvserver.server.internal.shared.backup.RestoreRule} leaves alone. These
+	 * are ordinary writes, one for each key that differs, so watchers receive them. They
+	 * begin when the whole state was read and checked. If they fail half-way, the call
+	 * can be repeated.
 	 * @param point the state
 	 * @param prefix the prefix, not empty
 	 * @param store the store

@@ -17,12 +17,10 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.SkipReason;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.api.internal.RestoreRule;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -31,6 +29,8 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.access.KvSnapshotFiles;
+import dev.kvserver.server.internal.shared.backup.RestoreRule;
+import dev.kvserver.server.internal.shared.backup.SkipReason;
 
 /**
  * Returns the keys with a prefix in a running store to those in a file, as far as

@@ -5,7 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.SkipReason;
+
+import dev.kvserver.server.internal.shared.backup.SkipReason;
 
 /**
  * The result of the restore of a prefix.

@@ -10,10 +10,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.SkipReason;
+
 import dev.kvserver.backup.internal.RestoredPrefix;
 import dev.kvserver.backup.internal.RestoredState;
 import dev.kvserver.backup.internal.TimelineSummary;
+import dev.kvserver.server.internal.shared.backup.SkipReason;
 import dev.kvserver.server.internal.shared.flags.GoText;
 
 /** The results of {@code etcd backup} as text. Times are valid for {@code --time}. */

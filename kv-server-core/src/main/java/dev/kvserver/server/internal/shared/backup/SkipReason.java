@@ -1,7 +1,6 @@
-package dev.kvserver.api;
+package dev.kvserver.server.internal.shared.backup;
 
 /** Why the restore of a prefix, or an undo, leaves a key as it is. */
-@KvSpi
 public enum SkipReason {
 
 	/** The key belongs or belonged to a lock or an election. */

@@ -1,4 +1,4 @@
-package dev.kvserver.api.internal;
+package dev.kvserver.server.internal.shared.backup;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -7,9 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A key with the companion keys in which the v2 API stores its TTL. They are only valid

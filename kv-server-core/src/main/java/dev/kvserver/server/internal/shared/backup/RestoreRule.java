@@ -1,4 +1,4 @@
-package dev.kvserver.api.internal;
+package dev.kvserver.server.internal.shared.backup;
 
 import java.time.Instant;
 import java.util.List;
@@ -7,7 +7,9 @@ import java.util.function.Predicate;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.SkipReason;
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
