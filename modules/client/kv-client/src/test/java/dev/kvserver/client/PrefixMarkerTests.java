@@ -16,8 +16,8 @@ import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredRole;
 import dev.kvserver.server.options.DeclaredUser;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Counters and queues record their prefixes in the store. */
 class PrefixMarkerTests {
@@ -46,7 +46,7 @@ class PrefixMarkerTests {
 		try (TestServer server = new TestServer(); KvClient client = server.client()) {
 			client.put("queues/mail/queued/1", "item");
 			new KvQueues(client).queue("mail", KvCodec.text()).take().acknowledge();
-			await().until(() -> client.get("queues/.kv-feature") != null);
+			await("the marker").until(() -> client.get("queues/.kv-feature") != null);
 		}
 	}
 
