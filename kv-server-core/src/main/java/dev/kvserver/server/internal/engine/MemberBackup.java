@@ -20,8 +20,27 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /** Connects an engine with the backups of its server: it is the engine as they see it. */
-record MemberBackup(KvServerOptions options, Engine engine, BackupOwner owner,
-		BackupJournal journal) implements BackupSource {
+final class MemberBackup implements BackupSource {
+
+	private final KvServerOptions options;
+
+	private final Engine engine;
+
+	private final BackupOwner owner;
+
+	private final BackupJournal journal;
+
+	MemberBackup(KvServerOptions options, Engine engine, BackupOwner owner, BackupJournal journal) {
+		this.options = options;
+		this.engine = engine;
+		this.owner = owner;
+		this.journal = journal;
+	}
+
+	@Override
+	public BackupOwner owner() {
+		return this.owner;
+	}
 
 	/** Opens the journal before the replay. Returns {@code null} without backups. */
 	static @Nullable BackupJournal openJournal(KvServerOptions options, OpenedData data, MvccStore store) {

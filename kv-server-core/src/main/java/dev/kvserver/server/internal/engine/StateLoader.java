@@ -22,11 +22,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Loads the replicated state as it was last stored. The log can have later entries. */
-record StateLoader(KvServerOptions options, OpenedData data, EngineResources resources) {
+final class StateLoader {
 
 	private static final Logger logger = LoggerFactory.getLogger(StateLoader.class);
 
 	private static final Pattern BEFORE_3_6 = Pattern.compile("([0-2]|3\\.[0-5])\\..*");
+
+	private final KvServerOptions options;
+
+	private final OpenedData data;
+
+	private final EngineResources resources;
+
+	StateLoader(KvServerOptions options, OpenedData data, EngineResources resources) {
+		this.options = options;
+		this.data = data;
+		this.resources = resources;
+	}
 
 	/** Blocks on the disk. */
 	ReplicatedState load(Membership members) {

@@ -31,13 +31,26 @@ public interface AdminCalls {
 
 	/**
 	 * Calls the own engine, and refuses the calls for other members.
-	 *
-	 * @param options the options
-	 * @param engine returns the engine, {@code null} while there is none
-	 * @param clientUrls returns the client URLs
 	 */
-	record Local(KvServerOptions options, Supplier<@Nullable Engine> engine,
-			Supplier<List<String>> clientUrls) implements AdminCalls {
+	final class Local implements AdminCalls {
+
+		private final KvServerOptions options;
+
+		private final Supplier<@Nullable Engine> engine;
+
+		private final Supplier<List<String>> clientUrls;
+
+		/**
+		 * Creates an instance.
+		 * @param options the options
+		 * @param engine returns the engine, {@code null} while there is none
+		 * @param clientUrls returns the client URLs
+		 */
+		public Local(KvServerOptions options, Supplier<@Nullable Engine> engine, Supplier<List<String>> clientUrls) {
+			this.options = options;
+			this.engine = engine;
+			this.clientUrls = clientUrls;
+		}
 
 		@Override
 		public <Q, A> A call(long memberId, MemberCall<Q, A> call) {

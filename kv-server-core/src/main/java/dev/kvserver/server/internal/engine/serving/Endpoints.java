@@ -22,12 +22,26 @@ import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * The HTTP routes besides the JSON gateway.
- *
- * @param options the options
- * @param engine the engine
- * @param health the state behind the probes
  */
-record Endpoints(KvServerOptions options, Engine engine, HealthCheck health) {
+final class Endpoints {
+
+	private final KvServerOptions options;
+
+	private final Engine engine;
+
+	private final HealthCheck health;
+
+	/**
+	 * Creates an instance.
+	 * @param options the options
+	 * @param engine the engine
+	 * @param health the state behind the probes
+	 */
+	Endpoints(KvServerOptions options, Engine engine, HealthCheck health) {
+		this.options = options;
+		this.engine = engine;
+		this.health = health;
+	}
 
 	List<HttpRoute> routes() {
 		List<HttpRoute> routes = new ArrayList<>();

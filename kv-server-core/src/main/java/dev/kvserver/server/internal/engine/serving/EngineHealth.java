@@ -21,13 +21,8 @@ import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * The health of an engine for the health endpoints.
- *
- * @param engine the engine
- * @param starting whether the application is still starting
- * @param explain adds what is known about other servers to the reason of the engine
  */
-public record EngineHealth(KvServerOptions options, Engine engine, BooleanSupplier starting,
-		UnaryOperator<String> explain) implements HealthCheck {
+public final class EngineHealth implements HealthCheck {
 
 	public static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder()
 		.setKey(ByteString.copyFromUtf8("health"))
@@ -36,6 +31,28 @@ public record EngineHealth(KvServerOptions options, Engine engine, BooleanSuppli
 		.build();
 
 	private static final RangeRequest SERIALIZABLE = LINEARIZABLE.toBuilder().setSerializable(true).build();
+
+	private final KvServerOptions options;
+
+	private final Engine engine;
+
+	private final BooleanSupplier starting;
+
+	private final UnaryOperator<String> explain;
+
+	/**
+	 * Creates an instance.
+	 * @param engine the engine
+	 * @param starting whether the application is still starting
+	 * @param explain adds what is known about other servers to the reason of the engine
+	 */
+	public EngineHealth(KvServerOptions options, Engine engine, BooleanSupplier starting,
+			UnaryOperator<String> explain) {
+		this.options = options;
+		this.engine = engine;
+		this.starting = starting;
+		this.explain = explain;
+	}
 
 	@Override
 	public boolean isStarting() {

@@ -6,7 +6,13 @@ import dev.kvserver.jdbc.internal.log.DatabaseConsensus;
 import dev.kvserver.server.internal.engine.membership.MemberTasks;
 
 /** The work of an instance that shares a database, beyond that of a single server. */
-record InstanceTasks(DatabaseConsensus consensus) implements MemberTasks {
+final class InstanceTasks implements MemberTasks {
+
+	private final DatabaseConsensus consensus;
+
+	InstanceTasks(DatabaseConsensus consensus) {
+		this.consensus = consensus;
+	}
 
 	@Override
 	public void advertise(List<String> clientUrls) {

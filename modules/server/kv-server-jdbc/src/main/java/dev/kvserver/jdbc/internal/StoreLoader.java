@@ -3,10 +3,6 @@ package dev.kvserver.jdbc.internal;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.jdbc.internal.log.HeapCapacity;
@@ -27,15 +23,30 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Loads the newest snapshot of a database into memory. In empty tables, it first creates
  * the store: a snapshot without data or with that of a file, and the first row of the
  * log. All methods block.
  */
-record StoreLoader(KvServerOptions options, Build build, DatabaseConnection connection) {
+final class StoreLoader {
 
 	private static final Logger logger = LoggerFactory.getLogger(StoreLoader.class);
+
+	private final KvServerOptions options;
+
+	private final Build build;
+
+	private final DatabaseConnection connection;
+
+	StoreLoader(KvServerOptions options, Build build, DatabaseConnection connection) {
+		this.options = options;
+		this.build = build;
+		this.connection = connection;
+	}
 
 	/**
 	 * Returns the id of the store, which is created if the tables are empty.
