@@ -17,15 +17,24 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.runtime.ServerProvider;
+import dev.kvserver.server.internal.engine.runtime.ServerRuntime;
+import dev.kvserver.server.internal.engine.runtime.StartedServer;
+import dev.kvserver.server.internal.engine.runtime.StatusSource;
+import dev.kvserver.server.internal.engine.runtime.StoreServer;
+import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
+import dev.kvserver.server.internal.engine.supervision.Supervisor;
 import dev.kvserver.server.internal.service.kv.KvRequests;
 import dev.kvserver.server.internal.shared.options.MemoryPlan;
 import dev.kvserver.server.internal.support.proto.UnknownFields;
 import dev.kvserver.server.options.AutopilotOptions;
-import io.grpc.Internal;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasReturnType.Predicates.rawReturnType;
@@ -101,6 +110,18 @@ class ArchitectureTests {
 			.dependOnClassesThat(type(AutopilotOptions.class))
 			.orShould()
 			.callMethodWhere(target(rawReturnType(AutopilotOptions.class)))
+			.check(CLASSES);
+	}
+
+	/** So a decorator is never asked by what it wraps. */
+	@Test
+	void localServerDoesNotCallItsDecorators() {
+		noClasses()
+			.that(belongToAnyOf(Engine.class, CurrentEngine.class, Supervisor.class).or(assignableTo(StoreServer.class))
+				.or(assignableTo(StatusSource.class)))
+			.should()
+			.accessClassesThat(belongToAnyOf(StoreServer.class, StatusSource.class, StartedServer.class,
+					ServerProvider.class, ServerRuntime.class))
 			.check(CLASSES);
 	}
 

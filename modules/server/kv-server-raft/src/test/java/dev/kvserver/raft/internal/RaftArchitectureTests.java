@@ -3,10 +3,20 @@ package dev.kvserver.raft.internal;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.kvserver.raft.internal.autopilot.Autopilot;
+import dev.kvserver.raft.internal.forwarding.ForwardingStoreServer;
+import dev.kvserver.server.internal.engine.LogProvider;
+import dev.kvserver.server.internal.engine.membership.MemberTasks;
+import dev.kvserver.server.internal.engine.runtime.ServerContext;
+import dev.kvserver.server.internal.engine.runtime.StoreServer;
+import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,6 +62,20 @@ class RaftArchitectureTests {
 					"..internal.service..", "..replication.apply..", "..store.auth..", "..store.lease..",
 					"..store.mvcc..", "org.springframework..")
 			.check(CLASSES);
+	}
+
+	@Test
+	void logKnowsNeitherTheServerNorRouting() {
+		noClasses().that(assignableTo(LogProvider.class).or(assignableTo(MemberTasks.class)))
+			.should()
+			.dependOnClassesThat(belongToAnyOf(CurrentEngine.class, ServerContext.class, StoreServer.class,
+					ForwardingStoreServer.class, Autopilot.class))
+			.check(CLASSES);
+	}
+
+	@Test
+	void logProviderKeepsNoStateOfAnEngine() {
+		classes().that().areAssignableTo(LogProvider.class).should().haveOnlyFinalFields().check(CLASSES);
 	}
 
 	@Test
