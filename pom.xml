@@ -55,6 +55,7 @@
 		<module>modules/spring/kv-spring-cloud</module>
 		<module>modules/spring/kv-spring-session</module>
 		<module>modules/spring/kv-spring-boot-starter-jdbc</module>
+		<module>tests/kv-architecture</module>
 		<module>tests/applications/kv-client-only</module>
 		<module>tests/applications/kv-coexistence</module>
 		<module>tests/system/kv-flood</module>

@@ -7,6 +7,8 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
@@ -17,7 +19,7 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.parts.ClientAccess;
+import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.PagedRead;
 import dev.kvserver.client.lease.KvLease;
@@ -32,7 +34,6 @@ import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client for applications, which reads and writes keys as text or bytes. It works on a
@@ -56,14 +57,20 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  * Keys are encoded as UTF-8. For keys with other bytes, use {@link #store()}.
  */
-public final class KvClient extends ClientAccess implements AutoCloseable {
+public final class KvClient implements AutoCloseable {
+
+	static {
+		Accessor.PARTS.define(KvClient.class, KvClient::partsOf);
+	}
+
+	private final ClientParts parts;
 
 	private final KvStore store;
 
 	private final RequestTimeout timeouts;
 
 	KvClient(ClientParts parts, RequestTimeout timeouts) {
-		super(parts);
+		this.parts = parts;
 		this.store = parts.store();
 		this.timeouts = timeouts;
 	}
@@ -132,7 +139,7 @@ public final class KvClient extends ClientAccess implements AutoCloseable {
 	 * maximum heap
 	 */
 	public CompletableFuture<List<KvEntry>> getAllAsync(String prefix) {
-		return PagedRead.all(ClientParts.of(this).reader(), Requests.prefix(Keys.of(prefix)).build());
+		return PagedRead.all(this.parts.reader(), Requests.prefix(Keys.of(prefix)).build());
 	}
 
 	/**
@@ -325,7 +332,7 @@ public final class KvClient extends ClientAccess implements AutoCloseable {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public KvWatch watch(KvWatchRequest request, KvWatchListener listener) {
-		return ClientParts.of(this).watcher().watch(request, listener);
+		return this.parts.watcher().watch(request, listener);
 	}
 
 	/**
@@ -341,8 +348,7 @@ public final class KvClient extends ClientAccess implements AutoCloseable {
 	 * @return a publisher, which does not watch before it has a subscriber
 	 */
 	public Flow.Publisher<KvEvent> watchPublisher(KvWatchRequest request) {
-		ClientParts parts = ClientParts.of(this);
-		return new KvWatchPublisher(parts.watcher(), parts.lifecycle(), request);
+		return new KvWatchPublisher(this.parts.watcher(), this.parts.lifecycle(), request);
 	}
 
 	/**
@@ -365,7 +371,7 @@ public final class KvClient extends ClientAccess implements AutoCloseable {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public CompletableFuture<KvLease> leaseAsync(Duration timeToLive, Consumer<KvLease> listener) {
-		return ClientParts.of(this).leases().keepAlive(timeToLive, listener);
+		return this.parts.leases().keepAlive(timeToLive, listener);
 	}
 
 	/**
@@ -379,7 +385,7 @@ public final class KvClient extends ClientAccess implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		ClientParts.of(this).close();
+		this.parts.close();
 	}
 
 	private CompletableFuture<Long> send(PutRequest request) {
@@ -389,6 +395,11 @@ public final class KvClient extends ClientAccess implements AutoCloseable {
 
 	private CompletableFuture<Long> send(DeleteRangeRequest request) {
 		return this.timeouts.withTimeout(this.store.deleteRange(request)).thenApply(DeleteRangeResponse::getDeleted);
+	}
+
+	/** Static, so that it also works for a mock, whose fields are not set. */
+	static ClientParts partsOf(KvClient client) {
+		return (client.parts != null) ? client.parts : ClientParts.ofMocks();
 	}
 
 }

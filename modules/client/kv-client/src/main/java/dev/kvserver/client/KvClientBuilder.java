@@ -11,6 +11,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.DaemonThreads;
@@ -19,8 +21,7 @@ import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
-import dev.kvserver.client.internal.parts.BuilderAccess;
-import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.ClientStore;
@@ -30,10 +31,13 @@ import dev.kvserver.client.internal.runtime.ListenerExecutor;
 import dev.kvserver.client.internal.runtime.SystemTimer;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.transport.GrpcKvStore;
-import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link KvClient}. Not thread-safe. */
-public final class KvClientBuilder extends BuilderAccess {
+public final class KvClientBuilder {
+
+	static {
+		Accessor.TIMER.define(KvClientBuilder.class, (builder) -> (timer) -> builder.timer = timer);
+	}
 
 	private static final long LIMIT_BYTES_MIN = 1 << 20;
 
@@ -52,6 +56,8 @@ public final class KvClientBuilder extends BuilderAccess {
 	private Duration maxBackoff = Backoff.DEFAULT_MAX;
 
 	private @Nullable Executor executor;
+
+	private @Nullable KvTimer timer;
 
 	private @Nullable KvTracer tracer;
 
@@ -232,7 +238,7 @@ public final class KvClientBuilder extends BuilderAccess {
 	 */
 	public KvClient build() {
 		List<Runnable> actions = new ArrayList<>();
-		KvTimer time = ClientInternals.timerOf(this);
+		KvTimer time = this.timer;
 		if (time == null) {
 			SystemTimer own = new SystemTimer();
 			actions.add(own::close);

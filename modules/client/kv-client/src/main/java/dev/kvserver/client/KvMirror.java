@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.KvException;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.call.HeapLimit;
-import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -56,7 +55,7 @@ public final class KvMirror implements KvWatch {
 
 	private KvMirror(KvClient client, String prefix, KvWatchListener listener) {
 		this.listener = listener;
-		this.watch = ClientParts.of(client).watcher().background().copy(prefix, new Updater());
+		this.watch = KvClient.partsOf(client).watcher().background().copy(prefix, new Updater());
 	}
 
 	/**
@@ -85,7 +84,7 @@ public final class KvMirror implements KvWatch {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvMirror open(KvClient client, String prefix, KvWatchListener listener) {
-		return new KvMirror(client, prefix, ClientParts.of(client).tracing().traced(listener));
+		return new KvMirror(client, prefix, KvClient.partsOf(client).tracing().traced(listener));
 	}
 
 	/**

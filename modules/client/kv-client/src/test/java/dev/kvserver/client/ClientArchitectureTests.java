@@ -38,10 +38,11 @@ class ClientArchitectureTests {
 	/** Recipes depend on the client, and the client on the transport, never back. */
 	@Test
 	void packagesOnlyDependOnLowerLayers() {
-		List<String> layers = List.of(".internal.naming", ".concurrency .queue .naming", ".value .internal.session", "",
-				".internal.parts", ".internal.update", ".internal.write", ".internal.budget", ".internal.read",
-				".internal.runtime", ".transport .internal.namespace", ".internal.endpoint .internal.encryption",
-				".internal.call", ".spi", ".watch .lease", ".data .internal.key");
+		List<String> layers = List.of(".internal.naming", ".concurrency .queue .naming", ".value .internal.session",
+				".internal.access", "", ".internal.parts", ".internal.update", ".internal.write", ".internal.budget",
+				".internal.read", ".internal.runtime", ".transport .internal.namespace",
+				".internal.endpoint .internal.encryption", ".internal.call", ".spi", ".watch .lease",
+				".data .internal.key");
 		Map<String, Integer> depths = new HashMap<>();
 		layers.forEach((layer) -> Stream.of(layer.split(" "))
 			.forEach((name) -> depths.put("dev.kvserver.client" + name, layers.indexOf(layer))));

@@ -17,7 +17,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.KvStore.WatchListener;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -107,7 +107,7 @@ class FragmentedWatchTests {
 	void unusedValuesAreNeitherReadNorWatched() throws Exception {
 		this.client.put("p/old", "value");
 		BlockingQueue<KvEvent> events = new LinkedBlockingQueue<>();
-		ClientParts.of(this.client)
+		ClientInternals.of(this.client)
 			.watcher()
 			.watch(KvWatchRequest.prefix("p/").initialValues(), UnusedValues.ALL, events::addAll)
 			.started()

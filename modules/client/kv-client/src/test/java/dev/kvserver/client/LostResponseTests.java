@@ -33,7 +33,7 @@ import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.queue.KvClaim;
@@ -352,7 +352,7 @@ class LostResponseTests {
 	@Test
 	void repeatedWriteIsNotReportedAsRefusedAfterALostResponse() {
 		this.far.put("a", "x");
-		StoreWriter writer = ClientParts.of(this.near).writer();
+		StoreWriter writer = ClientInternals.of(this.near).writer();
 		TxnRequest delete = TxnRequest.newBuilder().addSuccess(Requests.deleteOp(Keys.of("a"))).build();
 		this.store.loseWrite(true, () -> this.store.outage = new KvOutageException("away", false));
 		assertThatExceptionOfType(KvOutageException.class)

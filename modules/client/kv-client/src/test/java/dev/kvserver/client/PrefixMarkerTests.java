@@ -6,7 +6,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.client.concurrency.KvCounters;
-import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.transport.GrpcKvStore;

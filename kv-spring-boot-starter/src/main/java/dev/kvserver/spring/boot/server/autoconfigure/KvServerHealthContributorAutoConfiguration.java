@@ -3,7 +3,7 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;
@@ -54,7 +54,7 @@ public final class KvServerHealthContributorAutoConfiguration
 	@Nullable HealthContributor kvClientHealthContributor(KvClient client, KvConnectionDetails details,
 			ObjectProvider<SecretCheck> secrets) {
 		return details.getEndpoints().isEmpty() ? null
-				: new KvRemoteHealthIndicator(ClientParts.of(client).reader().background()::rangeAsync, secrets);
+				: new KvRemoteHealthIndicator(ClientInternals.of(client).reader().background()::rangeAsync, secrets);
 	}
 
 }

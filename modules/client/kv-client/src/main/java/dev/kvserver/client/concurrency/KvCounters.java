@@ -3,6 +3,7 @@ package dev.kvserver.client.concurrency;
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.StoreReader;
@@ -45,7 +46,7 @@ public final class KvCounters {
 	 * are then restored like other keys
 	 */
 	public KvCounters(KvClient client, String prefix) {
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader();
 		this.writer = parts.writer();
 		this.keyQueues = parts.keyQueues();

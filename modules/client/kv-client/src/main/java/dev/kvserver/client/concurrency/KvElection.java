@@ -11,9 +11,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.key.KeyNames;
@@ -34,9 +39,6 @@ import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A candidate in an election, which chooses one leader among the instances. Candidates
@@ -127,7 +129,7 @@ public final class KvElection implements AutoCloseable {
 
 	private KvElection(KvClient client, LockSpec spec, Duration timeToLive, Duration handOverTimeout,
 			KvElectionListener listener) {
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader().background();
 		this.writer = parts.writer().background();
 		this.leases = parts.leases().background();
@@ -178,7 +180,7 @@ public final class KvElection implements AutoCloseable {
 		String key = prefix + KeyNames.escape(KeyNames.checkName(name));
 		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, key, key, ByteString.copyFromUtf8(identity), 1);
 		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
-		election.start(ClientParts.of(client).tracing());
+		election.start(ClientInternals.of(client).tracing());
 		return election;
 	}
 

@@ -16,9 +16,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.internal.Checks;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.CallFailures;
 import dev.kvserver.client.internal.call.KvTimer;
 import dev.kvserver.client.internal.key.KeyNames;
@@ -33,7 +36,6 @@ import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.lease.KvOwnership;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -150,7 +152,7 @@ public final class KvLocks implements AutoCloseable {
 	public KvLocks(KvClient client, String prefix, Duration timeToLive, KvLockListener listener, String identity) {
 		this.holder = "holder=" + identity;
 		this.listener = listener;
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader();
 		this.writer = parts.writer();
 		this.scheduler = parts.scheduler();

@@ -7,8 +7,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import io.grpc.NameResolver;
+
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.endpoint.DiscoveryLibraries;
 import dev.kvserver.client.internal.parts.ClientParts;
@@ -20,7 +23,6 @@ import dev.kvserver.client.internal.session.SessionPool;
 import dev.kvserver.client.internal.write.Leases;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.watch.KvWatch;
-import io.grpc.NameResolver;
 
 /**
  * Registration and discovery of services. The keys and values are those of the package
@@ -90,7 +92,7 @@ public final class KvServices {
 	 * died; rounded up to seconds, above 0
 	 */
 	public KvServices(KvClient client, Duration timeToLive) {
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.writer = parts.writer().background();
 		this.leases = parts.leases().background();
 		this.watcher = parts.watcher().background();

@@ -8,14 +8,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.value.KvCodec;
@@ -23,9 +28,6 @@ import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvWatch;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -91,7 +93,7 @@ public final class KvQueue<T> {
 	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, KvRetryPolicy policy,
 			String identity) {
 		this.client = client;
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.scheduler = parts.scheduler();
 		this.items = items;
 		this.consumers = consumers;
@@ -378,8 +380,10 @@ public final class KvQueue<T> {
 	 * @return the items by their ids
 	 */
 	public KvValues<T> failed() {
-		return ClientInternals.alsoDeleting(KvValues.of(this.client, this.items.failedPrefix(), this.codec),
-				this.items.reasonsPrefix());
+		KvValues<T> failed = KvValues.of(this.client, this.items.failedPrefix(), this.codec);
+		@SuppressWarnings("unchecked") // the view has the same codec
+		KvValues<T> withReasons = (KvValues<T>) Accessor.ALSO_DELETING.of(failed).apply(this.items.reasonsPrefix());
+		return withReasons;
 	}
 
 	/**

@@ -12,8 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.common.cache.CacheBuilder;
+
 import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.Budgets;
@@ -122,7 +124,7 @@ public final class KvQueues implements AutoCloseable {
 	public KvQueues(KvClient client, String prefix, Duration timeToLive, String identity) {
 		this.identity = identity;
 		this.client = client;
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader();
 		this.writer = parts.writer();
 		this.watcher = parts.watcher();

@@ -16,11 +16,14 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.Backoff;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.PagedRead;
@@ -38,7 +41,6 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes values within a transaction. The function that you pass to
@@ -105,7 +107,7 @@ public final class KvStm {
 
 	private KvStm(KvClient client) {
 		this.client = client;
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader();
 		this.writer = parts.writer();
 		this.scheduler = parts.scheduler();

@@ -13,6 +13,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Checks;
@@ -22,11 +26,12 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.call.RequestTimeout;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
+import dev.kvserver.client.internal.parts.Accessor;
 import dev.kvserver.client.internal.parts.ClientParts;
-import dev.kvserver.client.internal.parts.ValuesAccess;
 import dev.kvserver.client.internal.read.PagedRead;
 import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.read.StoreWatcher;
@@ -41,9 +46,6 @@ import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A view of all keys with a prefix, whose values have one type. A {@link KvCodec}
@@ -65,7 +67,11 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the type of the values
  */
-public final class KvValues<T> extends ValuesAccess<KvValues<T>> {
+public final class KvValues<T> {
+
+	static {
+		Accessor.ALSO_DELETING.define(KvValues.class, (values) -> values::alsoDeleting);
+	}
 
 	private static final String UNREADABLE = "It is not encrypted with a secret of this client. Add the secret of its "
 			+ "writer to 'kv.encryption.previous-secrets' or KvClientBuilder.secrets. If that is lost, or the value "
@@ -100,7 +106,7 @@ public final class KvValues<T> extends ValuesAccess<KvValues<T>> {
 			@Nullable String companions) {
 		this.companions = companions;
 		this.client = client;
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader();
 		this.watcher = parts.watcher();
 		this.updates = parts.updates();
@@ -144,8 +150,7 @@ public final class KvValues<T> extends ValuesAccess<KvValues<T>> {
 	}
 
 	/** A view whose {@link #delete} first deletes the same key below another prefix. */
-	@Override
-	protected KvValues<T> alsoDeleting(String otherPrefix) {
+	private KvValues<T> alsoDeleting(String otherPrefix) {
 		return new KvValues<>(this.client, this.prefix, this.codec, this.encrypted, otherPrefix);
 	}
 
@@ -445,7 +450,7 @@ public final class KvValues<T> extends ValuesAccess<KvValues<T>> {
 
 	/** Returns the whole key for a transaction of a client. */
 	ByteString name(KvClient user, String key) {
-		if (!ClientParts.of(user).equals(ClientParts.of(this.client))) {
+		if (!ClientInternals.of(user).equals(ClientInternals.of(this.client))) {
 			throw new IllegalArgumentException(this + " belongs to another client");
 		}
 		return name(key);

@@ -24,9 +24,8 @@ import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.parts.ClientInternals;
-import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvValues;
@@ -208,10 +207,9 @@ class KvCounterTests {
 		compete(counters.get(0), counters.get(1));
 		this.client.put("counters/a/cell-07", "damaged");
 		this.far.set(100);
-		assertThat(
-				Futures.await(Cells.read(ClientParts.of(this.client).reader(), stored().key(), stored().modRevision()))
-					.sum())
-			.isEqualTo(100);
+		assertThat(Futures
+			.await(Cells.read(ClientInternals.of(this.client).reader(), stored().key(), stored().modRevision()))
+			.sum()).isEqualTo(100);
 		assertThat(counters.stream().map(KvCounter::incrementAndGet)).containsExactly(101L, 102L);
 		compete(counters.get(0), counters.get(1));
 		assertThat(new KvCounters(before(counters.get(1)::incrementAndGet, new VirtualTimer())).counter("a").delete())

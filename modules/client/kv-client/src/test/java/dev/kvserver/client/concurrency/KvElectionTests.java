@@ -20,7 +20,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.VirtualTimer;
-import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.session.OwnKeyWatch;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;

@@ -24,7 +24,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.UnreliableStore;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.session.OwnedKey;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
@@ -222,13 +222,13 @@ class KvLocksTests {
 
 	@Test
 	void closedLocksAreReleasedAndForgottenByTheClient() throws Exception {
-		int before = ClientParts.of(this.near).lifecycle().closeActions().size();
+		int before = ClientInternals.of(this.near).lifecycle().closeActions().size();
 		KvLocks closed = new KvLocks(this.near, "", Duration.ofSeconds(10));
 		KvOwnership held = closed.acquire("a");
 		closed.close();
 		assertThat(held.isHeld()).isFalse();
 		assertThat(get(this.others.acquireAsync("a")).isHeld()).isTrue();
-		assertThat(ClientParts.of(this.near).lifecycle().closeActions()).hasSize(before);
+		assertThat(ClientInternals.of(this.near).lifecycle().closeActions()).hasSize(before);
 	}
 
 	@Test

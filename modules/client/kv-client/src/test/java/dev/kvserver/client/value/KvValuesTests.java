@@ -13,19 +13,20 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.DeadlineLeases;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.TestServer;
-import dev.kvserver.client.VirtualTimer;
-import dev.kvserver.client.internal.parts.ClientInternals;
-import dev.kvserver.client.internal.read.PagedRead;
-import dev.kvserver.client.internal.write.Expiry;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.TestServer;
+import dev.kvserver.client.VirtualTimer;
+import dev.kvserver.client.internal.access.ClientInternals;
+import dev.kvserver.client.internal.read.PagedRead;
+import dev.kvserver.client.internal.write.Expiry;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -9,11 +9,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.call.HeapLimit;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.extensionpb.SpaceLimit;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.server.options.KvServerOptions;
@@ -60,6 +63,17 @@ class CacheBudgetTests {
 	}
 
 	@Test
+	void evictionFitsALowLimitOfOperations() {
+		try (KvServer strict = KvServer.open(KvServerOptions.builder().maxTxnOps(8).build());
+				KvClient client = KvClient.builder(strict.store()).build()) {
+			IntStream.range(0, 32).forEach((key) -> client.put("values/a/" + key, ""));
+			ClientParts parts = ClientInternals.of(client);
+			Budget.Shortage shortage = new Budget.Shortage(SpaceLimit.getDefaultInstance(), QUOTA_BYTES, 32);
+			assertThat(new CacheEvictor(parts.reader(), parts.writer(), "").evict(shortage).join()).isEqualTo(4);
+		}
+	}
+
+	@Test
 	void slowLoadDoesNotReplaceANewerValueThatWasEvicted() {
 		Cache slow = start().cache();
 		Cache other = start().cache();
@@ -76,7 +90,7 @@ class CacheBudgetTests {
 		Instance one = start();
 		one.cache().put("a", "old");
 		one.client().put("values/a", ByteString.copyFrom(new byte[QUOTA_BYTES / 100 * 92]));
-		Budget budget = ClientParts.of(one.client()).budgets().all().get(0);
+		Budget budget = ClientInternals.of(one.client()).budgets().all().get(0);
 		await("a measurement").until(() -> {
 			one.cache().put("filler", VALUE.substring(10_000));
 			return !budget.hasRoom();
@@ -93,8 +107,8 @@ class CacheBudgetTests {
 	void largeValuesCountAsSeveralLocalEntries() {
 		long bytesMax = HeapLimit.BYTES / 4;
 		Instance one = start();
-		ChangeFeed feed = new ChangeFeed(ClientParts.of(one.client()).reader(),
-				ClientParts.of(one.client()).scheduler(), ClientParts.of(one.client()).lifecycle(), "other/",
+		ChangeFeed feed = new ChangeFeed(ClientInternals.of(one.client()).reader(),
+				ClientInternals.of(one.client()).scheduler(), ClientInternals.of(one.client()).lifecycle(), "other/",
 				Instances.STALENESS);
 		FeedEpoch epoch = feed.confirm().join();
 		NearCache copy = new NearCache(feed, one.timer(), 10_000, Instances.TIME_TO_LIVE);

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.parts.ClientInternals;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.testing.FormatFixtures;
@@ -70,7 +69,7 @@ class CacheFixtureTests {
 
 	private static String describe(KvEntry entry, KvClient client) {
 		ByteString value = entry.keyText().startsWith("caches/values/")
-				? requireNonNull(ClientParts.of(client).encryption().decrypt(entry)).value() : entry.value();
+				? requireNonNull(ClientInternals.of(client).encryption().decrypt(entry)).value() : entry.value();
 		HexFormat hex = HexFormat.of();
 		return entry.keyText() + " "
 				+ hex.formatHex(value.toByteArray()).replace(hex.toHexDigits(entry.lease()), "<lease>");

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.parts.ClientInternals;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;

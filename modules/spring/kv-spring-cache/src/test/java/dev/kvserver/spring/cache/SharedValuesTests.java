@@ -22,7 +22,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
@@ -223,7 +223,8 @@ class SharedValuesTests {
 		texts.forEach((text) -> this.one.cache().put(text, text));
 		assertThat(texts).allMatch((text) -> text.equals(this.other.cache().get(text, String.class)));
 		assertThat(this.one.client().get(this.prefix + "values/books/\"text\""))
-			.extracting((entry) -> ClientParts.of(this.one.client()).encryption().decrypt(entry.key(), entry.value()))
+			.extracting(
+					(entry) -> ClientInternals.of(this.one.client()).encryption().decrypt(entry.key(), entry.value()))
 			.extracting((plaintext) -> requireNonNull(plaintext).substring(1 + Long.BYTES))
 			.isEqualTo(ByteString.copyFromUtf8("text"));
 		assertThatIllegalStateException().isThrownBy(() -> this.one.manager().setCodec("books", KvCodec.text()));
@@ -283,7 +284,7 @@ class SharedValuesTests {
 	@Test
 	void valueOfALaterFormatIsAMissThatOnlyAChangeRemoves() {
 		String key = this.prefix + "values/books/Integer:0";
-		ByteString later = ClientParts.of(this.one.client())
+		ByteString later = ClientInternals.of(this.one.client())
 			.encryption()
 			.encrypt(Keys.of(key), ByteString.copyFrom(new byte[] { 99 }));
 		this.one.client().put(key, later);

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.internal.read.PagedRead;
 import dev.kvserver.client.internal.read.StoreReader;
@@ -23,7 +24,6 @@ import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.extensionpb.UnusedValues;
-
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -60,7 +60,7 @@ final class HttpServices {
 	 * with an empty name if those of any service may have
 	 */
 	HttpServices(KvClient client, KvServices services, String prefix, Consumer<String> onChange) {
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader().background();
 		this.watcher = parts.watcher().background();
 		this.services = services;

@@ -14,12 +14,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.OverBudgetException;
@@ -41,9 +46,6 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.spring.session.SessionRecord.Assigned;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes sessions for both repositories. Thread-safe; no method blocks.
@@ -87,7 +89,7 @@ final class SessionStore {
 	private final Throttle spaceWarnings = new Throttle(Duration.ofSeconds(10));
 
 	SessionStore(KvClient client, SessionSettings settings) {
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.reader = parts.reader();
 		this.writer = parts.writer();
 		this.watcher = parts.watcher();

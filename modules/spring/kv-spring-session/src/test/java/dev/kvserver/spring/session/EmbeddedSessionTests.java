@@ -16,6 +16,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvTimeoutException;
@@ -25,7 +32,7 @@ import dev.kvserver.api.internal.format.Build;
 import dev.kvserver.api.internal.format.UnsupportedFormatException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.client.watch.KvEvent;
@@ -38,13 +45,6 @@ import dev.kvserver.spring.boot.test.KvMethod;
 import dev.kvserver.spring.boot.test.TestKv;
 import dev.kvserver.spring.boot.test.TestKvExtension;
 import dev.kvserver.testing.KeyLayoutPage;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
@@ -142,7 +142,8 @@ class EmbeddedSessionTests extends KvSessionContract {
 		this.sessions.save(session);
 		advance(Duration.ofDays(1000));
 		request(session);
-		assertThat(find(session).getLastAccessedTime()).isEqualTo(ClientParts.of(client()).scheduler().timer().now());
+		assertThat(find(session).getLastAccessedTime())
+			.isEqualTo(ClientInternals.of(client()).scheduler().timer().now());
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
 		this.sessions.deleteById(session.getId());
 		assertThat(keys()).isEmpty();
@@ -279,7 +280,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		}
 		Instant end = requireNonNull(DeadlineLeases.deadline(entry(saved(Map.of(PRINCIPAL, "bob"))).lease()));
 		KvValues.of(client(), "values/", KvCodec.text())
-			.put("a", "1", Duration.between(ClientParts.of(client()).scheduler().timer().now(), end));
+			.put("a", "1", Duration.between(ClientInternals.of(client()).scheduler().timer().now(), end));
 		assertThat(ServerInternals.of(running).controls().leases()).hasSize(1);
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(100);
 	}

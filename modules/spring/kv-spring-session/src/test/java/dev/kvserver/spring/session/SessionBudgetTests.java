@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
@@ -58,7 +58,7 @@ class SessionBudgetTests {
 
 	@BeforeEach
 	void setLimit() {
-		ClientParts.of(this.client).budgets().setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 2);
+		ClientInternals.of(this.client).budgets().setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 2);
 	}
 
 	@AfterEach

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
@@ -29,7 +29,7 @@ class TemporaryKeysTests {
 	@Test
 	void keysThatArriveDuringADeletionAreCombined() throws Exception {
 		KvClient client = this.server.client();
-		TemporaryKeys keys = new TemporaryKeys(ClientParts.of(client).writer());
+		TemporaryKeys keys = new TemporaryKeys(ClientInternals.of(client).writer());
 		List<String> names = IntStream.range(0, TemporaryKeys.KEYS_MAX + 2).mapToObj((i) -> "new/" + i).toList();
 		names.forEach((name) -> client.put(name, ""));
 		long before = client.put("new/first", "");
@@ -52,7 +52,7 @@ class TemporaryKeysTests {
 	@Test
 	void failureOnlyLeavesItsOwnKeys() throws Exception {
 		KvClient client = this.server.client();
-		TemporaryKeys keys = new TemporaryKeys(ClientParts.of(client).writer());
+		TemporaryKeys keys = new TemporaryKeys(ClientInternals.of(client).writer());
 		client.put("new/a", "");
 		client.put("new/b", "");
 		this.server.kv().failNext(KvMethod.TXN, EtcdError.TIMEOUT);
@@ -67,7 +67,7 @@ class TemporaryKeysTests {
 		client.put("new/a", "");
 		Context.CancellableContext cancelled = Context.ROOT.withCancellation();
 		cancelled.close();
-		cancelled.call(() -> new TemporaryKeys(ClientParts.of(client).writer()).delete("new/a").get());
+		cancelled.call(() -> new TemporaryKeys(ClientInternals.of(client).writer()).delete("new/a").get());
 		assertThat(client.getAll("new/")).isEmpty();
 	}
 

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
 import dev.kvserver.client.internal.budget.OverBudgetException;
 import dev.kvserver.client.internal.budget.WriteCost;
-import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
@@ -54,7 +54,7 @@ class BudgetOnEtcdTests {
 		.onClose(this.store::close)
 		.build();
 
-	private final Budget budget = ClientParts.of(this.client).budgets().get(BudgetKind.SESSIONS, "sessions/");
+	private final Budget budget = ClientInternals.of(this.client).budgets().get(BudgetKind.SESSIONS, "sessions/");
 
 	@BeforeEach
 	void evictTheFloodFirst() {
@@ -74,7 +74,7 @@ class BudgetOnEtcdTests {
 
 	@Test
 	void floodIsEvictedIfEtcdCompacts() {
-		ClientParts.of(this.client).budgets().setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 4);
+		ClientInternals.of(this.client).budgets().setLimit(BudgetKind.SESSIONS, QUOTA_BYTES / 4);
 		IntStream.range(0, 300).forEach((key) -> write("returned-" + key, 100));
 		for (int key = 0; key < 2 * QUOTA_BYTES / LARGE; key++) {
 			long revision = write("flood-" + key, LARGE);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 import dev.kvserver.api.KvException;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
@@ -135,7 +135,7 @@ class RateLimitTests {
 
 	/** Fills a part of the capacity, which on etcd is seven eighths of the quota. */
 	private static void addHistory(KvClient client, int percent) {
-		GrpcKvStore store = requireNonNull(ClientParts.of(client).store().external());
+		GrpcKvStore store = requireNonNull(ClientInternals.of(client).store().external());
 		// Large values would leave gaps in etcd's file, which count against the quota.
 		TxnRequest.Builder puts = TxnRequest.newBuilder();
 		for (int i = 0; i < 120; i++) {

@@ -11,6 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.proto.inspectpb.Application;
@@ -109,7 +110,7 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 	}
 
 	private static void addFeatures(Application.Builder application, KvClient client, List<Interval> readable) {
-		ClientParts.of(client).features().all().forEach((location, names) -> {
+		ClientInternals.of(client).features().all().forEach((location, names) -> {
 			ByteString prefix = ByteString.copyFromUtf8(location.prefix());
 			if (readable.stream().anyMatch((range) -> range.getKey().startsWith(prefix) || contains(range, prefix))) {
 				boolean whole = readable.stream().anyMatch((range) -> containsAll(range, prefix));
@@ -122,7 +123,7 @@ final class ApplicationOverview implements KvServerInterceptor, KvBuiltInInterce
 	}
 
 	private static void addBudgets(Application.Builder application, KvClient client) {
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		for (Budget budget : parts.budgets().all()) {
 			Budget.Figures figures = budget.figures();
 			if (figures != null) {

@@ -16,17 +16,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.runtime.Recoverable;
 import dev.kvserver.client.internal.runtime.Recoverable.Progress;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.access.ServerInternals;
 import dev.kvserver.spring.boot.server.internal.embedded.DefaultEmbeddedServer;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
@@ -76,7 +76,7 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 
 	/** Includes the work of a client, unless it is a mock. */
 	public void add(KvClient client) {
-		if (!ClientParts.isMock(client)) {
+		if (!ClientInternals.isMock(client)) {
 			this.clients.add(client);
 		}
 	}
@@ -101,7 +101,7 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 		while (quiet < QUIET_ROUNDS) {
 			if (server != null) {
 				this.clients.forEach((client) -> renewals
-					.addAll(ClientParts.of(client).leases().renew((id) -> isMissing(id, server, checked))));
+					.addAll(ClientInternals.of(client).leases().renew((id) -> isMissing(id, server, checked))));
 				// Only a single server can always finish its work.
 				if (!DefaultEmbeddedServer.hasOtherServers(server.options()) && parts().findAny().isPresent()) {
 					ServerInternals.of(server).controls().settle(PENDING_TIMEOUT);
@@ -134,7 +134,7 @@ public final class ApplicationRecovery implements BeanPostProcessor {
 
 	private Stream<Recoverable> parts() {
 		return Stream.concat(
-				this.clients.stream().flatMap((client) -> ClientParts.of(client).lifecycle().backgroundWork()),
+				this.clients.stream().flatMap((client) -> ClientInternals.of(client).lifecycle().backgroundWork()),
 				this.beans.stream());
 	}
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.transport.GrpcKvStore;
@@ -74,7 +75,7 @@ class EmbeddedClientTests {
 		this.contextRunner.run((context) -> {
 			KvClient client = context.getBean(KvClient.class);
 			client.put("a", "1");
-			assertThat(ClientParts.of(client).store().target()).isSameAs(context.getBean(KvStore.class));
+			assertThat(ClientInternals.of(client).store().target()).isSameAs(context.getBean(KvStore.class));
 			assertThat(context.getBean(KvStore.class).get("a", TIMEOUT)).isEqualTo(ByteString.copyFromUtf8("1"));
 		});
 	}
@@ -93,7 +94,7 @@ class EmbeddedClientTests {
 	@Test
 	void localhostIsTheDefaultWithoutAnEmbeddedServer() {
 		this.contextRunner.withPropertyValues("kv.server.mode=external").run((context) -> {
-			ClientParts client = ClientParts.of(context.getBean(KvClient.class));
+			ClientParts client = ClientInternals.of(context.getBean(KvClient.class));
 			assertThat(client.store().target()).isInstanceOfSatisfying(GrpcKvStore.class,
 					(store) -> assertThat(store.channel().authority()).isEqualTo("localhost:2379"));
 		});

@@ -29,7 +29,7 @@ import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvMirror;
 import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.client.naming.KvServices;
@@ -210,7 +210,7 @@ class ClientAndServerTracesTests {
 					.doesNotHaveBean(KvObservationInterceptor.class)
 					.doesNotHaveBean("kvClientObservation");
 				KvClient client = context.getBean(KvClient.class);
-				assertThat(ClientParts.of(client).tracing().tracer()).isNull();
+				assertThat(ClientInternals.of(client).tracing().tracer()).isNull();
 				Observation.createNotStarted("caller", context.getBean(ObservationRegistry.class))
 					.observeChecked(() -> {
 						client.put("a", "1");
@@ -261,7 +261,7 @@ class ClientAndServerTracesTests {
 	static class OwnPredicate {
 
 		OwnPredicate(KvClient client) {
-			ClientParts.of(client).reader().background().rangeAsync(Requests.range(Keys.of("early"))).join();
+			ClientInternals.of(client).reader().background().rangeAsync(Requests.range(Keys.of("early"))).join();
 		}
 
 		@Bean

@@ -78,16 +78,9 @@ public final class ClientParts {
 		this.features = new FeatureRegistry(store.namespace());
 	}
 
-	/**
-	 * Returns the parts of a {@code KvClient}. Those of a mock reject all requests.
-	 */
-	public static ClientParts of(ClientAccess client) {
-		return isMock(client) ? RejectingStore.PARTS : client.parts;
-	}
-
-	/** Whether a test has mocked a client, so that its fields are not set. */
-	public static boolean isMock(ClientAccess client) {
-		return client.parts == null;
+	/** Returns the parts of all mocked clients, which reject all requests. */
+	public static ClientParts ofMocks() {
+		return RejectingStore.PARTS;
 	}
 
 	public StoreReader reader() {
@@ -132,11 +125,6 @@ public final class ClientParts {
 
 	public Budgets budgets() {
 		return this.budgets;
-	}
-
-	/** The prefix of all keys, which may be empty. */
-	public String namespace() {
-		return this.store.namespace();
 	}
 
 	public PrefixRecorder prefixes() {

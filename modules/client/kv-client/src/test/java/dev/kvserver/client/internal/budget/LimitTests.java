@@ -21,7 +21,7 @@ import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
@@ -52,7 +52,7 @@ class LimitTests {
 
 	private final KvClient client = builder().build();
 
-	private final Budgets budgets = ClientParts.of(this.client).budgets();
+	private final Budgets budgets = ClientInternals.of(this.client).budgets();
 
 	private KvClientBuilder builder() {
 		return KvClient.builder(this.server.store()).requestTimeout(Duration.ofMinutes(1));
@@ -123,7 +123,7 @@ class LimitTests {
 	void writeGoesAheadIfTheEvictionCannotKeepUp() {
 		this.client.put("sessions/large", "x".repeat(MEGABYTE));
 		try (KvClient impatient = builder().requestTimeout(Duration.ofSeconds(1)).build()) {
-			Budgets own = ClientParts.of(impatient).budgets();
+			Budgets own = ClientInternals.of(impatient).budgets();
 			own.setLimit(BudgetKind.SESSIONS, MEGABYTE);
 			Budget sessions = own.get(BudgetKind.SESSIONS, "sessions/");
 			// As if other instances took all the room that it makes.
@@ -156,7 +156,7 @@ class LimitTests {
 			long taken = DeadlineLeases.id(end.plusSeconds(id / DeadlineLeases.NUMBERS), id % DeadlineLeases.NUMBERS);
 			this.client.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(taken).setTTL(600).build()).join();
 		}
-		ClientParts.of(this.client)
+		ClientInternals.of(this.client)
 			.writer()
 			.execute(Write
 				.expiring(end,

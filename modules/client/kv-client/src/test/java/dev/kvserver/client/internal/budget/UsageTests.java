@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import dev.kvserver.api.internal.BudgetBounds;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 
@@ -24,7 +24,7 @@ class UsageTests {
 		long size = BudgetBounds.AMPLE_FACTOR * data;
 		try (KvServer server = KvServer.open(KvServerOptions.builder().build());
 				KvClient client = KvClient.builder(server.store()).build()) {
-			Budgets budgets = ClientParts.of(client).budgets();
+			Budgets budgets = ClientInternals.of(client).budgets();
 			budgets.declare(EnumSet.allOf(BudgetKind.class));
 			Usage usage = new Usage(
 					List.of(SpaceGauge.quota(size).setUsedBytes(data + size / 8).setRangeBytes(data).build()), 1,

@@ -19,7 +19,7 @@ import dev.kvserver.client.EventLog;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TestServer;
 import dev.kvserver.client.VirtualTimer;
-import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.lease.KvLease;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchRequest;

@@ -41,7 +41,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
 import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvStm;
@@ -80,7 +80,7 @@ class KeyUpdatesTests {
 
 	private final KvValues<String> values = KvValues.of(this.client, "", KvCodec.text());
 
-	private final KeyUpdates updates = ClientParts.of(this.client).updates();
+	private final KeyUpdates updates = ClientInternals.of(this.client).updates();
 
 	@AfterEach
 	void stop() {
@@ -124,7 +124,7 @@ class KeyUpdatesTests {
 	 */
 	private String pipeline(String appended, boolean losing) throws Exception {
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
-		KeyUpdates queued = ClientParts.of(patient).updates();
+		KeyUpdates queued = ClientInternals.of(patient).updates();
 		CompletableFuture<String> result = new CompletableFuture<>();
 		Thread second = new Thread(() -> result.complete(queued.run(KEY, Duration.ofDays(1), (entry) -> {
 			String value = requireNonNull(entry).text() + appended;
@@ -279,7 +279,7 @@ class KeyUpdatesTests {
 		Queue<String> seen = new ConcurrentLinkedQueue<>();
 		Queue<Future<Boolean>> results = new ConcurrentLinkedQueue<>();
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
-		KeyUpdates queued = ClientParts.of(patient).updates();
+		KeyUpdates queued = ClientInternals.of(patient).updates();
 		Function<@Nullable KvEntry, Change<Boolean>> append = (entry) -> {
 			seen.add(requireNonNull(entry).text());
 			return Change.replace(Keys.of(entry.text() + "+"), true);
@@ -388,7 +388,7 @@ class KeyUpdatesTests {
 	void rememberedValueExpires() throws Exception {
 		get(this.updates.submit(KEY, LONG, (none) -> Change.put(Keys.of("1"), Duration.ofHours(1), true)));
 		assertThat(get(append("2"))).isEqualTo("12");
-		((VirtualTimer) ClientParts.of(this.client).scheduler().timer()).advance(Duration.ofHours(2));
+		((VirtualTimer) ClientInternals.of(this.client).scheduler().timer()).advance(Duration.ofHours(2));
 		assertThat(get(append("3"))).isEqualTo("3");
 		assertThat(requireNonNull(this.other.get("a")).lease()).isZero();
 	}
@@ -442,7 +442,7 @@ class KeyUpdatesTests {
 	}
 
 	private Reservation newReservation() {
-		ClientParts parts = ClientParts.of(this.client);
+		ClientParts parts = ClientInternals.of(this.client);
 		return new Reservation(parts.leases(), parts.scheduler().timer(),
 				Keys.of(parts.store().namespace()).concat(KEY), false);
 	}
@@ -478,7 +478,7 @@ class KeyUpdatesTests {
 
 	@Test
 	void waitForAnElectionDoesNotCountAsConflicts() throws Exception {
-		VirtualTimer timer = (VirtualTimer) ClientParts.of(this.client).scheduler().timer();
+		VirtualTimer timer = (VirtualTimer) ClientInternals.of(this.client).scheduler().timer();
 		for (Duration wait : List.of(Duration.ZERO, LONG.multipliedBy(2), Duration.ZERO)) {
 			this.store.nextTxns.add((send) -> {
 				timer.advance(wait);
@@ -509,7 +509,7 @@ class KeyUpdatesTests {
 	@Test
 	void updateWaitsForItsPredecessorAtMostForItsOwnTimeout() {
 		KvClient patient = this.instances.client(this.store, (builder) -> builder.requestTimeout(Duration.ofDays(1)));
-		KeyUpdates queued = ClientParts.of(patient).updates();
+		KeyUpdates queued = ClientInternals.of(patient).updates();
 		queued.run(KEY, LONG, (none) -> {
 			Future<Boolean> second = this.instances
 				.start(() -> queued.run(KEY, Duration.ofMillis(1), (any) -> Change.none(true)));
@@ -530,7 +530,7 @@ class KeyUpdatesTests {
 	void expiredTurnIsNotRevoked() {
 		Reservation expired = loser();
 		assertThat(poll(expired)).contains("LeaseGrant");
-		((VirtualTimer) ClientParts.of(this.client).scheduler().timer()).advance(LONG);
+		((VirtualTimer) ClientInternals.of(this.client).scheduler().timer()).advance(LONG);
 		expired.end().run();
 		assertThat(this.store.requests).doesNotContain("LeaseRevoke");
 	}
@@ -539,7 +539,7 @@ class KeyUpdatesTests {
 	void turnIsRevokedAfterAFailoverThatHasOutlastedIt() {
 		Reservation delayed = loser();
 		assertThat(poll(delayed)).contains("LeaseGrant");
-		((VirtualTimer) ClientParts.of(this.client).scheduler().timer()).advance(Duration.ofSeconds(3));
+		((VirtualTimer) ClientInternals.of(this.client).scheduler().timer()).advance(Duration.ofSeconds(3));
 		delayed.end().run();
 		assertThat(this.store.requests).contains("LeaseRevoke");
 	}

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.transport.GrpcKvStoreBuilder;
@@ -100,9 +100,9 @@ public final class KvClientAutoConfiguration {
 		tracer.ifAvailable(builder::tracer);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		KvClient client = builder.build();
-		ClientParts.of(client).encryption().setLeftover(leftovers::contains);
+		ClientInternals.of(client).encryption().setLeftover(leftovers::contains);
 		if (EncryptionSecrets.mustBeRecorded(environment)) {
-			ClientParts.of(client).encryption().expectUse();
+			ClientInternals.of(client).encryption().expectUse();
 		}
 		return client;
 	}

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvStm;
 import dev.kvserver.client.value.KvTxn;
@@ -97,7 +97,7 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 	}
 
 	private void noteUse() {
-		ClientParts.of(this.client).features().use("Spring Integration's metadata");
+		ClientInternals.of(this.client).features().use("Spring Integration's metadata");
 	}
 
 	private void put(KvStm stm, String key, String value) {
@@ -133,7 +133,7 @@ public class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
 		long revision = KvTxn.begin(this.client).then().get(this.values, "-").commit().revision();
 		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).previousValues().fromRevision(revision + 1);
 		this.watches.computeIfAbsent(listener,
-				(any) -> ClientParts.of(this.client)
+				(any) -> ClientInternals.of(this.client)
 					.watcher()
 					.watch(request, UnusedValues.OVERWRITTEN, new Changes(listener)));
 	}

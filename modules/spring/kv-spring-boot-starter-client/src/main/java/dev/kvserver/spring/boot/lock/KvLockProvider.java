@@ -10,7 +10,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 
 /**
  * ShedLock's provider of locks. The starter defines one as a bean, unless the application
@@ -45,7 +45,7 @@ public class KvLockProvider implements ExtensibleLockProvider, AutoCloseable {
 			created.close();
 			return CompletableFuture.completedFuture(null);
 		};
-		this.closeActions = ClientParts.of(client).lifecycle().closeActions();
+		this.closeActions = ClientInternals.of(client).lifecycle().closeActions();
 		this.closeActions.add(this.closeAction);
 	}
 

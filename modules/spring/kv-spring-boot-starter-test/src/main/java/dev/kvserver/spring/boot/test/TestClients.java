@@ -5,7 +5,7 @@ import java.util.concurrent.ExecutorService;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.KvClientBuilder;
-import dev.kvserver.client.internal.parts.ClientInternals;
+import dev.kvserver.client.internal.access.ClientInternals;
 
 /**
  * Configures clients to use the clock of the test, and to run their tasks in the scope of

@@ -26,8 +26,8 @@ import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.call.CallFailures;
-import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.client.watch.KvWatchRequest;
@@ -430,7 +430,7 @@ public final class ImportedConfig implements AutoCloseable {
 					null);
 		}
 		try {
-			return client.txn(request);
+			return ClientInternals.of(client).reader().read(request);
 		}
 		catch (KvException ex) {
 			if (CallFailures.isTooLarge(ex)) {
@@ -509,7 +509,7 @@ public final class ImportedConfig implements AutoCloseable {
 			for (KvPropertySource properties : all()) {
 				KvWatchRequest request = KvWatchRequest.prefix(properties.getSource().prefix());
 				List<KvEntry> read = properties.getSource().select(this.keys.stored());
-				watches.add(ClientParts.of(client)
+				watches.add(ClientInternals.of(client)
 					.watcher()
 					.watch((this.revision > 0) ? request.afterRead(read, this.revision) : request.initialValues(),
 							UnusedValues.ALL, listener));

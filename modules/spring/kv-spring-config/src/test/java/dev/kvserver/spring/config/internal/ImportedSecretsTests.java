@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.spring.config.KvConfigProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -32,7 +32,7 @@ class ImportedSecretsTests {
 			context.getBean(KvClient.class).put("config/orders/shop/secret", SECRET);
 			assertThat(context.getBean(ImportingApplication.class).nextChange()).contains("shop.secret");
 			assertThat(context.getEnvironment().getProperty("kv.encryption.previous-secrets")).isEqualTo(SECRET);
-			assertThat(ClientParts.of(context.getBean(KvClient.class)).encryption().hasPreviousSecrets()).isFalse();
+			assertThat(ClientInternals.of(context.getBean(KvClient.class)).encryption().hasPreviousSecrets()).isFalse();
 		}
 	}
 

@@ -14,8 +14,8 @@ import io.micrometer.core.instrument.binder.BaseUnits;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.parts.ClientParts;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
@@ -47,7 +47,7 @@ public final class BudgetMeters implements MeterBinder {
 	/** The registry can be created before the clients. */
 	@EventListener(ContextRefreshedEvent.class)
 	public void findClients() {
-		this.clients.forEach((client) -> ClientParts.of(client).budgets().forEach(this::add));
+		this.clients.forEach((client) -> ClientInternals.of(client).budgets().forEach(this::add));
 	}
 
 	private synchronized void add(Budget budget) {

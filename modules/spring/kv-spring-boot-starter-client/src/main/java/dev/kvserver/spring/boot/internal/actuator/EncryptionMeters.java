@@ -7,8 +7,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
-import dev.kvserver.client.internal.parts.ClientParts;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
@@ -34,7 +34,7 @@ public final class EncryptionMeters implements MeterBinder {
 	/** The registry is also read at the shutdown, when beans cannot be requested. */
 	@EventListener(ContextRefreshedEvent.class)
 	void findClients() {
-		this.encryptions = this.clients.stream().map((client) -> ClientParts.of(client).encryption()).toList();
+		this.encryptions = this.clients.stream().map((client) -> ClientInternals.of(client).encryption()).toList();
 	}
 
 	private double rejected() {

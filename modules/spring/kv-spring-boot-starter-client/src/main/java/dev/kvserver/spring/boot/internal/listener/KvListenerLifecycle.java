@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.client.watch.KvWatchListener;
@@ -66,7 +67,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	private void watch(KvListenerMethod listener) {
 		// Called without the lock, since this can create beans.
-		ClientParts parts = ClientParts.of(client(listener));
+		ClientParts parts = ClientInternals.of(client(listener));
 		KvValueConverter converter = this.converters.getObject();
 		if (listener.isEncrypted()) {
 			parts.encryption().requireSecret();

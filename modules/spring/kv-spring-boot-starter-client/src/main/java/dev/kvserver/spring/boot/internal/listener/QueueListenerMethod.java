@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import dev.kvserver.api.internal.Checks;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.key.KeyNames;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.queue.KvClaim;
@@ -135,7 +136,7 @@ final class QueueListenerMethod {
 			// A test has replaced one of the beans by a mock.
 			return List.of();
 		}
-		ClientParts parts = ClientParts.of(template.client());
+		ClientParts parts = ClientInternals.of(template.client());
 		List<QueueWorker> workers = IntStream.rangeClosed(1, this.concurrency)
 			.mapToObj((number) -> new QueueWorker(parts.scheduler(), parts.tracing(), items, this.invoker,
 					this.takesClaim, number))

@@ -10,20 +10,6 @@ import java.util.function.Supplier;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.Futures;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.budget.OverBudgetException;
-import dev.kvserver.client.internal.call.RequestTimeout;
-import dev.kvserver.client.internal.call.Throttle;
-import dev.kvserver.client.internal.parts.ClientParts;
-import dev.kvserver.client.internal.runtime.ClientScheduler;
-import dev.kvserver.client.internal.runtime.FeatureRegistry;
-import dev.kvserver.client.internal.update.Change;
-import dev.kvserver.client.internal.update.KeyUpdates;
-import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
@@ -36,6 +22,21 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.call.Throttle;
+import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.runtime.ClientScheduler;
+import dev.kvserver.client.internal.runtime.FeatureRegistry;
+import dev.kvserver.client.internal.update.Change;
+import dev.kvserver.client.internal.update.KeyUpdates;
+import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -81,7 +82,7 @@ public final class KvProxyManager extends AbstractProxyManager<String> {
 			throw new InvalidConfigurationPropertyValueException("kv.rate-limit.slots", properties.getSlots(),
 					"Set it to 1 or more.");
 		}
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		this.updates = parts.updates();
 		this.scheduler = parts.scheduler();
 		this.features = parts.features();

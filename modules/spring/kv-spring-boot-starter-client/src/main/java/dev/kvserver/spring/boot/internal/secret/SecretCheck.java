@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.spring.boot.internal.support.PhasedLifecycle;
@@ -50,15 +51,15 @@ public final class SecretCheck extends PhasedLifecycle
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String name) {
 		if (bean instanceof KvClient client && this.application.containsBeanDefinition(name)
-				&& this.application.isSingleton(name) && !ClientParts.isMock(client)) {
-			this.gates.computeIfAbsent(ClientParts.of(client).encryption(), (encryption) -> install(client, name));
+				&& this.application.isSingleton(name) && !ClientInternals.isMock(client)) {
+			this.gates.computeIfAbsent(ClientInternals.of(client).encryption(), (encryption) -> install(client, name));
 		}
 		return bean;
 	}
 
 	/** Further clients can have other secrets, so each has a key of its own. */
 	private FingerprintGate install(KvClient client, String bean) {
-		ClientParts parts = ClientParts.of(client);
+		ClientParts parts = ClientInternals.of(client);
 		ConfigurableEnvironment environment = this.application.getEnvironment();
 		String name = environment.getProperty("spring.application.name", "application");
 		boolean primary = this.application.getBeanNamesForType(KvClient.class, true, false).length <= 1

@@ -9,6 +9,7 @@ import org.apache.commons.logging.LogFactory;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
@@ -98,7 +99,7 @@ public final class SharedStoreCheck implements SmartInitializingSingleton {
 		if (bean == null) {
 			return;
 		}
-		ClientParts parts = ClientParts.of(bean);
+		ClientParts parts = ClientInternals.of(bean);
 		Sharing sharing = sharing(parts.store().external() != null);
 		if (sharing == Sharing.SHARED) {
 			return;

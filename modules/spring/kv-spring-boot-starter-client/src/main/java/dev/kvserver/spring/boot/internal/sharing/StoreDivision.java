@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.parts.ClientParts;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
@@ -31,7 +31,7 @@ public final class StoreDivision implements SmartInitializingSingleton {
 			.collect(Collectors.toSet());
 		if (!features.isEmpty()) {
 			this.factory.getBeanProvider(KvClient.class)
-				.ifUnique((client) -> ClientParts.of(client).budgets().declare(features));
+				.ifUnique((client) -> ClientInternals.of(client).budgets().declare(features));
 		}
 	}
 

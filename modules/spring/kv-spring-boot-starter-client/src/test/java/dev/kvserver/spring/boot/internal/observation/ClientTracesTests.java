@@ -18,7 +18,7 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.internal.parts.ClientParts;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
@@ -103,7 +103,7 @@ class ClientTracesTests {
 	static class OwnConvention {
 
 		OwnConvention(KvClient client) {
-			ClientParts.of(client).reader().background().rangeAsync(Requests.range(Keys.of("early"))).join();
+			ClientInternals.of(client).reader().background().rangeAsync(Requests.range(Keys.of("early"))).join();
 		}
 
 		@Bean

@@ -16,34 +16,6 @@ import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.kvserver.api.Clock;
-import dev.kvserver.api.KvException;
-import dev.kvserver.api.KvStore;
-import dev.kvserver.api.KvStore.Watch;
-import dev.kvserver.api.KvStore.WatchListener;
-import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.api.internal.ForwardingKvStore;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.data.KvEntry;
-import dev.kvserver.client.internal.budget.Budget;
-import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.budget.OverBudgetException;
-import dev.kvserver.client.internal.call.KvTimer;
-import dev.kvserver.client.internal.parts.ClientInternals;
-import dev.kvserver.client.internal.parts.ClientParts;
-import dev.kvserver.client.internal.runtime.SystemTimer;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
-import dev.kvserver.spring.boot.fixture.MovedClock;
-import dev.kvserver.spring.boot.internal.actuator.BudgetMeters;
-import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
-import dev.kvserver.testing.FormatFixtures;
-import dev.kvserver.testing.KeyLayoutPage;
-import dev.kvserver.testing.Waiting;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.TimeMeter;
@@ -61,6 +33,33 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
+import dev.kvserver.client.internal.budget.Budget;
+import dev.kvserver.client.internal.budget.BudgetKind;
+import dev.kvserver.client.internal.budget.OverBudgetException;
+import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.runtime.SystemTimer;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
+import dev.kvserver.spring.boot.fixture.MovedClock;
+import dev.kvserver.spring.boot.internal.actuator.BudgetMeters;
+import dev.kvserver.spring.boot.properties.KvRateLimitProperties;
+import dev.kvserver.testing.FormatFixtures;
+import dev.kvserver.testing.KeyLayoutPage;
+import dev.kvserver.testing.Waiting;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -100,7 +99,7 @@ class BucketTests {
 			.build();
 		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
 			ProxyManager<String> manager = manager(own, 8192);
-			Budget budget = ClientParts.of(own).budgets().get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			Budget budget = ClientInternals.of(own).budgets().get(BudgetKind.RATE_LIMITS, "rate-limits/");
 			MeterRegistry registry = new SimpleMeterRegistry();
 			BudgetMeters meters = new BudgetMeters(
 					new StaticListableBeanFactory(Map.of("client", own)).getBeanProvider(KvClient.class));
@@ -311,7 +310,7 @@ class BucketTests {
 			ProxyManager<String> manager = builder(own, 64).clientClock(meter)
 				.expirationAfterWrite(ExpirationAfterWriteStrategy.none())
 				.build();
-			Budget budget = ClientParts.of(own).budgets().get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			Budget budget = ClientInternals.of(own).budgets().get(BudgetKind.RATE_LIMITS, "rate-limits/");
 			await("a measurement").until(() -> budget.figures() != null);
 			int name = 0;
 			while (!isRefusedByTheBudget(bucket(manager, "stranger" + name))) {
@@ -334,7 +333,7 @@ class BucketTests {
 			.build();
 		try (KvServer full = KvServer.open(small); KvClient own = instance(full.store(), Duration.ZERO)) {
 			ProxyManager<String> manager = manager(own, 8192);
-			Budget budget = ClientParts.of(own).budgets().get(BudgetKind.RATE_LIMITS, "rate-limits/");
+			Budget budget = ClientInternals.of(own).budgets().get(BudgetKind.RATE_LIMITS, "rate-limits/");
 			await("a measurement").until(() -> budget.figures() != null);
 			int names = 0;
 			while (!isRefusedByTheBudget(manager.getProxy("stranger" + names, () -> halfFull))) {

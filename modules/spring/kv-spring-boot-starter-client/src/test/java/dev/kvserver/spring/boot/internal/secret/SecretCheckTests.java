@@ -24,8 +24,8 @@ import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.data.KvEntry;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.encryption.ValueEncryption;
-import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvDecodeException;
 import dev.kvserver.client.value.KvTypedEntry;
@@ -344,7 +344,7 @@ class SecretCheckTests {
 				HealthIndicator indicator = context.getBean(HealthIndicator.class);
 				AvailabilityChangeEvent.publish(source, ReadinessState.ACCEPTING_TRAFFIC);
 				// Sessions and caches call this on event loops.
-				ValueEncryption encryption = ClientParts.of(context.getBean(KvClient.class)).encryption();
+				ValueEncryption encryption = ClientInternals.of(context.getBean(KvClient.class)).encryption();
 				assertThatExceptionOfType(KvUnavailableException.class)
 					.isThrownBy(() -> encryption.encrypt(ByteString.EMPTY, ByteString.EMPTY));
 				majority.complete(true);

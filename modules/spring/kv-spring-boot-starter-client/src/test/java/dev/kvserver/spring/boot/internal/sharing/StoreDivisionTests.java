@@ -6,9 +6,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.BudgetKind;
-import dev.kvserver.client.internal.parts.ClientParts;
 import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvBucket4jAutoConfiguration;
@@ -61,7 +61,7 @@ class StoreDivisionTests {
 	}
 
 	private static long limit(ApplicationContext context, BudgetKind kind) {
-		Budget budget = ClientParts.of(context.getBean(KvClient.class)).budgets().get(kind, "empty/");
+		Budget budget = ClientInternals.of(context.getBean(KvClient.class)).budgets().get(kind, "empty/");
 		await("a measurement").until(() -> budget.figures() != null);
 		return requireNonNull(budget.figures()).limitBytes();
 	}

@@ -1,0 +1,31 @@
+package dev.kvserver.client.internal.access;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.internal.call.KvTimer;
+import dev.kvserver.client.internal.parts.Accessor;
+import dev.kvserver.client.internal.parts.ClientParts;
+
+/** What the features and the other modules need of a client beyond its API. */
+public final class ClientInternals {
+
+	private ClientInternals() {
+	}
+
+	/** Returns the parts of a client. Those of a mock reject all requests. */
+	public static ClientParts of(KvClient client) {
+		return Accessor.PARTS.of(client);
+	}
+
+	/** Whether a test has mocked a client, so that it has no parts of its own. */
+	public static boolean isMock(KvClient client) {
+		return of(client).equals(ClientParts.ofMocks());
+	}
+
+	/** Gives a builder a timer, which its client does not close. */
+	public static KvClientBuilder withTimer(KvClientBuilder builder, KvTimer timer) {
+		Accessor.TIMER.of(builder).accept(timer);
+		return builder;
+	}
+
+}
