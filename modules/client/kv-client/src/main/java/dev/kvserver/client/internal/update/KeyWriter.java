@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
@@ -22,7 +24,6 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares and sets one key, and remembers its value for the next write. Not thread-safe:
@@ -164,16 +165,15 @@ final class KeyWriter implements KeyQueues.Memory {
 				return attempt(remembered);
 			}
 			KeyWriter.this.firstPipelined = null;
-			return KeyWriter.this.reservation.beforeAttempt(this.combined, this.batch.get(0).timeoutNanos / 2,
-					(waited) -> {
-						if (this.combined && this.batch.addAll(waitingBehind(this.turn))) {
-							this.current = false;
-						}
-						if (remembered != null && !waited) {
-							return attempt(remembered);
-						}
-						return read(this.combined && !waited, this::attempt);
-					});
+			return KeyWriter.this.reservation.beforeAttempt(this.batch.get(0).timeoutNanos / 2, (waited) -> {
+				if (this.combined && this.batch.addAll(waitingBehind(this.turn))) {
+					this.current = false;
+				}
+				if (remembered != null && !waited) {
+					return attempt(remembered);
+				}
+				return read(this.combined && !waited, this::attempt);
+			});
 		}
 
 		/**

@@ -3,7 +3,6 @@ package dev.kvserver.client.internal.update;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,11 +34,14 @@ final class Reservation {
 
 	private static final int WRITES_BETWEEN_CHECKS = 16;
 
+	private static final int CONTENDED_WRITES_BETWEEN_CHECKS = 4;
+
 	private static final int WRITES_PER_TURN = 16;
 
 	private static final int POLLS_BEFORE_RESERVING_NEXT = 6;
 
-	private static final long BACKOFF_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+	/** In a row. A turn costs several requests, so it is the last resort. */
+	private static final int CONFLICTS_BEFORE_RESERVING = 4;
 
 	/** The leases are not renewed. */
 	private static final long LEASE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
@@ -76,9 +78,6 @@ final class Reservation {
 	/** External servers may reorder concurrent requests, which defeats a pipeline. */
 	private final boolean external;
 
-	/** That of the current write. */
-	private Policy policy = Policy.TOGETHER;
-
 	/** In a row. */
 	private int conflicts;
 
@@ -89,9 +88,6 @@ final class Reservation {
 	private int writesLeft = WRITES_BETWEEN_CHECKS;
 
 	private int contendedWritesLeft;
-
-	/** Whether the last attempt has lost at a key that was already contended. */
-	private boolean lostAgain;
 
 	/** How long the request of the last attempt took. */
 	private long roundTripNanos;
@@ -108,27 +104,20 @@ final class Reservation {
 
 	/**
 	 * Waits for a turn, if one is needed.
-	 * @param combined whether the write serves all updates that wait
 	 * @param waitNanos limits the wait
 	 * @param attempt what follows; gets whether it had to wait
 	 * @return the first step
 	 */
-	Step beforeAttempt(boolean combined, long waitNanos, Function<Boolean, Step> attempt) {
-		this.policy = (combined || !this.external) ? Policy.TOGETHER : Policy.SERIAL;
+	Step beforeAttempt(long waitNanos, Function<Boolean, Step> attempt) {
 		if (this.turn.isOlderThan((this.conflicts > 0) ? this.turn.leaseNanos : TURN_NANOS)
 				|| (this.turn.held && this.writesLeft <= 0)) {
 			end().run();
 		}
 		boolean losing = isLosing();
-		if (this.lostAgain && !losing && !this.turn.held && this.policy.backoffRoundTrips() > 0) {
-			long mean = Math.min(this.policy.backoffRoundTrips() * this.roundTripNanos, BACKOFF_NANOS_MAX);
-			return Step.afterDelay(Math.min(mean / 2 + ThreadLocalRandom.current().nextLong(mean + 1), waitNanos),
-					() -> attempt.apply(true));
-		}
 		if (this.turn.held || (!losing && this.writesLeft > 0)) {
 			return attempt.apply(false);
 		}
-		this.writesLeft = (this.contendedWritesLeft > 0) ? this.policy.writesBetweenChecks() : WRITES_BETWEEN_CHECKS;
+		this.writesLeft = (this.contendedWritesLeft > 0) ? CONTENDED_WRITES_BETWEEN_CHECKS : WRITES_BETWEEN_CHECKS;
 		Wait wait = new Wait(waitNanos, () -> attempt.apply(true));
 		return losing ? wait.poll() : wait.unlessTaken(this.turn, () -> attempt.apply(false));
 	}
@@ -138,34 +127,31 @@ final class Reservation {
 	 * slow or has often lost must not, since it may need a turn for itself.
 	 */
 	boolean allowsPipelining(int ownConflicts, long ownFunctionNanos) {
-		return this.policy.equals(Policy.TOGETHER) && this.contendedWritesLeft > 0
-				&& ownConflicts < 3 * this.policy.conflictsBeforeReserving() && ownFunctionNanos < SLOW_FUNCTION_NANOS;
+		return !this.external && this.contendedWritesLeft > 0 && ownConflicts < 3 * CONFLICTS_BEFORE_RESERVING
+				&& ownFunctionNanos < SLOW_FUNCTION_NANOS;
 	}
 
 	private boolean isLosing() {
-		return this.conflicts >= ((this.functionNanos < SLOW_FUNCTION_NANOS) ? this.policy.conflictsBeforeReserving()
-				: 2);
+		return this.conflicts >= ((this.functionNanos < SLOW_FUNCTION_NANOS) ? CONFLICTS_BEFORE_RESERVING : 2);
 	}
 
 	private long pollNanos() {
-		return Math.max(POLL_NANOS_MIN, Math.min(this.policy.pollRoundTrips() * this.roundTripNanos, POLL_NANOS_MAX));
+		return Math.max(POLL_NANOS_MIN, Math.min(this.roundTripNanos, POLL_NANOS_MAX));
 	}
 
 	void afterAttempt(boolean succeeded, long functionNanos, long roundTripNanos) {
 		this.conflicts = succeeded ? 0 : this.conflicts + 1;
 		this.roundTripNanos = roundTripNanos;
 		this.functionNanos = functionNanos;
-		this.lostAgain = !succeeded && this.contendedWritesLeft > 0;
 		this.contendedWritesLeft = succeeded ? Math.max(0, this.contendedWritesLeft - 1) : CONTENDED_WRITES;
 		if (succeeded) {
 			this.writesLeft--;
 		}
 	}
 
-	/** Keeps the next attempt from pausing or reserving for earlier conflicts. */
+	/** Keeps the next attempt from reserving for earlier conflicts. */
 	void forgetConflicts() {
 		this.conflicts = 0;
-		this.lostAgain = false;
 	}
 
 	/** Gives up what is reserved. The result sends the requests. */
@@ -249,31 +235,6 @@ final class Reservation {
 			return (System.nanoTime() - this.beginNanos >= limit) ? this.attempt.get()
 					: Step.afterDelay(pollNanos(), this::poll);
 		}
-
-	}
-
-	/**
-	 * How a writer treats a contended key. A turn costs several requests, so it is the
-	 * last resort.
-	 *
-	 * @param conflictsBeforeReserving in a row
-	 * @param writesBetweenChecks for the reservation of another instance
-	 * @param pollRoundTrips the pause between polls
-	 * @param backoffRoundTrips the mean pause after a conflict
-	 */
-	private record Policy(int conflictsBeforeReserving, int writesBetweenChecks, int pollRoundTrips,
-			int backoffRoundTrips) {
-
-		/**
-		 * The winner needs a round trip for each waiting update, so the loser lets it
-		 * finish.
-		 */
-		static final Policy SERIAL = new Policy(6, 8, 3, 8);
-
-		/**
-		 * The winner has served all its waiting updates, so the loser retries at once.
-		 */
-		static final Policy TOGETHER = new Policy(4, 4, 1, 0);
 
 	}
 

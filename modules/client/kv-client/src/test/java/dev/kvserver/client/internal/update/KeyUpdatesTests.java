@@ -450,7 +450,7 @@ class KeyUpdatesTests {
 	/** Runs one poll, and returns its requests. */
 	private List<String> poll(Reservation reservation) {
 		this.store.requests.clear();
-		Step.run(() -> reservation.beforeAttempt(true, 0, (waited) -> Step.END));
+		Step.run(() -> reservation.beforeAttempt(0, (waited) -> Step.END));
 		return List.copyOf(this.store.requests);
 	}
 
