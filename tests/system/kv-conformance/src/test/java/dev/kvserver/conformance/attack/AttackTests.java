@@ -53,9 +53,6 @@ class AttackTests {
 	/** The number of connections that an attacker keeps open. */
 	private static final int HELD = 3;
 
-	/** A socket takes this much even if the server does not read. */
-	private static final int BUFFERED_BYTES = 32 << 10;
-
 	private static final int IDLE_CONNECTIONS = 10_000;
 
 	/** Created once, since some are large. */
@@ -145,16 +142,10 @@ class AttackTests {
 	/** Sends bytes on some connections, and keeps them open without reading responses. */
 	static void hold(Target target, byte[] bytes) throws IOException, InterruptedException {
 		List<Socket> held = new ArrayList<>();
-		int first = Math.min(bytes.length, BUFFERED_BYTES);
 		for (int i = 0; i < HELD; i++) {
-			Socket socket = target.connect();
-			held.add(socket);
-			socket.getOutputStream().write(bytes, 0, first);
+			held.add(target.connect());
 		}
-		target.attacked();
-		for (Socket socket : held) {
-			socket.getOutputStream().write(bytes, first, bytes.length - first);
-		}
+		target.write(held, bytes);
 		target.awaitOff();
 	}
 

@@ -109,8 +109,8 @@ final class Http1Attacks {
 		try {
 			for (int i = 0; i < SLOW; i++) {
 				Socket socket = target.connect();
-				socket.getOutputStream().write(bytes(begin));
 				sockets.add(socket);
+				target.write(List.of(socket), bytes(begin));
 			}
 			while (target.pause()) {
 				for (Socket socket : sockets) {

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -23,6 +24,9 @@ final class Target {
 	private static final int TIMEOUT_MILLIS = 5_000;
 
 	private static final int PAUSE_MILLIS = 20;
+
+	/** A socket takes this much even if the server does not read. */
+	private static final int BUFFERED_BYTES = 32 << 10;
 
 	private final int port;
 
@@ -55,7 +59,6 @@ final class Target {
 	 * continues.
 	 */
 	boolean pause() throws InterruptedException {
-		attacked();
 		return !this.off.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
 	}
 
@@ -67,12 +70,19 @@ final class Target {
 		}
 	}
 
-	/** Notes that a round of the attack has been sent. */
-	void attacked() {
+	/** Sends bytes on each connection. Blocks if the server stops reading. */
+	void write(List<Socket> sockets, byte[] bytes) throws IOException {
+		int first = Math.min(bytes.length, BUFFERED_BYTES);
+		for (Socket socket : sockets) {
+			socket.getOutputStream().write(bytes, 0, first);
+		}
 		this.attacked.countDown();
+		for (Socket socket : sockets) {
+			socket.getOutputStream().write(bytes, first, bytes.length - first);
+		}
 	}
 
-	/** Blocks until the first round has been sent. */
+	/** Blocks until the first bytes of the attack have been sent. */
 	void awaitAttack() throws InterruptedException {
 		this.attacked.await();
 	}
@@ -97,13 +107,12 @@ final class Target {
 	void send(byte[] bytes) throws IOException {
 		try (Socket socket = connect()) {
 			socket.setSoTimeout(TIMEOUT_MILLIS);
-			socket.getOutputStream().write(bytes);
+			write(List.of(socket), bytes);
 			socket.shutdownOutput();
 			socket.getInputStream().transferTo(OutputStream.nullOutputStream());
 		}
 		finally {
 			this.open.removeIf(Socket::isClosed);
-			attacked();
 		}
 	}
 
