@@ -172,6 +172,8 @@ final class PortServer {
 		@Override
 		public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
 			if (event == HttpConnection.DRAIN) {
+				// The next handler would run these requests without a connection.
+				internalBuffer().skipBytes(actualReadableBytes());
 				context.close();
 			}
 			super.userEventTriggered(context, event);

@@ -136,20 +136,42 @@ class PortLifecycleTests {
 		}
 	}
 
+	@Test
+	void shutdownRunsNoCallThatItCannotAnswer() throws Exception {
+		Semaphore loop = blockTheOnlyEventLoopInRequests();
+		try (RawConnection one = this.server.connect();
+				RawConnection other = this.server.connect();
+				RawConnection blocking = this.server.connect()) {
+			blocking.send(GET_LATER);
+			await("a blocked loop").until(() -> this.blocked.get() == 1);
+			one.send(GET_LATER);
+			new RawHttp2(other).call(1, "/etcdserverpb.KV/DeleteRange").message(1, new byte[0], true);
+			loop.release();
+			await("the request").until(() -> this.blocked.get() == 2);
+
+			this.server.port.shutdown();
+			loop.release();
+
+			boolean served = other.read() >= 0;
+			this.server.port.close();
+			assertThat(this.server.deletes).hasSize(served ? 1 : 0);
+		}
+	}
+
 	/** Nothing would wait for its calls. */
 	@Test
-	void shutdownDoesNotServeAConnectionThatHasNotReachedItsEventLoop() throws Exception {
+	void shutdownClosesAConnectionThatHasNotReachedItsEventLoop() throws Exception {
 		Semaphore loop = blockTheOnlyEventLoopInRequests();
 		try (RawConnection blocking = this.server.connect()) {
 			blocking.send(GET_LATER);
 			await("a blocked loop").until(() -> this.blocked.get() == 1);
-			try (RawHttp2 late = new RawHttp2(this.server.port.port())) {
+			try (RawConnection late = this.server.connect()) {
 				await("accepted").until(() -> this.server.port.openConnections() == 2);
 
 				this.server.port.shutdown();
 				loop.release();
 
-				assertThat(late.connection().readToEnd()).isEmpty();
+				assertThat(late.readToEnd()).isEmpty();
 			}
 		}
 	}
@@ -158,7 +180,7 @@ class PortLifecycleTests {
 	private Semaphore blockTheOnlyEventLoopInRequests() {
 		Semaphore permits = new Semaphore(0);
 		this.server.close();
-		this.server = new OpenPort((options) -> options.eventLoopThreads(1));
+		this.server = new OpenPort((options) -> options.eventLoopThreads(1).handshakeTimeout(Duration.ofDays(1)));
 		this.server.later.complete(KvHttpResponse.text(200, "done"));
 		this.server.onLater = () -> {
 			this.blocked.incrementAndGet();
