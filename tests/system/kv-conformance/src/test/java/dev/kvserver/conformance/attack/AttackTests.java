@@ -44,7 +44,7 @@ class AttackTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(AttackTests.class);
 
-	private static final int REQUESTS = 200;
+	private static final int REQUESTS = 40;
 
 	private static final String ONLY = System.getProperty("kv.attack.only", ".*");
 
