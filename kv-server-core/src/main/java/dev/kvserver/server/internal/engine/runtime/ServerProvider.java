@@ -42,7 +42,11 @@ public interface ServerProvider {
 			.orElseThrow((database != null) ? MissingLibraryException::ofDatabase : MissingLibraryException::ofCluster);
 	}
 
-	/** Whether this provider is the one for a database, or for servers without one. */
+	/**
+	 * Whether this provider is the one for a database, or for servers with a peer port if
+	 * that is {@code null}. The default only accepts {@code null}, so the provider of a
+	 * database must override it.
+	 */
 	default boolean supports(@Nullable KvDatabase database) {
 		return database == null;
 	}

@@ -54,6 +54,11 @@ public final class KeyUpdates {
 	/**
 	 * Runs an update with a write of its own. Its function and its requests run on the
 	 * calling thread.
+	 * @param key the key, without the namespace of the client
+	 * @param timeout how long conflicts may last; usually
+	 * {@link ClientScheduler#requestTimeout()}
+	 * @param function decides the change, and must have no side effects
+	 * @return the result of the change that has taken effect
 	 */
 	public <R extends @Nullable Object> R run(ByteString key, Duration timeout,
 			Function<@Nullable KvEntry, Change<R>> function) {
