@@ -11,7 +11,8 @@ public interface LogProvider {
 	/**
 	 * Opens the data, {@linkplain LogContext#load loads} the state from it, and opens the
 	 * consensus that continues this state. Called for each engine of a server, after the
-	 * previous one was closed. May block.
+	 * previous one was closed. May block. The engine closes the consensus once this
+	 * method has returned it.
 	 * @param context what the engine offers to its log
 	 * @return the log, which applies no new entries before its consensus is started
 	 */

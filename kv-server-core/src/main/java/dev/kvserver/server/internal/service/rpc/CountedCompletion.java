@@ -20,6 +20,11 @@ final class CountedCompletion implements Completion {
 	}
 
 	@Override
+	public ResponseMemory memory() {
+		return this.memory;
+	}
+
+	@Override
 	public void done(Message response) {
 		this.completion.done(response, this.memory);
 	}

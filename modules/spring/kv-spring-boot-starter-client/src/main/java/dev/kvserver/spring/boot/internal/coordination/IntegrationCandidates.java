@@ -50,6 +50,8 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 
 	private final Map<Candidate, Thread> working = new ConcurrentHashMap<>();
 
+	private final Map<String, Context> contexts = new ConcurrentHashMap<>();
+
 	public IntegrationCandidates(KvLeadership leadership, ConfigurableListableBeanFactory beans,
 			ObjectProvider<SmartLifecycleRoleController> controllers, LeaderEventPublisher events) {
 		this.leadership = leadership;
@@ -84,7 +86,7 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 		if (granted == null) {
 			return;
 		}
-		Context context = new RoleContext(this.leadership, event.role());
+		Context context = contextOf(event.role());
 		for (Candidate candidate : granted) {
 			Thread thread = new Thread(() -> work(candidate, context, event), "kv-leader-" + event.role());
 			this.working.put(candidate, thread);
@@ -134,7 +136,7 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 		if (revoked == null) {
 			return;
 		}
-		Context context = new RoleContext(this.leadership, event.role());
+		Context context = contextOf(event.role());
 		revoked.stream()
 			.flatMap((candidate) -> Stream.ofNullable(this.working.get(candidate)))
 			.forEach(Thread::interrupt);
@@ -145,6 +147,11 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 			logger.error("A listener for the end of the leadership of '" + event.role() + "' has failed", ex);
 		}
 		revoked.forEach((candidate) -> end(candidate, context));
+	}
+
+	/** A role keeps its context, since candidates may use that as a key. */
+	private Context contextOf(String role) {
+		return this.contexts.computeIfAbsent(role, (absent) -> new RoleContext(this.leadership, role));
 	}
 
 	private void end(Candidate candidate, Context context) {
@@ -200,6 +207,11 @@ public final class IntegrationCandidates implements SmartInitializingSingleton {
 		@Override
 		public String getRole() {
 			return this.role;
+		}
+
+		@Override
+		public String toString() {
+			return "RoleContext[role=" + this.role + "]";
 		}
 
 	}
