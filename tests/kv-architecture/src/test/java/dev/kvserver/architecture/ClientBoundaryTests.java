@@ -10,8 +10,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
@@ -29,7 +27,9 @@ import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.internal.write.WriteEvidence;
 import dev.kvserver.client.internal.write.WriteExecutor;
+import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.value.KvTxn;
+import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
@@ -82,8 +82,10 @@ class ClientBoundaryTests {
 	}
 
 	@Test
-	void onlyTransactionsOfTheApplicationAreNotRecovered() {
+	void onlyTransactionsOfTheApplicationAndQueuesHaveWritesThatAreNotRecovered() {
 		noClasses().that(not(belongToAnyOf(KvTxn.class)))
+			.and()
+			.resideOutsideOfPackage(KvQueue.class.getPackageName())
 			.should()
 			.callMethod(Write.Transaction.class, "unrecoverable")
 			.check(CLASSES);

@@ -13,16 +13,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.NullSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvOutageException;
 import dev.kvserver.api.KvStore;
@@ -54,6 +44,15 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -353,7 +352,8 @@ class LostResponseTests {
 	void repeatedWriteIsNotReportedAsRefusedAfterALostResponse() {
 		this.far.put("a", "x");
 		StoreWriter writer = ClientInternals.of(this.near).writer();
-		TxnRequest delete = TxnRequest.newBuilder().addSuccess(Requests.deleteOp(Keys.of("a"))).build();
+		TxnRequest delete = Requests.txnIf(Requests.hasValue(Keys.of("a"), Keys.of("x")),
+				Requests.deleteOp(Keys.of("a")));
 		this.store.loseWrite(true, () -> this.store.outage = new KvOutageException("away", false));
 		assertThatExceptionOfType(KvOutageException.class)
 			.isThrownBy(() -> writer.execute(Write.of(delete).idempotent()))

@@ -548,8 +548,8 @@ final class QueueItems {
 		catch (KvException ex) {
 			logger.debug("A failed item of the queue '{}' may have no reason", this.name, ex);
 		}
-		Write copy = Write.of(Requests.putOp(failedKey(claimed.id()), item.value(), 0))
-			.atMostOnce(WriteEvidence.PRESENT);
+		// If the response is lost, the item stays queued, and the next worker moves it.
+		Write copy = Write.of(Requests.putOp(failedKey(claimed.id()), item.value(), 0)).unrecoverable();
 		consumer.await(this.writer.background().submit(copy));
 		TxnRequest.Builder remove = ifUnchanged(item).addSuccess(Requests.deleteOp(item.key()))
 			.addFailure(Requests.deleteOp(failedKey(claimed.id())))

@@ -15,10 +15,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore.Watch;
 import dev.kvserver.api.KvStore.WatchListener;
@@ -36,11 +32,16 @@ import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvTxn;
 import dev.kvserver.client.value.KvTypedEntry;
 import dev.kvserver.client.value.KvValues;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.client.TwoInstances.LONG;
 import static dev.kvserver.client.TwoInstances.get;
@@ -480,9 +481,8 @@ class KvQueueTests {
 		KvQueue<Integer> queue = queue(this.instances.client(new ForwardingStore(this.instances.store) {
 
 			@Override
-			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-				boolean releases = request.getSuccessList().stream().anyMatch(RequestOp::hasRequestDeleteRange);
-				return releases ? new CompletableFuture<>() : super.txn(request);
+			public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
+				return new CompletableFuture<>();
 			}
 
 		}, (builder) -> builder.requestTimeout(Duration.ofDays(1))));

@@ -5,9 +5,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.TwoInstances;
@@ -15,8 +12,10 @@ import dev.kvserver.client.VirtualTimer;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.value.KvCodec;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.client.TwoInstances.LONG;
 import static dev.kvserver.testing.Waiting.await;
@@ -84,6 +83,18 @@ class QueueFailureTests {
 	}
 
 	@Test
+	void largestItemOfAnotherClientCanFail() throws Exception {
+		int size = 1536 * 1024;
+		while (this.client.putAsync("a/queued/0", ByteString.copyFromUtf8("x".repeat(size)))
+			.exceptionally((tooLarge) -> 0L)
+			.get() == 0) {
+			size -= 4;
+		}
+		next(this.queue).fail(new IOException("failed"));
+		assertThat(this.client.get("a/failed/0")).isNotNull();
+	}
+
+	@Test
 	void confidentialItemIsNotQuoted() throws Exception {
 		KvQueue<Integer> numbers = this.queues.queue("a",
 				KvCodec.of((number) -> ByteString.copyFromUtf8(number.toString()),
@@ -101,12 +112,8 @@ class QueueFailureTests {
 		String id = this.queue.add("x");
 		KvClient failing = this.instances.client(new ForwardingStore(this.instances.store) {
 			@Override
-			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-				boolean moves = request.getSuccessList()
-					.stream()
-					.anyMatch((op) -> op.getRequestPut().getKey().toStringUtf8().contains("/failed/"));
-				return moves ? CompletableFuture.failedFuture(new IllegalStateException("refused"))
-						: super.txn(request);
+			public CompletableFuture<PutResponse> put(PutRequest request) {
+				return CompletableFuture.failedFuture(new IllegalStateException("refused"));
 			}
 		});
 		KvClaim<String> claim = next(new KvQueues(failing, "", LONG).queue("a", KvCodec.text(), 1));

@@ -47,8 +47,8 @@ public final class KeyQueues {
 
 	private static final int IDLE_KEY_BYTES_MAX = 1_024;
 
-	/** Has a value while the thread is in {@link #run}. */
-	private static final ThreadLocal<Boolean> RUNNING = new ThreadLocal<>();
+	/** Whether the thread is in {@link #callFunction}. */
+	private static final ThreadLocal<Boolean> IN_FUNCTION = ThreadLocal.withInitial(() -> false);
 
 	/** Guards both maps, and all queues and turns. No future is completed under it. */
 	private final Object lock = new Object();
@@ -97,12 +97,10 @@ public final class KeyQueues {
 
 	/** Waits for a turn, and runs a write on the calling thread. */
 	void run(ByteString key, long timeoutNanos, Consumer<Turn> write) {
-		boolean nested = RUNNING.get() != null;
 		// The holder might be waiting for the outer write of this thread.
-		Turn turn = nested ? joinOrPass(key) : join(key, Math.min(timeoutNanos, this.patienceNanos), null);
+		Turn turn = IN_FUNCTION.get() ? joinOrPass(key) : join(key, Math.min(timeoutNanos, this.patienceNanos), null);
 		KvException failure = null;
 		try {
-			RUNNING.set(true);
 			turn.await();
 			write.accept(turn);
 		}
@@ -111,10 +109,21 @@ public final class KeyQueues {
 			throw ex;
 		}
 		finally {
-			if (!nested) {
-				RUNNING.remove();
-			}
 			turn.end(failure);
+		}
+	}
+
+	/**
+	 * Calls a function of the application, whose own blocking writes wait in no queue.
+	 */
+	static <T> T callFunction(Supplier<T> function) {
+		boolean nested = IN_FUNCTION.get();
+		IN_FUNCTION.set(true);
+		try {
+			return function.get();
+		}
+		finally {
+			IN_FUNCTION.set(nested);
 		}
 	}
 

@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.Requests;
@@ -24,6 +23,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares and sets one key, and remembers its value for the next write. Not thread-safe:
@@ -265,7 +265,8 @@ final class KeyWriter implements KeyQueues.Memory {
 		}
 
 		private Change<?> call(Update<?> update, @Nullable KvEntry entry) {
-			return this.combined ? update.apply(entry) : this.turn.call(() -> update.apply(entry));
+			Supplier<Change<?>> function = () -> KeyQueues.callFunction(() -> update.apply(entry));
+			return this.combined ? function.get() : this.turn.call(function);
 		}
 
 		private CompletableFuture<TxnResponse> send(KvEntry stored, BufferedWrite change) {

@@ -14,6 +14,9 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.ResponseOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
@@ -37,6 +40,23 @@ final class Sender {
 
 	CompletableFuture<TxnResponse> txn(TxnRequest request) {
 		return this.timeouts.withTimeout(this.store.txn(request));
+	}
+
+	/**
+	 * Sends a put or a deletion as a call of its own, and responds like a transaction.
+	 */
+	CompletableFuture<TxnResponse> operation(RequestOp operation) {
+		if (operation.hasRequestPut()) {
+			return put(operation.getRequestPut())
+				.thenApply((put) -> success(put.getHeader(), ResponseOp.newBuilder().setResponsePut(put)));
+		}
+		return this.timeouts.withTimeout(this.store.deleteRange(operation.getRequestDeleteRange()))
+			.thenApply(
+					(deleted) -> success(deleted.getHeader(), ResponseOp.newBuilder().setResponseDeleteRange(deleted)));
+	}
+
+	private static TxnResponse success(ResponseHeader header, ResponseOp.Builder response) {
+		return TxnResponse.newBuilder().setHeader(header).setSucceeded(true).addResponses(response).build();
 	}
 
 	CompletableFuture<PutResponse> put(PutRequest request) {

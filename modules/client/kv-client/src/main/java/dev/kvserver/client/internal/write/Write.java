@@ -6,12 +6,11 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.client.internal.budget.Budget;
 import dev.kvserver.client.internal.budget.WriteCost;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a change of the store, for a {@link StoreWriter}. Immutable.
@@ -161,9 +160,9 @@ public final class Write {
 		}
 
 		/**
-		 * This is a transaction of the application that does not meet the conditions of
-		 * {@link #atMostOnce}. It is sent once, and a lost response leaves its outcome
-		 * unknown.
+		 * This cannot be {@link #atMostOnce}: it does not meet those conditions, or may
+		 * be too large for a further comparison. It is sent once, and a lost response
+		 * leaves its outcome unknown.
 		 */
 		public Write unrecoverable() {
 			return toWrite(Delivery.UNRECOVERABLE, WriteEvidence.NONE);

@@ -13,6 +13,7 @@ import dev.kvserver.client.internal.runtime.ClientStore;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 
@@ -54,7 +55,7 @@ public final class WriteExecutor implements StoreWriter {
 	@Override
 	public TxnResponse execute(Write write) {
 		ExpiringLeases.Taken leases = leasesOf(write);
-		// The request is then sent by the caller, with its trace and its gRPC context.
+		// The caller then sends the first attempt, with its trace and its gRPC context.
 		Futures.await(leases.granted());
 		return BlockingCall.run(() -> admit(write, () -> send(write, leases)));
 	}
@@ -85,12 +86,27 @@ public final class WriteExecutor implements StoreWriter {
 
 	private CompletableFuture<TxnResponse> deliver(Write write, TxnRequest request) {
 		return switch (write.delivery()) {
-			case IDEMPOTENT -> repeat(() -> this.sender.txn(request));
+			case IDEMPOTENT -> repeat(() -> sendOnce(request));
 			case AT_MOST_ONCE ->
 				new AtMostOnceWrite(this.sender, this.fences, this.failovers.begin(), request, write.evidence()).send();
-			case REVOCABLE -> this.failovers.untilFailover(this.sender.txn(request));
-			case UNRECOVERABLE -> this.sender.txn(request);
+			case REVOCABLE -> this.failovers.untilFailover(sendOnce(request));
+			case UNRECOVERABLE -> sendOnce(request);
 		};
+	}
+
+	/**
+	 * A single put or deletion needs no transaction around it. That would lower the
+	 * largest possible value, and a full etcd before 3.6 can refuse any transaction.
+	 */
+	private CompletableFuture<TxnResponse> sendOnce(TxnRequest request) {
+		if (request.getCompareCount() == 0 && request.getSuccessCount() == 1 && request.getFailureCount() == 0
+				&& !request.getWantsReserve()) {
+			RequestOp operation = request.getSuccess(0);
+			if (operation.hasRequestPut() || operation.hasRequestDeleteRange()) {
+				return this.sender.operation(operation);
+			}
+		}
+		return this.sender.txn(request);
 	}
 
 	/**

@@ -22,13 +22,6 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
@@ -54,6 +47,12 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.testing.Waiting;
+import io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.client.TwoInstances.LONG;
 import static dev.kvserver.client.TwoInstances.get;
@@ -237,6 +236,9 @@ class KeyUpdatesTests {
 		Future<String> outer = this.instances.start(() -> requireNonNull(
 				texts.update("a", (value) -> (value != null) ? value + "2" : texts.update("a", (none) -> "1"))));
 		assertThat(get(outer)).isEqualTo("12");
+		assertThat(get(
+				texts.updateAsync("b", (value) -> (value != null) ? value + "2" : texts.update("b", (none) -> "1"))))
+			.isEqualTo("12");
 	}
 
 	/** Starts updates of a key one by one, each when the previous one waits. */

@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 
 import brave.handler.MutableSpan;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import dev.kvserver.api.EtcdException;
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.concurrency.KvElection;
-import dev.kvserver.client.concurrency.KvLocks;
-import dev.kvserver.client.lease.KvOwnership;
 import org.springframework.integration.support.locks.LockRegistry;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -50,7 +50,7 @@ class LockTracesTests {
 			work.get(0).get();
 			assertThat(this.traces.below(holder)).containsExactly("acquire lock");
 			assertThat(this.traces.below(this.traces.children(holder).get(0))).containsExactly("LeaseGrant", "Txn");
-			assertThat(this.traces.below(releaser)).containsExactly("Txn");
+			assertThat(this.traces.below(releaser)).containsExactly("DeleteRange");
 			assertThat(this.traces.below(waiter)).containsExactly("acquire lock", "Put");
 			MutableSpan wait = this.traces.children(waiter).get(0);
 			assertThat(wait.tags())
@@ -86,7 +86,7 @@ class LockTracesTests {
 				assertThat(lock.tryLock()).isTrue();
 				lock.unlock();
 			});
-			assertThat(this.traces.below(integration)).containsExactly("acquire lock", "Txn");
+			assertThat(this.traces.below(integration)).containsExactly("acquire lock", "DeleteRange");
 			LockProvider provider = context.getBean(LockProvider.class);
 			LockConfiguration job = new LockConfiguration(Instant.now(), "job", Duration.ofHours(1), Duration.ZERO);
 			MutableSpan shedLock = this.traces.trace(context, "scheduled", () -> {
