@@ -22,7 +22,6 @@ import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.write.Expiry;
 import dev.kvserver.client.internal.write.KeepAliveLease;
 import dev.kvserver.client.internal.write.Leases;
-import dev.kvserver.client.internal.write.PrefixRecorder;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
 import dev.kvserver.client.internal.write.WriteEvidence;
@@ -94,7 +93,7 @@ class ClientBoundaryTests {
 	@Test
 	void featuresOnlySeeTheDescriptionOfAWrite() {
 		DescribedPredicate<JavaClass> visible = belongToAnyOf(Write.class, WriteEvidence.class, Expiry.class,
-				StoreWriter.class, Leases.class, KeepAliveLease.class, PrefixRecorder.class);
+				StoreWriter.class, Leases.class, KeepAliveLease.class);
 		noClasses().that(not(EXECUTOR.or(belongToAnyOf(ClientParts.class))))
 			.should()
 			.dependOnClassesThat(EXECUTOR.and(not(visible)))

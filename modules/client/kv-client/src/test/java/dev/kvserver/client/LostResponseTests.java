@@ -19,10 +19,10 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.Write;
@@ -147,7 +147,7 @@ class LostResponseTests {
 			this.store.dropReceipts();
 		}
 		AtomicLong taken = new AtomicLong();
-		Runnable take = () -> taken.addAndGet(this.far.deleteAll("queues/q/"));
+		Runnable take = () -> taken.addAndGet(this.far.deleteAll("queues/q/queued/"));
 		this.store.loseWrite(applied, () -> {
 			take.run();
 			IntStream.range(0, 70).forEach((i) -> this.far.put("other", "x"));
@@ -168,7 +168,7 @@ class LostResponseTests {
 		KvClaim<String> claim = requireNonNull(queue.poll(Duration.ZERO));
 		this.store.loseWrite(applied);
 		assertThat(claim.acknowledge()).isTrue();
-		assertThat(this.far.getAll("queues/q/")).isEmpty();
+		assertThat(this.far.getAll("queues/")).map(KvEntry::keyText).containsExactly("queues/q/format");
 	}
 
 	@ParameterizedTest
@@ -436,9 +436,6 @@ class LostResponseTests {
 		@Override
 		protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 				Function<KvStore, CompletableFuture<T>> send) {
-			if (request instanceof TxnRequest txn && PrefixMarker.isCreation(txn)) {
-				return send.apply(this.target);
-			}
 			KvException away = this.outage;
 			if (away != null) {
 				this.refused.incrementAndGet();

@@ -11,6 +11,7 @@ import com.deque.html.axecore.playwright.AxeBuilder;
 import com.microsoft.playwright.Locator;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.queue.KvClaim;
 import dev.kvserver.client.queue.KvQueue;
@@ -139,7 +140,8 @@ class ApplicationTests {
 		this.tab.press(row, "Delete");
 		this.tab.agree("Delete");
 		expect(this.tab.main()).containsText("No failed items");
-		assertThat(SHOP.getBean(KvClient.class).getAll("queues/faxes/")).isEmpty();
+		assertThat(SHOP.getBean(KvClient.class).getAll("queues/faxes/")).map(KvEntry::keyText)
+			.containsExactly("queues/faxes/format");
 	}
 
 	@Test

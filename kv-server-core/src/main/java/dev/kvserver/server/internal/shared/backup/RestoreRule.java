@@ -3,13 +3,14 @@ package dev.kvserver.server.internal.shared.backup;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.LockKeys;
-import dev.kvserver.api.internal.PrefixMarker;
+import dev.kvserver.api.internal.Marker;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
@@ -23,8 +24,8 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * the key of a contender ends with the id of its own lease. But any other key with a
  * lease can be a lock, too. So a key is never detached from a lease that a client can
  * renew. Likewise, an earlier state of a counter or a queue would give out its ids or
- * items a second time. These features have recorded their prefixes with a
- * {@link PrefixMarker}, which counts if either state has it.
+ * items a second time. Each of them has recorded what it is with a {@link Marker}, which
+ * counts if either state has it.
  */
 public final class RestoreRule {
 
@@ -77,9 +78,8 @@ public final class RestoreRule {
 		if (owner != null && (this.earlier.get(owner) != null || this.current.get(owner) != null)) {
 			return Nothing.COMPANION;
 		}
-		if (PrefixMarker.isKey(key)) {
-			// The keys that a marker covers may stay, so it is never deleted.
-			return (this.current.get(key) != null) ? Nothing.COMPANION : new Write(0, null, List.of());
+		if (!this.countersAndQueues && isMarker(key)) {
+			return Nothing.COMPANION;
 		}
 		KeyWithMetadata wanted = KeyWithMetadata.read(this.earlier, key);
 		KeyWithMetadata found = KeyWithMetadata.read(this.current, key);
@@ -109,14 +109,16 @@ public final class RestoreRule {
 	}
 
 	private boolean isCounterOrQueue(ByteString key) {
-		return PrefixMarker.keysCovering(key)
-			.anyMatch((marker) -> marksCountersOrQueues(this.current.get(marker))
-					|| marksCountersOrQueues(this.earlier.get(marker)));
+		return Stream.of(Marker.values()).flatMap((kind) -> kind.candidatesFor(key)).anyMatch(this::isMarker);
 	}
 
-	private static boolean marksCountersOrQueues(@Nullable KeyValue marker) {
-		return marker != null && (marker.getValue().equals(PrefixMarker.COUNTERS.value())
-				|| marker.getValue().equals(PrefixMarker.QUEUES.value()));
+	private boolean isMarker(ByteString key) {
+		return Marker.isPossibleAt(key) && (hasMarker(this.earlier, key) || hasMarker(this.current, key));
+	}
+
+	private static boolean hasMarker(State state, ByteString key) {
+		KeyValue entry = state.get(key);
+		return entry != null && Stream.of(Marker.values()).anyMatch((kind) -> kind.matches(entry));
 	}
 
 	private static boolean isRenewable(long lease) {

@@ -1,11 +1,13 @@
 package dev.kvserver.server.internal.store.mvcc;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Predicate;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Marker;
 import dev.kvserver.proto.inspectpb.DifferenceRequest;
 import dev.kvserver.proto.inspectpb.DifferenceResponse;
 import dev.kvserver.proto.inspectpb.KeyDifference;
@@ -27,6 +29,9 @@ public final class UndoReader {
 
 	private final VisibleKeys keys;
 
+	/** A marker also protects its keys from a caller who may not read it. */
+	private final VisibleKeys markers;
+
 	private final ValueReader values;
 
 	/** What was read for the current key. */
@@ -34,6 +39,7 @@ public final class UndoReader {
 
 	private UndoReader(StoreView view, KeyRanges readable) {
 		this.keys = new VisibleKeys(view, readable);
+		this.markers = new VisibleKeys(view, new KeyRanges(List.of(KeyRange.all())));
 		this.values = view.values();
 	}
 
@@ -78,7 +84,8 @@ public final class UndoReader {
 	}
 
 	private @Nullable KeyValue get(ByteString key, long revision) {
-		KeyIndex index = this.keys.first(KeyRange.single(Bytes.of(key)), revision);
+		VisibleKeys visible = Marker.isPossibleAt(key) ? this.markers : this.keys;
+		KeyIndex index = visible.first(KeyRange.single(Bytes.of(key)), revision);
 		if (index == null) {
 			return null;
 		}

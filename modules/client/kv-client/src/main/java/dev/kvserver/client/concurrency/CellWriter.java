@@ -123,9 +123,11 @@ final class CellWriter implements KeyQueues.Memory {
 	 * @param part what the cell of this writer contributes to the sum
 	 * @param own the cell of this writer; {@code null} if it does not exist
 	 * @param first the key of the counter itself; {@code null} if it is absent or expired
+	 * @param marked whether the counter has its marker
 	 * @param revision the revision of the store
 	 */
-	private record Known(long sum, long part, @Nullable KvEntry own, @Nullable KvEntry first, long revision) {
+	private record Known(long sum, long part, @Nullable KvEntry own, @Nullable KvEntry first, boolean marked,
+			long revision) {
 
 		/** Whether the cell exists, and lasts at least as long as the counter. */
 		boolean keepsLease() {
@@ -168,7 +170,7 @@ final class CellWriter implements KeyQueues.Memory {
 			}
 			KvEntry part = counted.find(CellWriter.this.cell);
 			return new Known(counted.sum(), (part != null) ? Cells.parse(part) : 0, cells.find(CellWriter.this.cell),
-					first, cells.revision());
+					first, counted.isMarked(), cells.revision());
 		}
 
 		/**
@@ -261,8 +263,21 @@ final class CellWriter implements KeyQueues.Memory {
 			if (first != null && !cell.equals(this.key)) {
 				txn.addCompare(Requests.createdAt(this.key, first.createRevision()));
 			}
+			txn.addSuccess(Requests.op(put.build()));
+			if (!before.marked()) {
+				txn.addSuccess(mark(first));
+			}
 			List<RequestOp> reads = Cells.reads(this.key, 0);
-			return txn.addSuccess(Requests.op(put.build())).addAllSuccess(reads).addAllFailure(reads).build();
+			return txn.addAllSuccess(reads).addAllFailure(reads).build();
+		}
+
+		/** Another client of etcd may have created the first key, also with a lease. */
+		private RequestOp mark(@Nullable KvEntry first) {
+			if (first == null) {
+				return Cells.mark(this.key, 0);
+			}
+			long lease = first.lease();
+			return Requests.op(Requests.txnIf(Requests.hasLease(this.key, lease), Cells.mark(this.key, lease)));
 		}
 
 		/** Of a write whose response was lost, only the revision is known. */

@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Marker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.internal.read.StoreReader;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * The keys of a counter at one revision. Its value is the sum of these cells. The first
  * one is the key of the counter itself. The others, {@code <key>/cell-00} to
  * {@code <key>/cell-63}, only exist if instances have competed for it. They only count
- * while the first one exists.
+ * while the first one exists. The {@link Marker} is a cell to which nobody adds, so it is
+ * read, and gets its expiry, like the others.
  *
  * @param key the key of the counter
  * @param entries the cells that exist
@@ -67,12 +69,14 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 
 	/** Takes the cells from the response to {@link #reads}. */
 	static Cells of(ByteString key, TxnResponse response) {
+		ByteString marker = Marker.COUNTER.key(key);
 		List<KvEntry> entries = response.getResponsesList()
 			.stream()
 			.flatMap((result) -> result.getResponseRange().getKvsList().stream())
 			// Others may have written further keys into the range.
-			.filter((pair) -> pair.getKey().size() == key.size() || (pair.getKey().size() == key.size() + SUFFIX_BYTES
-					&& Character.isDigit(pair.getKey().byteAt(key.size() + SUFFIX_BYTES - 1))))
+			.filter((pair) -> pair.getKey().size() == key.size() || pair.getKey().equals(marker)
+					|| (pair.getKey().size() == key.size() + SUFFIX_BYTES
+							&& Character.isDigit(pair.getKey().byteAt(key.size() + SUFFIX_BYTES - 1))))
 			.map(KvEntry::of)
 			.toList();
 		return new Cells(key, entries, response.getHeader().getRevision());
@@ -82,9 +86,22 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 		return key.concat(Keys.of(INFIX + ((index < 10) ? "0" : "") + index));
 	}
 
-	/** The operation that deletes all cells but the first one. */
+	/** The operation that writes the marker. */
+	static RequestOp mark(ByteString key, long lease) {
+		return Requests.putOp(Marker.COUNTER.key(key), format(0), lease);
+	}
+
+	/** Whether the counter has a marker that ends with it. */
+	boolean isMarked() {
+		KvEntry first = find(this.key);
+		KvEntry marker = find(Marker.COUNTER.key(this.key));
+		return first != null && marker != null && marker.lease() == first.lease();
+	}
+
+	/** The operation that deletes all cells but the first one and the marker. */
 	static RequestOp deleteFurther(ByteString key) {
-		return Requests.op(DeleteRangeRequest.newBuilder().setKey(cell(key, 0)).setRangeEnd(cell(key, COUNT)).build());
+		return Requests
+			.op(DeleteRangeRequest.newBuilder().setKey(cell(key, 0)).setRangeEnd(Marker.COUNTER.key(key)).build());
 	}
 
 	/** The condition that no further cell was created since these were read. */
@@ -165,7 +182,7 @@ record Cells(ByteString key, List<KvEntry> entries, long revision) {
 	 */
 	ByteString unusedSince(long since, int conflicts) {
 		List<ByteString> unused = this.entries.stream()
-			.filter((entry) -> entry.modRevision() <= since)
+			.filter((entry) -> entry.modRevision() <= since && !entry.key().equals(Marker.COUNTER.key(this.key)))
 			.map(KvEntry::key)
 			.toList();
 		long further = (conflicts > 2) ? (long) Math.pow(2, conflicts - 2) : (unused.isEmpty() ? 1 : 0);

@@ -12,6 +12,7 @@ import dev.kvserver.api.internal.BlockingCall;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Marker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.data.KvConflictException;
 import dev.kvserver.client.data.KvEntry;
@@ -50,17 +51,13 @@ public final class KvCounter {
 
 	private final ClientScheduler scheduler;
 
-	private final Runnable recordPrefix;
-
 	private final ByteString key;
 
-	KvCounter(StoreReader reader, StoreWriter writer, KeyQueues keyQueues, ClientScheduler scheduler,
-			Runnable recordPrefix, String key) {
+	KvCounter(StoreReader reader, StoreWriter writer, KeyQueues keyQueues, ClientScheduler scheduler, String key) {
 		this.reader = reader;
 		this.writer = writer;
 		this.keyQueues = keyQueues;
 		this.scheduler = scheduler;
-		this.recordPrefix = recordPrefix;
 		this.key = Keys.of(key);
 	}
 
@@ -106,7 +103,6 @@ public final class KvCounter {
 	 * @return the new value; fails like {@link #addAndGet}
 	 */
 	public CompletableFuture<Long> addAndGetAsync(long delta) {
-		this.recordPrefix.run();
 		CellWriter.Addition addition = new CellWriter.Addition(delta,
 				() -> new CellWriter(this.reader, this.writer, this.scheduler, this.key));
 		return this.keyQueues.combine(this.key, addition);
@@ -147,6 +143,7 @@ public final class KvCounter {
 
 	private boolean deleteIfSame(Cells cells) {
 		TxnRequest txn = ifSameCounter(cells).addSuccess(Requests.deleteOp(this.key))
+			.addSuccess(Requests.deleteOp(Marker.COUNTER.key(this.key)))
 			.addSuccess(Cells.deleteFurther(this.key))
 			.build();
 		return this.writer.execute(Write.of(txn).atMostOnce(new WriteEvidence(cells.revision(), false))).getSucceeded();
@@ -183,13 +180,13 @@ public final class KvCounter {
 
 	private void replace(Write.Transaction txn) {
 		this.scheduler.checkOpen();
-		this.recordPrefix.run();
 		this.writer.execute(txn.atMostOnce(WriteEvidence.NONE));
 	}
 
 	private TxnRequest setting(long value, long lease) {
 		return TxnRequest.newBuilder()
 			.addSuccess(Requests.putOp(this.key, Cells.format(value), lease))
+			.addSuccess(Cells.mark(this.key, lease))
 			.addSuccess(Cells.deleteFurther(this.key))
 			.build();
 	}

@@ -1,7 +1,5 @@
 package dev.kvserver.client.concurrency;
 
-import dev.kvserver.api.internal.Checks;
-import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.key.KeyNames;
@@ -10,7 +8,6 @@ import dev.kvserver.client.internal.read.StoreReader;
 import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.update.KeyQueues;
-import dev.kvserver.client.internal.write.PrefixRecorder;
 import dev.kvserver.client.internal.write.StoreWriter;
 
 /** The counters below a prefix. Thread-safe, and cheap to create. */
@@ -26,8 +23,6 @@ public final class KvCounters {
 
 	private final FeatureRegistry features;
 
-	private final Runnable recordPrefix;
-
 	private final String prefix;
 
 	/**
@@ -41,9 +36,8 @@ public final class KvCounters {
 	/**
 	 * Creates counters without sending a request.
 	 * @param client the client
-	 * @param prefix the prefix of the keys of all counters, such as {@code counters/}.
-	 * The restore of a prefix skips all keys with it. It may be empty, but the counters
-	 * are then restored like other keys
+	 * @param prefix the prefix of the keys of all counters, such as {@code counters/};
+	 * may be empty
 	 */
 	public KvCounters(KvClient client, String prefix) {
 		ClientParts parts = ClientInternals.of(client);
@@ -52,8 +46,6 @@ public final class KvCounters {
 		this.keyQueues = parts.keyQueues();
 		this.scheduler = parts.scheduler();
 		this.features = parts.features();
-		PrefixRecorder prefixes = parts.prefixes();
-		this.recordPrefix = () -> prefixes.record(prefix, PrefixMarker.COUNTERS);
 		this.prefix = prefix;
 	}
 
@@ -62,16 +54,15 @@ public final class KvCounters {
 	 * @param name the key after the prefix, not empty
 	 * @return the counter
 	 * @throws IllegalArgumentException if the name contains {@code /cell-} followed by a
-	 * digit, like the cells of another counter, or ends with {@code .kv-feature}
+	 * digit, like the cells of another counter
 	 */
 	public KvCounter counter(String name) {
 		if (Cells.isAmongCells(name)) {
 			throw new IllegalArgumentException("name: '" + name
 					+ "' (expected: no /cell- followed by a digit, which the cells of a counter have)");
 		}
-		Checks.require(!name.endsWith(PrefixMarker.NAME), "name", name, "another end, since this one is reserved");
 		this.features.use("counters");
-		return new KvCounter(this.reader, this.writer, this.keyQueues, this.scheduler, this.recordPrefix,
+		return new KvCounter(this.reader, this.writer, this.keyQueues, this.scheduler,
 				this.prefix + KeyNames.checkName(name));
 	}
 

@@ -12,8 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.common.cache.CacheBuilder;
-
-import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.internal.access.ClientInternals;
 import dev.kvserver.client.internal.budget.Budget;
@@ -28,7 +26,6 @@ import dev.kvserver.client.internal.runtime.ClientScheduler;
 import dev.kvserver.client.internal.runtime.FeatureRegistry;
 import dev.kvserver.client.internal.runtime.ProcessIdentity;
 import dev.kvserver.client.internal.session.SessionPool;
-import dev.kvserver.client.internal.write.PrefixRecorder;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.value.KvCodec;
 
@@ -71,8 +68,6 @@ public final class KvQueues implements AutoCloseable {
 
 	private final String identity;
 
-	private final PrefixRecorder prefixes;
-
 	private final SessionPool sessions;
 
 	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
@@ -103,8 +98,7 @@ public final class KvQueues implements AutoCloseable {
 	 * Creates queues without sending a request.
 	 * @param client the client
 	 * @param prefix the prefix of the keys of all queues, such as {@code queues/}; may be
-	 * empty. All keys with it count against the limit of the queues. Unless it is empty,
-	 * the restore of a prefix skips them
+	 * empty. All keys with it count against the limit of the queues
 	 * @param timeToLive how long a claim remains valid after its process has died or was
 	 * disconnected from the server; rounded up to seconds, above 0
 	 */
@@ -133,7 +127,6 @@ public final class KvQueues implements AutoCloseable {
 		this.budgets = parts.budgets();
 		this.features = parts.features();
 		this.prefix = prefix;
-		this.prefixes = parts.prefixes();
 		this.sessions = new SessionPool(this.writer, parts.leases(), this.watcher, this.scheduler, timeToLive,
 				IDLE_LEASES_MAX);
 		this.lifecycle.closeActions().add(this.closeAction);
@@ -176,8 +169,7 @@ public final class KvQueues implements AutoCloseable {
 		this.features.add(FeatureRegistry.Kind.QUEUES, this.prefix, escaped);
 		Budget budget = this.budgets.get(BudgetKind.QUEUES, this.prefix);
 		QueueItems items = new QueueItems(this.reader, this.writer, this.watcher, this.scheduler, budget, this.sessions,
-				this.unreadableSince, name, this.prefix + escaped + "/",
-				() -> this.prefixes.record(this.prefix, PrefixMarker.QUEUES));
+				this.unreadableSince, name, this.prefix + escaped + "/");
 		KvQueue<T> queue = new KvQueue<>(this.client, items, this.consumers, codec, policy, this.identity);
 		synchronized (this.reported) {
 			if (this.reported.size() < REPORTED_MAX && this.reported.putIfAbsent(name, queue) == null) {

@@ -1,28 +1,29 @@
 package dev.kvserver.client.queue;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.List;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Marker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.internal.key.KeyFormats;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 
 /**
- * The key by which a later layout of a queue stops this release. The first layout has no
- * such key, so an empty queue leaves nothing behind, and other clients only need a put to
- * add an item. The key is read by requests that are sent anyway.
+ * The key by which a later layout of a queue stops this release. It is also the
+ * {@link Marker} of the queue, and outlasts its items. Other clients only need a put to
+ * add an item, so the first addition or claim that finds no such key writes it. The key
+ * is read by requests that are sent anyway. A stranger's value in it is ignored.
  */
 final class QueueFormat {
 
 	/** The format level that introduced this layout. */
 	private static final int LEVEL = 1;
 
-	/** Any other value is that of a stranger, and is ignored. */
-	private static final Pattern MARK = Pattern.compile("format-level=([1-9]\\d{0,8})");
+	private static final String LABEL = "format-level=";
 
 	private final ByteString queue;
 
@@ -30,7 +31,7 @@ final class QueueFormat {
 
 	QueueFormat(String prefix) {
 		this.queue = Keys.of(prefix);
-		this.key = Keys.of(prefix + "format");
+		this.key = Marker.QUEUE.key(this.queue.substring(0, this.queue.size() - 1));
 	}
 
 	ByteString key() {
@@ -42,22 +43,32 @@ final class QueueFormat {
 		if (read.getKvsCount() == 0) {
 			return 0;
 		}
-		Matcher mark = MARK.matcher(read.getKvs(0).getValue().toStringUtf8());
-		if (mark.matches()) {
-			KeyFormats.require(LEVEL, Integer.parseInt(mark.group(1)), "The queue", this.queue);
+		if (Marker.QUEUE.matches(read.getKvs(0))) {
+			String level = read.getKvs(0).getValue().toStringUtf8().substring(LABEL.length());
+			KeyFormats.require(LEVEL, Integer.parseInt(level), "The queue", this.queue);
 		}
 		return read.getKvs(0).getModRevision();
 	}
 
 	/**
 	 * Returns a transaction that succeeds and does nothing if the key has changed since a
-	 * check, and otherwise runs the given one.
+	 * check, and otherwise runs the given one, and then the {@link #creation}.
 	 */
 	TxnRequest unlessChanged(long revision, TxnRequest request) {
 		return TxnRequest.newBuilder()
 			.addCompare(Requests.modifiedAt(this.key, revision).toBuilder().setResult(Compare.CompareResult.NOT_EQUAL))
 			.addFailure(Requests.op(request))
+			.addAllFailure(creation(revision))
 			.build();
+	}
+
+	/** Returns the operations that create the key; none if a check has found it. */
+	List<RequestOp> creation(long revision) {
+		if (revision != 0) {
+			return List.of();
+		}
+		RequestOp put = Requests.putOp(this.key, Keys.of(LABEL + LEVEL), 0);
+		return List.of(Requests.op(Requests.txnIf(Requests.createdAt(this.key, 0), put)));
 	}
 
 }

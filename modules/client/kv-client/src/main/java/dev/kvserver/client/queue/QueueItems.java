@@ -63,7 +63,7 @@ import org.slf4j.LoggerFactory;
  *   claims/&lt;id&gt;/&lt;lease&gt;  like the key of a lock
  *   failed/&lt;id&gt;          the value of an item that was given up
  *   reasons/&lt;id&gt;         why, see {@link FailureReason}
- *   format               only in later layouts, see {@link QueueFormat}
+ *   format               the format level, see {@link QueueFormat}
  * </pre>
  *
  * A claimed item stays where it is, so nobody has to put it back when a lease expires. To
@@ -113,8 +113,6 @@ final class QueueItems {
 
 	private final String prefix;
 
-	private final Runnable recordPrefix;
-
 	private final ByteString items;
 
 	private final ByteString claims;
@@ -143,9 +141,7 @@ final class QueueItems {
 	private volatile boolean hasDueItems;
 
 	QueueItems(StoreReader reader, StoreWriter writer, StoreWatcher watcher, ClientScheduler scheduler, Budget budget,
-			SessionPool sessions, Map<ItemKey, Long> unreadableSince, String name, String prefix,
-			Runnable recordPrefix) {
-		this.recordPrefix = recordPrefix;
+			SessionPool sessions, Map<ItemKey, Long> unreadableSince, String name, String prefix) {
 		this.unreadableSince = unreadableSince;
 		this.reader = reader;
 		this.writer = writer;
@@ -210,20 +206,26 @@ final class QueueItems {
 		return this.delayed.toStringUtf8();
 	}
 
-	/** Fails if the queue has another layout. Returns the revision of the store. */
-	long checkFormat() {
-		RangeResponse response = this.reader.range(Requests.range(this.format.key()));
-		this.format.check(response);
-		return response.getHeader().getRevision();
+	/** Fails if the queue has another layout. */
+	void checkFormat() {
+		this.format.check(readFormat());
+	}
+
+	private RangeResponse readFormat() {
+		return this.reader.range(Requests.range(this.format.key()));
 	}
 
 	String add(ByteString value, Duration delay) {
-		long revision = checkFormat();
-		this.recordPrefix.run();
+		RangeResponse read = readFormat();
+		List<RequestOp> creation = this.format.creation(this.format.check(read));
+		long revision = read.getHeader().getRevision();
 		ByteString id = ItemKey.newId(revision, now());
 		ByteString key = (delay.compareTo(Duration.ZERO) > 0) ? delayedKey(id, ItemKey.after(now(), delay), 0)
 				: key(id);
-		TxnRequest put = TxnRequest.newBuilder().addSuccess(Requests.putOp(key, value, 0)).build();
+		TxnRequest put = TxnRequest.newBuilder()
+			.addSuccess(Requests.putOp(key, value, 0))
+			.addAllSuccess(creation)
+			.build();
 		this.writer.execute(Write.of(put)
 			.atMostOnce(new WriteEvidence(revision, true))
 			.within(this.budget, WriteCost.ofNewKey(key.size() + value.size())));
@@ -435,8 +437,6 @@ final class QueueItems {
 
 	private @Nullable Claimed claimOneOf(QueueConsumer consumer, Page page) throws InterruptedException {
 		List<ItemKey> candidates = page.free().subList(0, Math.min(CANDIDATES_MAX, page.free().size()));
-		// The producers may be other clients of etcd.
-		this.recordPrefix.run();
 		Session session = takeSession(consumer);
 		TxnResponse response;
 		try {

@@ -16,7 +16,6 @@ import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.PrefixMarker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.ForwardingStore;
 import dev.kvserver.client.KvClient;
@@ -119,7 +118,7 @@ class KvCounterTests {
 			assertThat(counters.get(i % 2).incrementAndGet()).isEqualTo(i + 1);
 			timer.advance(Duration.ofSeconds(1));
 		}
-		assertThat(this.client.getAll("counters/a")).extracting(KvEntry::text).containsExactly("6");
+		assertThat(this.client.getAll("counters/a")).extracting(KvEntry::text).containsExactly("6", "0");
 	}
 
 	@Test
@@ -137,7 +136,7 @@ class KvCounterTests {
 		}
 		assertThat(requests).hasValue(30);
 		assertThat(this.client.getAll("counters/a")).extracting(KvEntry::keyText)
-			.containsExactly("counters/a", "counters/a/cell-00", "counters/a/cell-01");
+			.containsExactly("counters/a", "counters/a/cell-00", "counters/a/cell-01", "counters/a/cell-63.counter");
 		assertThat(this.far.get()).isEqualTo(120);
 	}
 
@@ -147,7 +146,7 @@ class KvCounterTests {
 		for (int restarts = 0; restarts < 10; restarts++) {
 			compete(lasting, counter(new VirtualTimer()));
 		}
-		assertThat(this.client.getAll("counters/a")).hasSize(2);
+		assertThat(this.client.getAll("counters/a")).hasSize(3);
 		assertThat(this.far.get()).isEqualTo(100);
 	}
 
@@ -159,8 +158,7 @@ class KvCounterTests {
 
 			@Override
 			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-				if (request.getCompareCount() == 0 || PrefixMarker.isCreation(request)
-						|| losses.incrementAndGet() > 24) {
+				if (request.getCompareCount() == 0 || losses.incrementAndGet() > 24) {
 					return super.txn(request);
 				}
 				return put(Requests.put(request.getCompare(0).getKey(), Keys.of("0"), 0))
@@ -169,7 +167,7 @@ class KvCounterTests {
 
 		});
 		assertThat(new KvCounters(loser).counter("a").incrementAndGet()).isOne();
-		assertThat(this.client.getAll("counters/a")).hasSizeGreaterThan(4);
+		assertThat(this.client.getAll("counters/a")).hasSizeGreaterThan(5);
 	}
 
 	/** These are the commands of the manual. */
@@ -180,7 +178,7 @@ class KvCounterTests {
 		new KvCounters(this.client).counter("a/cell-phones").incrementAndGet();
 		DeleteRangeRequest cells = DeleteRangeRequest.newBuilder()
 			.setKey(Keys.of("counters/a/cell-00"))
-			.setRangeEnd(Keys.of("counters/a/cell-64"))
+			.setRangeEnd(Keys.of("counters/a/cell-63.counter"))
 			.build();
 		assertThat(Futures.await(this.client.store().deleteRange(cells)).getDeleted()).isOne();
 		this.client.put("counters/a", "100");
@@ -192,11 +190,11 @@ class KvCounterTests {
 		List<KvCounter> counters = Stream.generate(() -> counter(new VirtualTimer())).limit(2).toList();
 		for (int next : new int[] { 0, 1, 1, 0 }) {
 			compete(counters.get(0), counters.get(1));
-			assertThat(this.client.getAll("counters/a")).hasSize(2);
+			assertThat(this.client.getAll("counters/a")).hasSize(3);
 			this.client.delete("counters/a");
 			assertThat(this.far.get()).isZero();
 			assertThat(counters.get(next).incrementAndGet()).isOne();
-			assertThat(this.client.getAll("counters/a")).hasSize(1);
+			assertThat(this.client.getAll("counters/a")).hasSize(2);
 			assertThat(counters.get(1 - next).incrementAndGet()).isEqualTo(2);
 		}
 	}
@@ -232,7 +230,7 @@ class KvCounterTests {
 			}
 		}, timer);
 		assertThat(new KvCounters(slow).counter("a").expire(Duration.ofHours(1))).isTrue();
-		assertThat(this.client.getAll("counters/a")).hasSize(2)
+		assertThat(this.client.getAll("counters/a")).hasSize(3)
 			.extracting(KvEntry::lease)
 			.containsOnly(stored().lease());
 		assertThat(counters.get(0).incrementAndGet()).isEqualTo(10L * (requests.get() - 1) + 1);
@@ -258,7 +256,7 @@ class KvCounterTests {
 			assertThat(this.near.incrementAndGet()).isEqualTo(hours);
 			this.near.expire(Duration.ofHours(hours));
 		}
-		assertThat(this.client.getAll("counters/a")).hasSize(1);
+		assertThat(this.client.getAll("counters/a")).hasSize(2);
 	}
 
 	@Test
@@ -299,7 +297,7 @@ class KvCounterTests {
 
 			@Override
 			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-				return (!Requests.isRead(request) && !PrefixMarker.isCreation(request) && late.complete(request))
+				return (!Requests.isRead(request) && late.complete(request))
 						? CompletableFuture.failedFuture(new KvUnavailableException("lost", null)) : super.txn(request);
 			}
 
@@ -332,7 +330,7 @@ class KvCounterTests {
 		List<KvCounter> counters = Stream.generate(() -> counter(timer)).limit(2).toList();
 		beginHour(timer);
 		compete(counters.get(0), counters.get(1));
-		assertThat(this.client.getAll("counters/a")).hasSize(2);
+		assertThat(this.client.getAll("counters/a")).hasSize(3);
 		for (int hour = 0; hour < 2; hour++) {
 			timer.advance(Duration.ofHours(1));
 			assertThat(counters.get(0).get()).isZero();
@@ -347,6 +345,18 @@ class KvCounterTests {
 		beginHour(timer);
 		KvCounter late = new KvCounters(before(() -> timer.advance(Duration.ofMinutes(40)), timer)).counter("a");
 		assertThat(late.addAndGet(5)).isEqualTo(5);
+	}
+
+	@Test
+	void markerIsWrittenOnceAndGetsTheLeaseOfAKeyThatExists() {
+		VirtualTimer timer = new VirtualTimer();
+		beginHour(timer);
+		KvCounter counter = counter(timer);
+		counter.incrementAndGet();
+		long first = stored().modRevision();
+		counter.incrementAndGet();
+		assertThat(this.client.get("counters/a/cell-63.counter")).extracting(KvEntry::modRevision, KvEntry::lease)
+			.containsExactly(first, stored().lease());
 	}
 
 	private void beginHour(KvTimer timer) {
@@ -414,9 +424,6 @@ class KvCounterTests {
 
 			@Override
 			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-				if (PrefixMarker.isCreation(request)) {
-					return super.txn(request);
-				}
 				return CompletableFuture.runAsync(action, (task) -> new Thread(task).start())
 					.thenCompose((nothing) -> super.txn(request));
 			}

@@ -118,7 +118,7 @@ class KvQueueTests {
 		assertThat(this.near.poll(Duration.ZERO)).isNull();
 		assertThat(this.near.size()).isEqualTo(6);
 		assertThat(claims).allMatch(KvClaim::acknowledge).noneMatch(KvClaim::isHeld).noneMatch(KvClaim::acknowledge);
-		assertThat(this.client.getAll("")).isEmpty();
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/format");
 	}
 
 	@Test
@@ -152,7 +152,7 @@ class KvQueueTests {
 			}
 		}));
 		assertThatThrownBy(overtaken::take).isInstanceOf(UnsupportedFormatException.class);
-		assertThat(this.client.getAll("")).extracting(KvEntry::version).containsExactly(1L, 1L);
+		assertThat(this.client.getAll("")).extracting(KvEntry::version).containsExactly(2L, 1L);
 	}
 
 	@Test
@@ -208,7 +208,7 @@ class KvQueueTests {
 		KvClaim<Integer> again = this.far.take();
 		assertThat(List.of(again.id(), again.attempt())).isEqualTo(List.of(poison, 1L));
 		assertThat(List.of(good, again)).allMatch(KvClaim::acknowledge);
-		assertThat(this.client.getAll("")).isEmpty();
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/format");
 	}
 
 	@Test
@@ -227,7 +227,8 @@ class KvQueueTests {
 		assertThat(claim.attempt()).isEqualTo(4);
 		claim.close();
 		assertThat(queue.poll(Duration.ZERO)).isNull();
-		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/failed/" + id, "a/reasons/" + id);
+		assertThat(this.client.getAll("")).map(KvEntry::keyText)
+			.containsExactly("a/failed/" + id, "a/format", "a/reasons/" + id);
 	}
 
 	@Test
@@ -255,7 +256,7 @@ class KvQueueTests {
 			queue.queued().delete(claim.id());
 		}
 		assertThat(queue.poll(Duration.ZERO)).isNull();
-		assertThat(this.client.getAll("")).isEmpty();
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/format");
 	}
 
 	@Test
@@ -339,7 +340,7 @@ class KvQueueTests {
 			get(worker);
 		}
 		assertThat(done).hasSize(120).doesNotHaveDuplicates();
-		assertThat(this.client.getAll("")).isEmpty();
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/format");
 	}
 
 	@Test
@@ -512,7 +513,7 @@ class KvQueueTests {
 		assertThatExceptionOfType(KvException.class).isThrownBy(claim::acknowledge)
 			.matches(KvException::isOutcomeUnknown);
 		assertThat(claim.isHeld()).isFalse();
-		assertThat(this.client.getAll("")).isEmpty();
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/format");
 	}
 
 	@Test

@@ -61,16 +61,19 @@ class QueueFailureTests {
 		assertThat(failure.reason())
 			.startsWith("java.lang.IllegalStateException: second\nCaused by: java.io.IOException: cause\n\tat ");
 		assertThat(twice.retryFailed()).isOne();
-		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/queued/" + id);
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/format", "a/queued/" + id);
 		next(this.queue).close();
 		assertThat(this.queue.poll(Duration.ZERO)).isNull();
 		assertThat(reason(id)).contains("without an acknowledgement");
 		assertThat(this.queue.failed().delete(id)).isTrue();
-		assertThat(this.client.getAll("")).isEmpty();
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/format");
 	}
 
 	@Test
 	void largestItemFailsWithABoundedReasonThatHasTheRootCause() throws Exception {
+		// The first item shares its request with the marker.
+		this.queue.add("first");
+		next(this.queue).acknowledge();
 		String id = this.queue.add("x".repeat(1536 * 1024 - 300));
 		Throwable failure = new IOException("root");
 		for (int i = 0; i < 20; i++) {
@@ -133,7 +136,7 @@ class QueueFailureTests {
 		KvClaim<String> done = next(this.queue);
 		done.acknowledge();
 		done.fail(new IOException());
-		assertThat(this.client.getAll("")).isEmpty();
+		assertThat(this.client.getAll("")).map(KvEntry::keyText).containsExactly("a/format");
 	}
 
 	@Test

@@ -7,19 +7,21 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.api.internal.PrefixMarker;
+import dev.kvserver.api.internal.Marker;
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -57,6 +59,8 @@ final class PrefixRestore {
 
 	private final Map<ByteString, KeyValue> current = new HashMap<>();
 
+	private final Map<ByteString, Optional<KeyValue>> outsideMarkers = new HashMap<>();
+
 	private final Map<Long, Boolean> existingLeases = new HashMap<>();
 
 	private final Map<ByteString, SkipReason> skipped = new HashMap<>();
@@ -85,13 +89,12 @@ final class PrefixRestore {
 
 	RestoredPrefix restore(Path file, RestoredState state) {
 		KvSnapshotFiles.readKeys(file, (key) -> {
-			if (key.getKey().startsWith(this.prefix) || PrefixMarker.isKey(key.getKey())) {
+			if (key.getKey().startsWith(this.prefix) || Marker.isPossibleAt(key.getKey())) {
 				this.earlier.put(key.getKey(), shrink(key));
 			}
 		});
 		readCurrent();
-		PrefixMarker.keysCovering(this.prefix).forEach(this::readMarker);
-		RestoreRule rule = new RestoreRule(this.earlier::get, this.current::get, this::leaseExists,
+		RestoreRule rule = new RestoreRule(this.earlier::get, this::findCurrent, this::leaseExists,
 				this.options.contains(PrefixOption.ONLY_MISSING),
 				this.options.contains(PrefixOption.COUNTERS_AND_QUEUES));
 		KvSnapshotFiles.readKeys(file, (key) -> {
@@ -125,12 +128,19 @@ final class PrefixRestore {
 		while (page.getMore());
 	}
 
-	/** The restored prefix can be a part of that of a feature. */
-	private void readMarker(ByteString key) {
+	/** The restored prefix can be a part of a counter or a queue, without its marker. */
+	private @Nullable KeyValue findCurrent(ByteString key) {
+		if (key.startsWith(this.prefix) || !Marker.isPossibleAt(key)) {
+			return this.current.get(key);
+		}
+		return this.outsideMarkers.computeIfAbsent(key, this::readMarker).orElse(null);
+	}
+
+	private Optional<KeyValue> readMarker(ByteString key) {
 		CompletableFuture<RangeResponse> read = Futures.recover(this.store.range(Requests.range(key)),
 				EtcdError.PERMISSION_DENIED,
 				() -> CompletableFuture.completedFuture(RangeResponse.getDefaultInstance()));
-		KvStore.await(read, TIMEOUT).getKvsList().forEach((marker) -> this.current.put(key, marker));
+		return KvStore.await(read, TIMEOUT).getKvsList().stream().findFirst();
 	}
 
 	private RangeRequest.Builder range(ByteString from) {

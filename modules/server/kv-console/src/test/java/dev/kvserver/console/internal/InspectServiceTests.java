@@ -70,8 +70,8 @@ class InspectServiceTests {
 	@Test
 	void anUndoSkipsCountersAndQueuesUnlessItNamesTheKey() {
 		try (InspectedServer server = open()) {
-			server.put("counters/.kv-feature", "counters", 0);
-			server.put("queues/.kv-feature", "queues", 0);
+			server.put("counters/ids/cell-63.counter", "0", 0);
+			server.put("queues/mail/format", "format-level=1", 0);
 			List.of("counters/ids", "orders/queued/42", "queues/mail/queued/1")
 				.forEach((key) -> server.put(key, "1", 0));
 			DifferenceRequest.Builder undo = SINCE_START.toBuilder().setUndo(true);
@@ -80,6 +80,12 @@ class InspectServiceTests {
 				.containsExactly("counter or queue", "", "counter or queue");
 			undo.setPrefix(ByteString.copyFromUtf8("counters/ids")).setExact(true);
 			assertThat(server.anonymous().difference(undo.build()).getDifferences(0).getUndo().getSkipped()).isEmpty();
+
+			server.enableAuth(List.of(List.of("counters/ids", ""), List.of("queues/mail/q", "queues/mail/r")));
+			assertThat(server.login("reader")
+				.difference(SINCE_START.toBuilder().setUndo(true).build())
+				.getDifferencesList()).extracting((each) -> each.getUndo().getSkipped())
+				.containsExactly("counter or queue", "counter or queue");
 		}
 	}
 

@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.concurrency.KvCounter;
 import dev.kvserver.client.concurrency.KvCounters;
@@ -32,12 +34,14 @@ import dev.kvserver.client.data.KvEntry;
 import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.client.queue.KvQueue;
 import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.client.value.KvValues;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -124,7 +128,7 @@ class PrefixRestoreTests {
 		this.client.deleteAll("/");
 		this.client.revokeAsync(extended).join();
 		assertThat(restore(with, " --counters-and-queues")).contains("5 (lock or election)", "1 (expired)");
-		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("queues", "item");
+		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("format-level=1", "item");
 	}
 
 	@Test
@@ -150,6 +154,7 @@ class PrefixRestoreTests {
 		counters.counter("order").idGenerator(1).next();
 		counters.counter("views").set(0);
 		queue.add("done");
+		this.client.put(queuePrefix + "other/format", "format-level=1");
 		this.client.put(queuePrefix + "other/queued/order-17", "done");
 		long revision = archive();
 		long id = counters.counter("order").idGenerator(1).next();
@@ -178,24 +183,92 @@ class PrefixRestoreTests {
 
 		assertThat(restore(revision, " --counters-and-queues")).doesNotContain("Left alone");
 		assertThat(counters.counter("order").get()).isOne();
-		assertThat(this.client.getAll(queuePrefix)).extracting(KvEntry::text).containsExactly("queues", "done", "done");
+		assertThat(this.client.getAll(queuePrefix)).extracting(KvEntry::text)
+			.containsExactly("format-level=1", "done", "format-level=1", "done");
 	}
 
 	@Test
-	void aMarkerCountsInEitherStateAndAboveTheRestoredPrefix() throws Exception {
+	void aMarkerCountsInEitherStateAndOutsideTheRestoredPrefix() throws Exception {
+		this.client.put("/mail/queued/1", "of another client");
 		long withoutMarker = archive();
-		new KvCounters(this.client, "/id:").counter("order").set(5);
-		assertThat(this.client.getAll("/")).extracting(KvEntry::text).containsExactly("counters", "5");
-		long withMarker = archive();
-		assertThat(report("/id:ord", withoutMarker, "")).contains("1 (counter or queue)");
+		KvQueue<String> queue = new KvQueues(this.client, "/", HOUR).queue("mail", KvCodec.text());
+		queue.take().acknowledge();
+		assertThat(report("/mail/queued/", withoutMarker, "")).contains("1 (counter or queue)");
 		assertThat(restore(withoutMarker, "")).contains("1 (counter or queue)");
-		assertThat(this.client.getAll("/")).hasSize(2);
+		assertThat(this.client.getAll("/")).extracting(KvEntry::keyText).containsExactly("/mail/format");
 
+		queue.add("item");
+		long withMarker = archive();
 		this.client.deleteAll("/");
-		assertThat(report("/id:ord", withMarker, "")).contains("1 (counter or queue)");
-		assertThat(this.client.getAll("/")).isEmpty();
+		assertThat(report("/mail/queued/", withMarker, "")).contains("1 (counter or queue)");
 		assertThat(restore(withMarker, "")).contains("1 (counter or queue)");
-		assertThat(this.client.getAll("/")).extracting(KvEntry::keyText).containsExactly("/id:.kv-feature");
+		assertThat(this.client.getAll("/")).isEmpty();
+	}
+
+	@Test
+	void aMarkerOnlyCoversTheKeysOfItsObject() throws Exception {
+		new KvCounters(this.client, "/").counter("order").set(5);
+		new KvQueues(this.client, "/", HOUR).queue("mail", KvCodec.text()).add("item");
+		List<String> others = List.of("/orders/1", "/order/1", "/mail/host", "/x/format", "/x/queued/1");
+		others.forEach((key) -> this.client.put(key, "0"));
+		long revision = archive();
+		others.forEach(this.client::delete);
+		restore(revision, "");
+		assertThat(this.client.getAll("/")).extracting(KvEntry::keyText).containsAll(others);
+	}
+
+	@Test
+	void anEmptyPrefixInANamespaceIsProtectedAlsoAfterItsDeletion() throws Exception {
+		try (KvClient inside = KvClient.builder(this.server.store()).namespace("/s/").build()) {
+			assertNothingIsGivenOutTwice(inside, "");
+			this.client.deleteAll("/");
+			assertNothingIsGivenOutTwice(inside, "");
+		}
+	}
+
+	@Test
+	void permissionForOneCounterAndOneQueueIsEnoughToWriteAndToRestore() throws Exception {
+		auth("role/add", "{'name':'own'}");
+		for (String prefix : List.of("/s/ids", "/s/mail/")) {
+			RangeRequest range = Requests.prefix(ByteString.copyFromUtf8(prefix)).build();
+			auth("role/grant",
+					"{'name':'own','perm':{'permType':'READWRITE','key':'%s','range_end':'%s'}}".formatted(
+							Base64.getEncoder().encodeToString(range.getKey().toByteArray()),
+							Base64.getEncoder().encodeToString(range.getRangeEnd().toByteArray())));
+		}
+		for (String user : List.of("root", "own")) {
+			auth("user/add", "{'name':'%s','password':'secret'}".formatted(user));
+			auth("user/grant", "{'user':'%s','role':'%s'}".formatted(user, user));
+		}
+		auth("enable", "{}");
+		List<String> endpoints = List.of("http://127.0.0.1:" + this.server.port());
+		try (GrpcKvStore store = GrpcKvStore.builder(endpoints).user("own", "secret").build();
+				KvClient own = KvClient.builder(store).namespace("/s/").build()) {
+			assertNothingIsGivenOutTwice(own, " --user=own:secret");
+		}
+	}
+
+	private void auth(String path, String json) throws Exception {
+		HttpRequest request = HttpRequest
+			.newBuilder(URI.create("http://127.0.0.1:" + this.server.port() + "/v3/auth/" + path))
+			.header("Content-Type", "application/json")
+			.POST(HttpRequest.BodyPublishers.ofString(json.replace("'", "\"")))
+			.build();
+		assertThat(HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+	}
+
+	private void assertNothingIsGivenOutTwice(KvClient writer, String flags) throws Exception {
+		KvCounter ids = new KvCounters(writer, "").counter("ids");
+		KvQueue<String> queue = new KvQueues(writer, "", HOUR).queue("mail", KvCodec.text());
+		ids.incrementAndGet();
+		queue.add("item");
+		long revision = archive();
+		ids.incrementAndGet();
+		queue.take().acknowledge();
+		assertThat(report("/s/ids", revision, flags)).contains("1 (counter or queue)");
+		assertThat(report("/s/mail/", revision, flags)).contains("1 (counter or queue)");
+		assertThat(ids.incrementAndGet()).isEqualTo(3);
+		assertThat(queue.size()).isZero();
 	}
 
 	@Test

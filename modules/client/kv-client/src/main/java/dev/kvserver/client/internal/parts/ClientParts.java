@@ -18,7 +18,6 @@ import dev.kvserver.client.internal.update.KeyQueues;
 import dev.kvserver.client.internal.update.KeyUpdates;
 import dev.kvserver.client.internal.write.LeaseKeeper;
 import dev.kvserver.client.internal.write.Leases;
-import dev.kvserver.client.internal.write.PrefixRecorder;
 import dev.kvserver.client.internal.write.StoreWriter;
 import dev.kvserver.client.internal.write.WriteExecutor;
 
@@ -53,8 +52,6 @@ public final class ClientParts {
 
 	private final FeatureRegistry features;
 
-	private final PrefixRecorder prefixes;
-
 	private final List<Runnable> onClose;
 
 	/** Creates the parts of a new client, with the actions to run after its close. */
@@ -74,7 +71,6 @@ public final class ClientParts {
 		this.updates = new KeyUpdates(this.reader, this.writer, this.leases, this.keyQueues, scheduler,
 				store.namespace(), store.external() != null);
 		this.budgets = new Budgets(this.reader, scheduler);
-		this.prefixes = new PrefixRecorder(this.writer, scheduler.timer()::nanoTime);
 		this.features = new FeatureRegistry(store.namespace());
 	}
 
@@ -125,10 +121,6 @@ public final class ClientParts {
 
 	public Budgets budgets() {
 		return this.budgets;
-	}
-
-	public PrefixRecorder prefixes() {
-		return this.prefixes;
 	}
 
 	public FeatureRegistry features() {

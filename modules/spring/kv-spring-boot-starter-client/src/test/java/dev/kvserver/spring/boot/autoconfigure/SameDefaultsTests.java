@@ -77,7 +77,7 @@ class SameDefaultsTests {
 			await("a cell after two conflicts").until(() -> {
 				client.put("counters/views", "0");
 				context.getBean(KvCounters.class).counter("views").incrementAndGet();
-				return !client.getAll("counters/views/").isEmpty();
+				return !client.getAll("counters/views/cell-0").isEmpty();
 			});
 
 			KvQueue<ByteString> queue = context.getBean(KvQueues.class).queue("mails", KvCodec.bytes());

@@ -37,8 +37,8 @@ class PrimitiveBeansTests {
 			KvClaim<String> claim = mails.take();
 			assertThat(context.getBean(KvClient.class).getAll("")).map(KvEntry::keyText)
 				.map((key) -> key.replaceAll("(/[0-9a-f-]+)+$", ""))
-				.containsExactly("counters/.kv-feature", "counters/visits", "locks/exports", "queues/.kv-feature",
-						"queues/mails/claims", "queues/mails/queued");
+				.containsExactly("counters/visits", "counters/visits/cell-63.counter", "locks/exports",
+						"queues/mails/claims", "queues/mails/format", "queues/mails/queued");
 			context.stop();
 			assertThat(permit.isHeld()).isFalse();
 			assertThat(claim.isHeld()).isFalse();
